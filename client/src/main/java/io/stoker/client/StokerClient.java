@@ -132,6 +132,11 @@ public record StokerClient(ServerClient connection) {
         return new Users(api("users"));
     }
 
+    /// @param owner [Query#NONE] for the caller's own; cluster administrators may name an `owner`
+    public Secrets secrets(Query owner) {
+        return new Secrets(api("secrets"), owner);
+    }
+
     public Controllers controllers() {
         return new Controllers(api("controllers"));
     }

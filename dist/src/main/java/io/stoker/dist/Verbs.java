@@ -2,6 +2,7 @@ package io.stoker.dist;
 
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.verb.access.DashboardVerb;
+import io.stoker.cli.verb.access.SecretVerb;
 import io.stoker.cli.verb.access.TokenVerb;
 import io.stoker.cli.verb.access.UserVerb;
 import io.stoker.cli.verb.attach.ExecVerb;
@@ -11,6 +12,7 @@ import io.stoker.cli.verb.cluster.ControllersVerb;
 import io.stoker.cli.verb.cluster.DecommissionVerb;
 import io.stoker.cli.verb.cluster.EventsVerb;
 import io.stoker.cli.verb.cluster.FaultVerb;
+import io.stoker.cli.verb.cluster.LoginVerb;
 import io.stoker.cli.verb.cluster.MarkLostVerb;
 import io.stoker.cli.verb.cluster.NodeAction;
 import io.stoker.cli.verb.cluster.NodeLists;
@@ -41,6 +43,7 @@ import io.stoker.cli.verb.job.ScheduleVerb;
 import io.stoker.cli.verb.job.ServiceVerb;
 import io.stoker.cli.verb.job.SubmitVerb;
 import io.stoker.cli.verb.job.UpdateVerb;
+import io.stoker.cli.verb.job.WaitVerb;
 import io.stoker.cli.verb.job.WhyVerb;
 import io.stoker.cli.verb.tool.CompletionVerb;
 import io.stoker.cli.verb.tool.ConfigVerb;
@@ -83,6 +86,7 @@ public final class Verbs {
                 new AgentVerb(),
                 new GatewayVerb(),
                 new ControllersVerb(),
+                new LoginVerb(),
                 new DashboardVerb(),
                 TokenVerb.verb(),
                 CertsVerb.verb(),
@@ -95,6 +99,7 @@ public final class Verbs {
                 new PortForwardVerb(),
                 new CpVerb(),
                 new DeleteOutputsVerb(),
+                SecretVerb.verb(),
                 new ImportVerb(),
                 new JobsVerb(),
                 new JobVerb(),
@@ -102,6 +107,7 @@ public final class Verbs {
                 new EstimateVerb(),
                 new DecisionVerb(),
                 new LogsVerb(),
+                new WaitVerb(),
                 new EffVerb(),
                 new ProfileVerb(),
                 new JobAction(JobAction.Kind.CANCEL),

@@ -249,6 +249,14 @@ public record StateImage(
 
     /// {@return the same with other jobs}
     public StateImage withJobs(List<JobImage> others) {
+        return with(others, access);
+    }
+
+    public StateImage withoutSigningKey() {
+        return with(jobs, new AccessImage(access.tokens(), Optional.empty()));
+    }
+
+    private StateImage with(List<JobImage> others, AccessImage access) {
         return new StateImage(
                 appliedIndex,
                 lastAt,

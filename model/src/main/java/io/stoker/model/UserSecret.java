@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import java.util.regex.Pattern;
+
 /// A secret that a user has set for their own jobs.
 ///
 /// @param sealed the encrypted value; the state never holds its key
@@ -8,6 +10,9 @@ public record UserSecret(String owner, String name, String sealed, long updatedA
 
     /// The kind of its [Subject].
     public static final String KIND = "secret";
+
+    /// The names that a job file can refer to.
+    public static final Pattern NAME = Pattern.compile("[A-Za-z0-9_@-][A-Za-z0-9._@-]{0,99}");
 
     public static final int MAX_PER_USER = 100;
 

@@ -9,17 +9,21 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /// Files of a data directory within a backup: `( path:UTF size:long bytes )* ""`.
-public record BackupFiles(Path data, List<Path> files) {
+///
+/// @param texts files that exist only in the backup, by path
+public record BackupFiles(Path data, List<Path> files, Map<String, String> texts) {
 
     public static final BackupFiles NONE = new BackupFiles(Path.of(""), List.of());
 
@@ -35,6 +39,10 @@ public record BackupFiles(Path data, List<Path> files) {
                         .toList();
     }
 
+    public BackupFiles(Path data, List<Path> files) {
+        this(data, files, Map.of());
+    }
+
     /// A file that grows meanwhile is saved up to its size at the opening.
     void write(OutputStream target) throws IOException {
         var out = new DataOutputStream(target);
@@ -45,6 +53,12 @@ public record BackupFiles(Path data, List<Path> files) {
                 out.writeLong(size);
                 copy(Channels.newInputStream(in), size, out);
             }
+        }
+        for (Map.Entry<String, String> text : texts.entrySet()) {
+            byte[] bytes = text.getValue().getBytes(StandardCharsets.UTF_8);
+            out.writeUTF(text.getKey());
+            out.writeLong(bytes.length);
+            out.write(bytes);
         }
         out.writeUTF("");
     }

@@ -27,6 +27,7 @@ import io.stoker.server.slurm.SlurmCommands;
 import io.stoker.server.trust.Doorkeeper;
 import io.stoker.server.trust.OwnUser;
 import io.stoker.server.trust.Refusals;
+import io.stoker.trust.EncryptionKeys;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.InstantSource;
@@ -132,6 +133,8 @@ public final class ControllerProcess implements AutoCloseable {
                         config.aggregateFrom(),
                         new GuardedScripts(shell, SlurmCommands::new),
                         config.refusals());
+        endpoint.deliverSecrets(
+                new EncryptionKeys(config.journal().directory().resolveSibling("")));
         shell.attach((Fleet) endpoint);
         shell.tellOfLead(endpoint);
         shell.attach((NodeLogs) endpoint);

@@ -20,6 +20,7 @@ import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -149,6 +150,11 @@ public final class Authority {
     /// {@return its key, for another controller only}
     public String keyText() {
         return Pem.text(key);
+    }
+
+    /// {@return the private number, which unlike the key's encoding is the same in every JDK}
+    byte[] keyMaterial() {
+        return ((ECPrivateKey) key).getS().toByteArray();
     }
 
     /// {@return a certificate as text that other tools read}

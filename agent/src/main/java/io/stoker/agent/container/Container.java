@@ -143,8 +143,23 @@ public record Container(Path folder, String name) {
         return command;
     }
 
-    /// Removes what an engine left that was killed: its control groups.
+    /// Removes what an engine left that was killed: its control groups. It also deletes the
+    /// descriptions, which hold the job's secrets.
     public void sweep(Engine engine) throws IOException {
+        try {
+            deleteInEngine(engine);
+        } finally {
+            if (Files.isDirectory(folder)) {
+                try (var descriptions = Files.newDirectoryStream(folder, "{config,exec*}.json")) {
+                    for (Path file : descriptions) {
+                        Files.deleteIfExists(file);
+                    }
+                }
+            }
+        }
+    }
+
+    private void deleteInEngine(Engine engine) throws IOException {
         if (engine.program().isEmpty() || !Files.exists(folder.resolve("state").resolve(name))) {
             return;
         }

@@ -37,6 +37,10 @@ public record Secrets(Path folder) {
         }
         for (String key : named) {
             String name = variables.remove(key);
+            if (name.contains(" ")) {
+                // The controller sends a reason in place of a secret that it cannot deliver.
+                throw new Program.NotRunnable(126, "secrets: " + name);
+            }
             Path file = folder.resolve(user).resolve(name);
             boolean there =
                     NAME.matcher(user).matches()
@@ -45,7 +49,7 @@ public record Secrets(Path folder) {
             if (!there) {
                 throw new Program.NotRunnable(
                         126,
-                        "secrets: user %s has no secret %s on this node; an administrator puts it into %s"
+                        "secrets: user %s has no secret %s on this node; set it with `stoker secret set %2$s`, or an administrator puts it into %3$s"
                                 .formatted(user, name, file));
             }
             try {

@@ -1,8 +1,10 @@
 package io.stoker.api.cluster;
 
 import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.SchemaName;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 @Doc("What a joining controller needs to start.")
 @SchemaName("Admission")
@@ -11,7 +13,18 @@ public record ControllerAdmission(
         String kind,
         String cluster,
         @Doc("its Raft identity") String seat,
-        Map<String, Member> members) {
+        Map<String, Member> members,
+        @Doc("the file `ca/secrets.key`, where the cluster has one") @Omitted
+                @Nullable String secretsKey) {
+
+    public ControllerAdmission(
+            String apiVersion,
+            String kind,
+            String cluster,
+            String seat,
+            Map<String, Member> members) {
+        this(apiVersion, kind, cluster, seat, members, null);
+    }
 
     public record Member(String name, String http, String raft, String agents) {}
 }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The user's named clusters: `clusters.yaml`, and copies of their tokens and certificates in the
@@ -63,11 +64,26 @@ public final class ClusterStore {
             Optional<String> ca,
             boolean asDefault)
             throws IOException {
+        put(name, urls, token, ca, asDefault, _ -> false);
+    }
+
+    private void put(
+            String name,
+            List<URI> urls,
+            Optional<String> token,
+            Optional<String> ca,
+            boolean asDefault,
+            Predicate<NamedCluster> replaced)
+            throws IOException {
         NamedCluster.requireName(name);
         NamedCluster added =
                 new NamedCluster(
                         name, urls, token.map(_ -> tokenCopy(name)), ca.map(_ -> caCopy(name)));
-        locked(before -> {
+        locked(stored -> {
+            var before =
+                    new ClusterFile(
+                            stored.clusters().stream().filter(replaced.negate()).toList(),
+                            Optional.empty());
             if (before.find(name).isPresent()) {
                 throw new CliFailure(
                         ExitCode.CONFLICT,
@@ -77,7 +93,7 @@ public final class ClusterStore {
             ClusterFile after =
                     new ClusterFile(
                             Stream.concat(before.clusters().stream(), Stream.of(added)).toList(),
-                            asDefault ? Optional.of(name) : before.defaultName());
+                            asDefault ? Optional.of(name) : stored.defaultName());
             if (token.isPresent()) {
                 requireUnused(before, tokenCopy(name));
                 SecretFile.write(tokenCopy(name), token.get());
@@ -88,6 +104,20 @@ public final class ClusterStore {
             }
             after.write(file());
         });
+    }
+
+    /// Makes a cluster the default, with a new token. It is added unless it exists with these URLs.
+    ///
+    /// @param ca the text of a PEM file
+    public void signIn(String name, List<URI> urls, String token, Optional<String> ca)
+            throws IOException {
+        put(
+                name,
+                urls,
+                Optional.of(token),
+                ca,
+                true,
+                one -> one.name().equals(name) && one.controllers().equals(urls));
     }
 
     /// After a rename by hand, an entry still uses the files of its old name.

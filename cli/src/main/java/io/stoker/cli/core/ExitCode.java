@@ -29,6 +29,9 @@ public final class ExitCode {
     /// The job that was waited for ended without success.
     public static final int ENDED_BADLY = 8;
 
+    /// `wait --timeout` ran out; `timeout(1)` uses the same code.
+    public static final int TIMEOUT = 124;
+
     /// Ctrl-C ended it; what there was by then has been written.
     public static final int INTERRUPTED = 130;
 

@@ -15,6 +15,7 @@ import io.stoker.client.clusters.Clusters;
 import io.stoker.client.clusters.NamedCluster;
 import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.HttpWire;
+import io.stoker.client.wire.Transport;
 import io.stoker.trust.ServerTrust;
 import java.io.IOException;
 import java.time.Duration;
@@ -114,13 +115,18 @@ public final class ClusterOption {
     }
 
     static StokerClient client(NamedCluster cluster, Session session) {
+        return cluster.client(transport(cluster), session::say);
+    }
+
+    /// {@return connections that trust the cluster's authority}
+    public static Transport transport(NamedCluster cluster) {
         try {
             Optional<SSLSocketFactory> sockets =
                     cluster.ca().isPresent()
                             ? Optional.of(
                                     ServerTrust.context(cluster.ca().get()).getSocketFactory())
                             : Optional.empty();
-            return cluster.client(new HttpWire(sockets), session::say);
+            return new HttpWire(sockets);
         } catch (IOException unusable) {
             throw new ClientException(
                     ClientException.Kind.INVALID,

@@ -40,10 +40,15 @@ public record NamedCluster(
                     "url: expected 1 to %d controllers, found %d"
                             .formatted(MAX_CONTROLLERS, controllers.size()));
         }
+        if (tokenFile.isPresent()) {
+            requireEncrypted(controllers);
+        }
+    }
+
+    /// Refuses URLs to which a token must not be sent.
+    public static void requireEncrypted(List<URI> controllers) {
         for (URI url : controllers) {
-            if (tokenFile.isPresent()
-                    && !"https".equals(url.getScheme())
-                    && !LOOPBACK.matcher(url.getHost()).matches()) {
+            if (!"https".equals(url.getScheme()) && !LOOPBACK.matcher(url.getHost()).matches()) {
                 throw new IllegalArgumentException(
                         "url: expected https, found %s; a token never crosses a network unencrypted"
                                 .formatted(url));

@@ -1,6 +1,7 @@
 package io.stoker.dist.assembly;
 
 import io.stoker.cli.config.SecretFile;
+import io.stoker.cli.config.Setting;
 import io.stoker.control.Outcome;
 import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
@@ -8,7 +9,9 @@ import io.stoker.model.Command;
 import io.stoker.model.SigningKey;
 import io.stoker.model.UserCommand;
 import io.stoker.server.access.TokenText;
+import io.stoker.server.api.cluster.BackupParts;
 import io.stoker.server.shell.LiveShell;
+import io.stoker.trust.EncryptionKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -39,11 +42,24 @@ final class AdminToken {
     }
 
     /// Makes the cluster's signing key where there is none yet: now if this controller leads, else
-    /// when it does.
-    static void ensureKey(LiveShell shell) throws IOException {
+    /// when it does. A restored cluster takes that of its backup.
+    static void ensureKeys(ClusterPlan plan, LiveShell shell) throws IOException {
+        // Controllers that join later get this file; members of a larger cluster would each make
+        // another.
+        if (!PortGuard.guards(plan.settings(), Setting.RAFT)
+                && plan.join().isEmpty()
+                && shell.members().status().members().size() == 1) {
+            new EncryptionKeys(plan.data()).ensureFile();
+        }
+        if (shell.views().access().signingKey().isPresent()) {
+            return;
+        }
         byte[] key = new byte[32];
         new SecureRandom().nextBytes(key);
-        LongFunction<Command> set = at -> new Command.SetSigningKey(at, new SigningKey(hex(key)));
+        SigningKey signing =
+                BackupParts.restoredSigningKey(plan.data())
+                        .orElseGet(() -> new SigningKey(hex(key)));
+        LongFunction<Command> set = at -> new Command.SetSigningKey(at, signing);
         shell.tellOfLead(leads -> {
             if (leads && shell.views().access().signingKey().isEmpty()) {
                 shell.propose(set);

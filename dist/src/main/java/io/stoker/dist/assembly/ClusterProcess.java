@@ -34,6 +34,7 @@ import io.stoker.server.shell.LiveShell;
 import io.stoker.server.shell.ShellConfig;
 import io.stoker.server.upload.Uploads;
 import io.stoker.server.view.NotifyRules;
+import io.stoker.trust.EncryptionKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -70,6 +71,7 @@ public final class ClusterProcess implements AutoCloseable {
         ControllerProcess controller =
                 parts.keep(controller(guard, member(raft, wanted, agents), agents));
         this.shell = controller.shell();
+        AdminToken.ensureKeys(plan, shell);
         this.agentsPort = controller.agentsPort();
         Uploads uploads =
                 parts.keep(
@@ -108,7 +110,7 @@ public final class ClusterProcess implements AutoCloseable {
                 .ifPresent(metrics::watch);
 
         Optional<FaultInjector> injector = fleet.map(FaultInjector.class::cast);
-        AdminToken.ensureKey(shell);
+
         boolean open = settings.truth(Setting.INSECURE_LOOPBACK);
         if (!open) {
             if (plan.join().isPresent()) {
@@ -282,7 +284,10 @@ public final class ClusterProcess implements AutoCloseable {
                 JournalConfig.of(plan.data().resolve("journal"), self)
                         .withCredentials(guard.credentials(Setting.RAFT));
         for (int tried = 1; ; tried++) {
-            JournalConfig journal = plan.join().isPresent() ? plan.join().get().join(own) : own;
+            JournalConfig journal =
+                    plan.join().isPresent()
+                            ? plan.join().get().join(own, new EncryptionKeys(plan.data()))
+                            : own;
             ControllerProcess controller =
                     ControllerProcess.start(
                             new ControllerProcess.Config(

@@ -13,6 +13,8 @@ import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
 import io.stoker.server.shell.JournalLink;
+import io.stoker.trust.EncryptionKeys;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -53,13 +55,14 @@ public final class Newcomer {
 
     /// {@return the journal with what the leader said. When nobody answers, a controller that was
     /// in the cluster before goes on by itself, and a new one keeps asking for a while}
-    JournalConfig join(JournalConfig journal) throws JournalException {
+    JournalConfig join(JournalConfig journal, EncryptionKeys keys)
+            throws JournalException, IOException {
         Optional<String> seat = Membership.seatOf(journal.directory());
         long until = System.nanoTime() + ASKING_NANOS;
         int denials = 0;
         for (boolean first = true; ; first = false) {
             try {
-                return journal.admitted(ask(journal.self(), seat));
+                return journal.admitted(ask(journal.self(), seat, keys));
             } catch (CliFailure refused) {
                 if (seat.isPresent() && refused.exitCode() == ExitCode.UNREACHABLE) {
                     LOG.warn("--join: {}; continuing with the known controllers", refused.words());
@@ -103,7 +106,8 @@ public final class Newcomer {
                 && now.members().stream().anyMatch(one -> one.member().name().equals(now.self()));
     }
 
-    private Admission ask(JournalMember self, Optional<String> seat) {
+    private Admission ask(JournalMember self, Optional<String> seat, EncryptionKeys keys)
+            throws IOException {
         NewController request =
                 new NewController(
                         self.name(), self.raft(), self.http(), self.agents(), seat.orElse(null));
@@ -112,6 +116,9 @@ public final class Newcomer {
             answer = cluster.controllers().join(request, System.currentTimeMillis()).value();
         } catch (ClientException failed) {
             throw CliFailure.of(failed);
+        }
+        if (answer.secretsKey() != null && keys.fileText().isEmpty()) {
+            keys.store(answer.secretsKey());
         }
         SortedMap<String, JournalMember> members = new TreeMap<>();
         answer.members()

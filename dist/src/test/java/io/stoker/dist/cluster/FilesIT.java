@@ -10,11 +10,14 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -280,5 +283,79 @@ class FilesIT {
                 .untilAsserted(
                         () -> assertThat(shell().run("job", job).out()).contains("progress"));
         assertThat(shell().run("job", job).out()).contains("0.125");
+    }
+
+    @Test
+    void aSecretReachesOnlyItsOwnersJobsAndNoFile() throws IOException {
+        String job =
+                "{retries: 0, workers: 2, gpus: 2, secrets: {KEY: hf}, run: 'printf %s \"$KEY\" | base64'";
+        String value = "c4n4ry é $HOME\n'two' ";
+        assertThat(shell().typing(value + "\r\n").run("secret", "set", "hf").code()).isZero();
+
+        String encoded = Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8));
+        assertThat(submit(job + "}", "-f").out()).contains("[0] " + encoded, "[1] " + encoded);
+        assertThat(submit(job + ", user: bob}", "-W").err()).contains("bob has no secret hf");
+        assertThat(output("grep", "-rlsa", "-D", "skip", "c4n4ry", data.toString())).isEmpty();
+        assertThat(shell().run("secret", "set", "hf=c4n4ry").err())
+                .contains("standard input")
+                .doesNotContain("c4n4ry");
+        shell().run("secret", "delete", "hf");
+        assertThat(submit(job + "}", "-W").err()).contains("stoker secret set hf");
+    }
+
+    @Test
+    void aJobThatNamesALargeSecretTooOftenFails() throws IOException {
+        shell().typing("x".repeat(64 << 10)).run("secret", "set", "large");
+        String names =
+                String.join(
+                        ",", IntStream.range(0, 300).mapToObj("V%d: large"::formatted).toList());
+        assertThat(submit("{retries: 0, run: env, secrets: {" + names + "}}", "-W").err())
+                .contains("secrets: expected at most 512 KiB");
+    }
+
+    private String output(String... words) throws IOException {
+        return new String(
+                        new ProcessBuilder(words)
+                                .directory(folder.toFile())
+                                .start()
+                                .getInputStream()
+                                .readAllBytes(),
+                        StandardCharsets.UTF_8)
+                .strip();
+    }
+
+    @Test
+    void anUploadRecordsTheCommitThatHoldsIt() throws IOException {
+        write("code/a", "1");
+        String commit =
+                output(
+                        "sh",
+                        "-c",
+                        "git init -q; git add .; git -c user.name=a -c user.email=a@b commit -qm a; git rev-parse HEAD");
+        String job =
+                "{upload: code, env: {A: b}, run: echo $A $STOKER_GIT_COMMIT $STOKER_GIT_DIRTY}";
+        assertThat(submit(job, "-f").out()).endsWith("b " + commit + " 0\n");
+        write("code/new", "2");
+        assertThat(shell().run("job", completed(job)).out())
+                .contains(commit + " with uncommitted changes");
+        write("untracked/a", "3");
+        assertThat(submit(job.replace("code", "untracked"), "-f").out()).endsWith("\nb\n");
+    }
+
+    @Test
+    void waitTellsTheOutcomeByItsExitCode() throws IOException {
+        String array =
+                submit("{array: 0-1, retries: 0, run: exit $((9 * STOKER_ARRAY_TASK_ID))}")
+                        .out()
+                        .strip();
+        String held = submit("{held: true, run: env}").out().strip();
+        assertThat(shell().run("wait", array + "_0").code()).isZero();
+        assertThat(shell().run("wait", array).code()).isEqualTo(1);
+        assertThat(shell().run("wait", held, "999999").code()).isEqualTo(3);
+        assertThat(shell().run("wait", held, "--timeout", "soon").code()).isEqualTo(2);
+        assertThat(shell().run("wait", held, "--timeout", "50ms").code()).isEqualTo(124);
+        shell().run("cancel", held);
+        assertThat(shell().run("wait", held, "--timeout", "0s").code()).isEqualTo(8);
+        assertThat(shell().run("wait", array + "_0", array + "_1", held).code()).isEqualTo(9);
     }
 }

@@ -54,8 +54,13 @@ class ReconnectIT {
                             .start("run", "--cpus", "0.1", "--", "sh", "-c", script);
             await(piped, piped.out(), "before");
 
+            String ended =
+                    up.shell().run("submit", "--parsable", "--hold", "--", "true").out().strip();
+            up.shell().run("cancel", ended);
+            Shell.Running wait = up.shell().start("wait", ended, "1");
+            await(wait, wait.err(), "CANCELLED");
             up.kill();
-            for (Shell.Running command : List.of(run, logs, submit)) {
+            for (Shell.Running command : List.of(run, logs, submit, wait)) {
                 await(command, command.err(), "retrying");
             }
             assertThat(piped.end().get().code()).isEqualTo(ExitCode.UNREACHABLE);
@@ -75,6 +80,7 @@ class ReconnectIT {
             assertThat(run.end().get().code()).as(run.end().get().err()).isEqualTo(7);
             assertThat(run.end().get().out()).isEqualTo("before\nafter\n");
             assertThat(run.end().get().err()).containsOnlyOnce("reconnected");
+            assertThat(wait.end().get().err()).contains("reconnected", "job 1 ended FAILED");
             assertThat(logs.end().get().code()).isZero();
             assertThat(logs.end().get().out()).isEqualTo("before\nafter\n");
             assertThat(submit.end().get().code()).isEqualTo(7);

@@ -45,6 +45,7 @@ class RestoreIT {
                     "pools",
                     "services",
                     "power list",
+                    "secret list",
                     "jobs --all -o name");
 
     private static final String QUARANTINED = "\"quarantined\": true";
@@ -166,6 +167,7 @@ class RestoreIT {
         submit(
                 ada,
                 "name: flow, jobs: {prep: {held: true, time: {limit: 1h}, array: 0-1, run: 'true'}, last: {needs: [prep], time: {limit: 1h}, run: echo after}}");
+        run(admin().typing("value"), "secret set hf");
         useNodesAndCredentials();
         return ada;
     }

@@ -89,10 +89,12 @@ class ThreeControllersIT {
         Thread load = Thread.ofVirtual().start(this::submitUntilInterrupted);
         TestWaits.await().alias("the watcher resumes").until(history.get().watcher()::hasResumed);
         LiveProcess killed = leader();
+        assertThat(shell(killed).typing("value").run("secret", "set", "hf").code()).isZero();
         killed.kill();
         submitted(20);
         LiveProcess next = leader();
         assertThat(next).isNotSameAs(killed);
+        assertThat(shell(next).run("secret", "list").out()).containsPattern("hf .* ok");
         killed.restart();
         TestWaits.await().alias("all controllers catch up").until(() -> caughtUp(client));
 

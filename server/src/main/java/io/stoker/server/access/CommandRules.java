@@ -231,11 +231,11 @@ final class CommandRules {
         }
     }
 
-    /// A cluster administrator may delete the secrets of a user who has left.
+    /// A cluster administrator submits under any name, so may also set that name's secrets.
     private static void secret(Identity who, SecretCommand c) {
         require(who, AccessRole.SUBMITTER, "change secrets");
         boolean own = c.owner().equals(who.user()) && who.jobId() == 0;
-        if (!own && !(who.unlimited() && c instanceof SecretCommand.DeleteSecret)) {
+        if (!own && !who.unlimited()) {
             throw new NotAllowedException(
                     "only %s may change this secret, and not from inside a job"
                             .formatted(c.owner()));

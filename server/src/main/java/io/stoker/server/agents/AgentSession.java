@@ -482,7 +482,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
     /// @param resume the parts of the checkpoint that a worker which is started goes on from
     void order(Order order, List<CheckpointPlaces> resume) {
         protocol.ordered(order);
-        send(OrderWire.encode(order, resume, shell.views().access()));
+        send(OrderWire.encode(order, resume, shell.views().access(), endpoint.secrets()));
     }
 
     void send(ToAgent message) {

@@ -9,6 +9,7 @@ import io.stoker.control.Input;
 import io.stoker.control.node.Registration;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.Order;
@@ -45,6 +46,7 @@ import io.stoker.server.trust.Peer;
 import io.stoker.server.trust.Refusals;
 import io.stoker.server.upload.Uploads;
 import io.stoker.server.view.CheckpointCopies;
+import io.stoker.trust.EncryptionKeys;
 import io.stoker.trust.Refusal;
 import io.stoker.trust.UntrustedException;
 import java.util.Comparator;
@@ -58,6 +60,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +73,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     private static final Pattern PORT = Pattern.compile("\\d{1,5}");
 
     private final LiveShell shell;
+    private volatile UnaryOperator<JobSpec> secrets = UnaryOperator.identity();
     private final ScriptCommands scripts;
     private final long heartbeatMillis;
     private final Map<Integer, AgentSession> sessions = new ConcurrentHashMap<>();
@@ -468,5 +472,14 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
 
     private boolean suspended(int nodeId) {
         return shell.views().knownNode(nodeId).filter(SuspendedNode::is).isPresent();
+    }
+
+    /// Lets orders carry users' secrets. Call it before agents connect.
+    public void deliverSecrets(EncryptionKeys keys) {
+        secrets = new SecretDelivery(shell.viewStore(), keys);
+    }
+
+    UnaryOperator<JobSpec> secrets() {
+        return secrets;
     }
 }

@@ -1,6 +1,7 @@
 package io.stoker.server.agents;
 
 import io.stoker.model.Cause;
+import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.WitnessContact;
@@ -15,6 +16,7 @@ import io.stoker.protocol.proto.ToAgent;
 import io.stoker.protocol.proto.Witness;
 import io.stoker.server.view.AccessBook;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /// Orders as agents read them.
 final class OrderWire {
@@ -23,11 +25,15 @@ final class OrderWire {
 
     /// @param resume the parts of the checkpoint that a worker which is started goes on from
     /// @param access signs the token by which such a worker reaches the API
-    static ToAgent encode(Order order, List<CheckpointPlaces> resume, AccessBook access) {
+    static ToAgent encode(
+            Order order,
+            List<CheckpointPlaces> resume,
+            AccessBook access,
+            UnaryOperator<JobSpec> secrets) {
         ToAgent.Builder out = ToAgent.newBuilder();
         switch (order) {
             case Order.StartWorker o -> {
-                StartWorker.Builder start = start(o).addAllResume(resume);
+                StartWorker.Builder start = start(o, secrets.apply(o.spec())).addAllResume(resume);
                 access.jobToken(o.jobId(), o.epoch()).ifPresent(start::setApiToken);
                 out.setStart(start);
             }
@@ -93,13 +99,13 @@ final class OrderWire {
                 .toList();
     }
 
-    private static StartWorker.Builder start(Order.StartWorker o) {
+    private static StartWorker.Builder start(Order.StartWorker o, JobSpec spec) {
         return StartWorker.newBuilder()
                 .setJobId(o.jobId())
                 .setAttempt(o.attempt())
                 .setEpoch(o.epoch())
                 .setAllocation(WordsCodec.encode(o.allocation()))
-                .setSpec(WordsCodec.encode(o.spec()))
+                .setSpec(WordsCodec.encode(spec))
                 .addAllGangNodes(o.gang().nodes())
                 .setMasterAddress(o.gang().masterAddress())
                 .setMasterPort(o.gang().masterPort())

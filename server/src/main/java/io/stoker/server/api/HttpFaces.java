@@ -64,6 +64,7 @@ import io.stoker.server.http.pipeline.OtherControllers;
 import io.stoker.server.listener.HttpListener;
 import io.stoker.server.metrics.Metrics;
 import io.stoker.server.port.Controller;
+import io.stoker.trust.EncryptionKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -200,13 +201,13 @@ public final class HttpFaces implements AutoCloseable {
                         new ClusterRoutes(guarded, cluster, events, config.version()),
                         series,
                         new StateRoutes(guarded, data),
-                        new ControllerRoutes(whole),
+                        new ControllerRoutes(whole, data.map(EncryptionKeys::new)),
                         new MetricsRoutes(whole, metrics),
                         generator,
                         new TokenRoutes(asking, tokens),
                         new OidcUserRoutes(asking),
                         new UserRoutes(asking, new UserGroups(whole)),
-                        new SecretRoutes(asking),
+                        new SecretRoutes(asking, data.map(EncryptionKeys::new)),
                         new SessionRoutes(asking, caller, tokens, codes, config.secureCookies()),
                         new AuditRoutes(audit),
                         new SlurmRoutes(guarded),

@@ -160,6 +160,8 @@ public enum ProblemCode {
             409,
             "The change is not possible",
             "Nothing was changed; `detail` says what is possible."),
+    UNKNOWN_SECRET(404, "No such secret", "`stoker secret list` lists your secrets."),
+    NO_ENCRYPTION_KEY(409, "Secrets cannot be encrypted", "Ask an administrator."),
     UNKNOWN_USER(404, "No such user", "`stoker users` lists the users."),
     TOKEN_REFUSED(
             422, "Such a token cannot be made", "`stoker token create --help` shows the limits."),

@@ -23,6 +23,7 @@ import io.stoker.model.ServiceEvent;
 import io.stoker.model.StateImage;
 import io.stoker.model.Subject;
 import io.stoker.model.User;
+import io.stoker.model.UserSecret;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.history.HistoryReader;
@@ -367,6 +368,11 @@ public final class ViewStore implements Views {
     @Override
     public <T extends Resource> List<T> resources(String kind, Class<T> type) {
         return shown.ofKind(kind).values().stream().map(type::cast).toList();
+    }
+
+    public Optional<UserSecret> secret(String owner, String name) {
+        return Optional.ofNullable(
+                (UserSecret) shown.ofKind(UserSecret.KIND).get(UserSecret.id(owner, name)));
     }
 
     @Override

@@ -95,6 +95,9 @@ final class ApiTour {
                 POST /api/v1/users/ada/disable
                 POST /api/v1/users/ada/enable
                 GET /api/v1/users?q=ada
+                PUT /api/v1/secrets/hf {'value':'hf_123'}
+                GET /api/v1/secrets
+                DELETE /api/v1/secrets/hf
                 GET /api/v1/jobs/1/resource-use
                 GET /api/v1/jobs/1/outputs/list
                 GET /api/v1/jobs/1/outputs/download

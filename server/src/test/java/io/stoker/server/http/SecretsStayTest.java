@@ -9,6 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.Realm;
 import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
@@ -67,6 +68,15 @@ class SecretsStayTest {
             secrets.put("a new token", newToken(door, admin).substring(15));
             secrets.put("the signing key", KEY);
             secrets.put("a variable", IN_ENVIRONMENT);
+            secrets.put("a user's secret", "c4n4ry-own");
+            door.server.cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+            places.put(
+                    "reply",
+                    door.send(ada, "PUT", "/api/v1/secrets/hf", "{\"value\":\"c4n4ry-own\"}")
+                            .body());
+            places.put("own secrets", door.get(ada, "/api/v1/secrets").body());
+            assertThat(places.get("own secrets")).contains("hf");
+            places.put("events", door.get(admin, "/api/v1/events").body());
             long job = use(door, ada, secrets);
 
             places.put("metrics", door.get(admin, "/metrics").body());

@@ -5,17 +5,21 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.stoker.api.explain.WhatIfRequest;
 import io.stoker.api.explain.WhatIfResult;
 import io.stoker.model.StateImage;
+import io.stoker.protocol.files.UploadStore;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.TestWaits;
 import io.stoker.server.api.HttpFaces;
 import io.stoker.server.api.node.FaultInjector;
 import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.metrics.Metrics;
+import io.stoker.trust.EncryptionKeys;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +31,7 @@ public final class TestServer implements AutoCloseable {
     public final TestCluster cluster;
     public final Metrics metrics;
     private final HttpFaces faces;
+    private final Path data;
     private final HttpClient client = HttpClient.newHttpClient();
 
     public TestServer() {
@@ -41,6 +46,8 @@ public final class TestServer implements AutoCloseable {
         this.cluster = cluster;
         this.metrics = Metrics.of(cluster.controller(), "1.2.3");
         try {
+            data = Files.createTempDirectory("stoker-test-server");
+            new EncryptionKeys(data).ensureFile();
             faces =
                     HttpFaces.start(
                             config,
@@ -48,7 +55,11 @@ public final class TestServer implements AutoCloseable {
                             injector,
                             metrics,
                             TestServer::whatIf,
-                            Optional.empty());
+                            Optional.of(
+                                    new UploadStore(
+                                            data.resolve("uploads"),
+                                            UploadStore.Limits.DEFAULT,
+                                            Optional::empty)));
         } catch (IOException failed) {
             throw new AssertionError(failed);
         }
@@ -135,6 +146,13 @@ public final class TestServer implements AutoCloseable {
         faces.close();
         metrics.close();
         cluster.close();
+        try (var files = Files.walk(data)) {
+            for (Path file : files.toList().reversed()) {
+                Files.delete(file);
+            }
+        } catch (IOException failed) {
+            throw new AssertionError(failed);
+        }
     }
 
     /// Stands in for the simulator, which `dist` adds and tests.

@@ -8,6 +8,7 @@ import io.stoker.model.PriorityClass;
 import io.stoker.model.Realm;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.model.TimeRules;
+import io.stoker.model.UserSecret;
 import io.stoker.model.Workload;
 import io.stoker.model.cost.WaitFor;
 import io.stoker.spec.document.BeginTimes;
@@ -34,7 +35,6 @@ final class JobDecoder {
     private static final Map<String, Realm> REALMS = realms();
 
     /// A file of the node, in the folder of the job's user.
-    private static final Pattern SECRET = Pattern.compile("[A-Za-z0-9_@-][A-Za-z0-9._@-]{0,99}");
 
     private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
@@ -298,7 +298,8 @@ final class JobDecoder {
         });
         fields.textMap("secrets")
                 .forEach((name, secret) -> {
-                    if (!VARIABLE.matcher(name).matches() || !SECRET.matcher(secret).matches()) {
+                    if (!VARIABLE.matcher(name).matches()
+                            || !UserSecret.NAME.matcher(secret).matches()) {
                         fields.wrong(
                                 "secrets",
                                 "expected names of variables and of secrets such as {HF_TOKEN: hf}, not their values");

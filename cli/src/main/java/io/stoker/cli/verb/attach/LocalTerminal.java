@@ -79,9 +79,13 @@ final class LocalTerminal implements AutoCloseable {
 
     /// Passes every key on unchanged until [#close], or until this process ends.
     static LocalTerminal raw() throws IOException {
+        return with("raw", "-echo");
+    }
+
+    static LocalTerminal with(String... modes) throws IOException {
         LocalTerminal terminal = new LocalTerminal(stty("-g"));
         Runtime.getRuntime().addShutdownHook(terminal.restore);
-        stty("raw", "-echo");
+        stty(modes);
         return terminal;
     }
 

@@ -129,7 +129,7 @@ public final class ClustersVerb {
         }
     }
 
-    private static String certificates(String name, Session session) {
+    static String certificates(String name, Session session) {
         try {
             ServerTrust.context(session.path(name));
             return TextInput.read(session.path(name), MAX_FILE_BYTES).strip();

@@ -26,11 +26,15 @@ public final class JobWatch {
 
     /// {@return the exit code for the job's end, once it has ended}
     public int waitFor(String id) throws IOException {
+        return exitCode(awaitEnd(id));
+    }
+
+    Job awaitEnd(String id) throws IOException {
         Reconnect reconnect = new Reconnect(client, session);
         while (true) {
             Job job = reconnect.read(() -> client.jobs().get(id)).value();
             if (ended(job)) {
-                return exitCode(job);
+                return job;
             }
             pause();
         }

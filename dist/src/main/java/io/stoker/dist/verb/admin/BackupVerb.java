@@ -12,7 +12,6 @@ import io.stoker.cli.verb.Servers;
 import io.stoker.model.StateImage;
 import io.stoker.model.edge.AtomicFile;
 import io.stoker.raft.Backup;
-import io.stoker.raft.BackupFiles;
 import io.stoker.raft.JournalReplay;
 import io.stoker.raft.api.JournalException;
 import io.stoker.server.api.cluster.BackupParts;
@@ -128,16 +127,16 @@ public final class BackupVerb extends NamedVerb {
                             .formatted(data, data));
         }
         StateImage image = replay.state().image();
-        BackupFiles files = BackupParts.of(data, image, authority);
+        BackupParts.Saved saved = BackupParts.of(data, image, authority);
         try (OutputStream out = new java.io.BufferedOutputStream(Files.newOutputStream(file))) {
             if (history.equals("off")
                     || history.isEmpty() && !Files.exists(data.resolve("history/history.db"))) {
-                Backup.write(image, files, _ -> {}, out);
+                Backup.write(saved.image(), saved.files(), _ -> {}, out);
                 return;
             }
             try (HistoryDump dump =
                     HistoryDump.of(image, HistoryConfig.of(history, data, Long.MAX_VALUE))) {
-                Backup.write(image, files, dump::write, out);
+                Backup.write(saved.image(), saved.files(), dump::write, out);
             } catch (HistoryUnavailableException | IllegalArgumentException refused) {
                 throw new CliFailure(
                         ExitCode.FAILURE,

@@ -21,6 +21,7 @@ import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.raft.Backup;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -418,6 +420,67 @@ class SeveralClustersIT {
 
             assertThat(choice.offers().failures()).containsOnlyKeys("east");
             assertThat(holders("from-java")).containsExactly("west");
+        }
+    }
+
+    @Test
+    void loginStoresOnlyATokenThatWorks() throws IOException {
+        String url = process("west").url();
+        Path stored = folder.resolve("home/.config/stoker/clusters/lab.token");
+        assertThat(shell.typing(token("east")).run("login", url, "--name", "lab").code())
+                .isEqualTo(5);
+        assertThat(stored).doesNotExist();
+        assertThat(shell.run("login", url, token("west")).err())
+                .contains("standard input")
+                .doesNotContain(token("west"));
+
+        shell.typing("\uFEFF" + token("west") + "\r\n");
+        assertThat(shell.run("login", url, "--name", "east").err()).contains("cluster east exists");
+        ok("login " + url + " --name lab");
+        assertThat(Files.getPosixFilePermissions(stored))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        Files.writeString(stored, "expired");
+        assertThat(shell.run("login").out()).contains("The default cluster is lab");
+        ok("jobs");
+    }
+
+    @Test
+    void aBackupGivesItsSecretsAndSigningKeyOnlyWithTheKeyFolder() throws Exception {
+        shell.typing("c4n4ry");
+        ok("secret set hf --cluster east");
+        ok("backup plain --cluster east");
+        ok("backup whole --authority --cluster east");
+        assertThat(Backup.read(folder.resolve("plain")).access().signingKey()).isEmpty();
+        var key = Backup.read(folder.resolve("whole")).access().signingKey().orElseThrow();
+
+        for (boolean withKeys : List.of(true, false)) {
+            Path data = folder.resolve("restored-" + withKeys);
+            ok("restore plain --data-dir " + data);
+            if (withKeys) {
+                Files.copy(
+                        process("east").token().orElseThrow().resolveSibling("ca/secrets.key"),
+                        Files.createDirectory(data.resolve("ca")).resolve("secrets.key"));
+            }
+            try (ClusterProcess restored = start(data, 2, "auto")) {
+                Shell admin =
+                        new Shell(data)
+                                .set("STOKER_SERVER", restored.url())
+                                .set("STOKER_TOKEN", token("east"));
+                assertThat(admin.run("secret", "list").out())
+                        .contains(withKeys ? "ok" : "key lost");
+                Files.writeString(
+                        data.resolve("job.yaml"),
+                        "{retries: 0, secrets: {KEY: hf}, run: echo $KEY}");
+                assertThat(admin.run("submit", "job.yaml", "-f").toString())
+                        .contains(withKeys ? "c4n4ry" : "lacks the key of hf");
+                admin.run("backup", "again", "--authority");
+                assertThat(
+                                Backup.read(data.resolve("again"))
+                                        .access()
+                                        .signingKey()
+                                        .map(key::equals))
+                        .contains(withKeys);
+            }
         }
     }
 }

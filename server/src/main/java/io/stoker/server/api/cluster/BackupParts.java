@@ -1,10 +1,13 @@
 package io.stoker.server.api.cluster;
 
+import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
+import io.stoker.model.edge.SmallFile;
 import io.stoker.protocol.files.UploadStore;
 import io.stoker.raft.Backup;
 import io.stoker.raft.BackupFiles;
 import io.stoker.server.upload.NeededUploads;
+import io.stoker.trust.EncryptionKeys;
 import java.io.IOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
@@ -17,6 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Which files of a controller's data directory a backup takes, and how `backup` and `restore` name
 /// them.
@@ -26,12 +31,17 @@ public final class BackupParts {
     private static final String UPLOADS = "uploads";
     private static final String AUTHORITY = "ca";
 
+    private static final String SIGNING_KEY = "signing-key.encrypted";
+    private static final Logger LOG = LoggerFactory.getLogger(BackupParts.class);
+
     private BackupParts() {}
+
+    /// What a backup holds beside the history.
+    public record Saved(StateImage image, BackupFiles files) {}
 
     /// @param authority whether the keys that admit machines, and the first administrator's token,
     ///   are included
-    public static BackupFiles of(Path data, StateImage image, boolean authority)
-            throws IOException {
+    public static Saved of(Path data, StateImage image, boolean authority) throws IOException {
         // `audit.log` comes first, before it can be rotated.
         var files = new ArrayList<>(filesIn(data.resolve(AUDIT)).reversed());
         if (authority) {
@@ -42,7 +52,35 @@ public final class BackupParts {
         for (UploadStore.Key key : NeededUploads.of(image)) {
             files.addAll(store(data).filesOf(key));
         }
-        return new BackupFiles(data, files);
+        // With the signing key, a reader of the backup could make tokens of any local user or
+        // running job.
+        Optional<SigningKey> key = image.access().signingKey().filter(_ -> !authority);
+        Optional<String> encrypted =
+                key.isPresent()
+                        ? new EncryptionKeys(data).encrypt(SIGNING_KEY, key.get().hex())
+                        : Optional.empty();
+        return new Saved(
+                authority ? image : image.withoutSigningKey(),
+                new BackupFiles(
+                        data,
+                        files,
+                        encrypted.map(text -> Map.of(SIGNING_KEY, text)).orElse(Map.of())));
+    }
+
+    /// {@return the signing key of the backup that a directory was restored from, if its folder
+    /// `ca` decrypts it}
+    public static Optional<SigningKey> restoredSigningKey(Path data) throws IOException {
+        Path file = data.resolve(SIGNING_KEY);
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        Optional<String> key =
+                new EncryptionKeys(data).decrypt(SIGNING_KEY, SmallFile.text(file, 1 << 10));
+        if (key.isEmpty()) {
+            LOG.warn(
+                    "restored without the old folder ca: the API tokens of running jobs are invalid, and users must set their secrets again");
+        }
+        return key.map(SigningKey::new);
     }
 
     private static UploadStore store(Path data) {
@@ -91,7 +129,7 @@ public final class BackupParts {
                 "  authority  "
                         + (bytes(contents, AUTHORITY) > 0
                                 ? "included, with its private key"
-                                : "not included; a cluster with TLS also needs its folder ca, which `backup --authority` adds"));
+                                : "not included; TLS, users' secrets and running jobs' tokens need the folder ca, which `backup --authority` adds"));
     }
 
     private static long bytes(Backup.Contents contents, String folder) {

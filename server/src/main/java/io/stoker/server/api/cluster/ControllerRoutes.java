@@ -21,6 +21,8 @@ import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
 import io.stoker.spec.document.Fields;
+import io.stoker.trust.EncryptionKeys;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +37,10 @@ public final class ControllerRoutes implements ResourceApi {
 
     private final Controller controller;
 
-    public ControllerRoutes(Controller controller) {
+    private final Optional<EncryptionKeys> keys;
+
+    public ControllerRoutes(Controller controller, Optional<EncryptionKeys> keys) {
+        this.keys = keys;
         this.controller = controller;
     }
 
@@ -99,6 +104,7 @@ public final class ControllerRoutes implements ResourceApi {
     private Reply admit(Request request) {
         Newcomer newcomer = Bodies.fields(request, ControllerRoutes::newcomer);
         try {
+            String secretsKey = keys.isPresent() ? keys.get().fileText().orElse(null) : null;
             Admission admission =
                     controller
                             .members()
@@ -121,7 +127,12 @@ public final class ControllerRoutes implements ResourceApi {
                             "Admission",
                             admission.cluster().toString(),
                             admission.seat(),
-                            members));
+                            members,
+                            secretsKey));
+        } catch (IOException damaged) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.NO_ENCRYPTION_KEY, String.valueOf(damaged.getMessage())));
         } catch (JournalException refused) {
             throw refused(refused);
         }

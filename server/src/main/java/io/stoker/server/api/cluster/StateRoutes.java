@@ -54,7 +54,7 @@ public final class StateRoutes implements ResourceApi {
                 Route.get(
                                 "/api/v1/backup",
                                 "cluster",
-                                "A backup of the cluster with all its secrets, for `stoker restore`",
+                                "A backup of the cluster with its jobs' programs and variables, for `stoker restore`",
                                 this::backup)
                         .query("history", "boolean", "false leaves the history out")
                         .query(
@@ -79,13 +79,14 @@ public final class StateRoutes implements ResourceApi {
                 Map.of(),
                 out -> {
                     try {
-                        BackupFiles files =
+                        BackupParts.Saved saved =
                                 data.isEmpty()
-                                        ? BackupFiles.NONE
+                                        ? new BackupParts.Saved(
+                                                image.withoutSigningKey(), BackupFiles.NONE)
                                         : BackupParts.of(data.get(), image, authority);
                         Backup.write(
-                                image,
-                                files,
+                                saved.image(),
+                                saved.files(),
                                 dump.isPresent() ? dump.get()::write : _ -> {},
                                 new BufferedOutputStream(out, 1 << 16));
                     } finally {

@@ -1,0 +1,113 @@
+package io.stoker.cli.verb.job;
+
+import io.stoker.api.job.Job;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.output.Spans;
+import io.stoker.cli.verb.Reconnect;
+import io.stoker.cli.verb.Servers;
+import io.stoker.client.StokerClient;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker wait`: waits for the end of jobs.
+public final class WaitVerb extends NamedVerb {
+
+    private static final long MAX_TIMEOUT_MILLIS = 365 * 86_400_000L;
+
+    public WaitVerb() {
+        super(
+                "wait",
+                Group.JOBS,
+                "Wait for jobs; exit with the code of the first that did not complete.",
+                List.of(
+                        "stoker wait 12 13 && stoker cp 12: results",
+                        "stoker wait 14_7 --timeout 2h"));
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        Options.words(spec, "JOB...", "Ids of jobs, arrays or their tasks.");
+        Options.text(
+                spec, "TIME", "Exit with 124 after this time; the jobs continue.", "--timeout");
+        Options.server(spec);
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws IOException {
+        List<String> ids =
+                arguments.names("job", "expected the id of a job; `stoker jobs` lists them");
+        long timeoutMillis =
+                arguments.text("--timeout").map(WaitVerb::timeoutMillis).orElse(Long.MAX_VALUE);
+        long startNanos = System.nanoTime();
+        StokerClient client = Servers.client(arguments, session);
+        var reconnect = new Reconnect(client, session);
+        // A mistyped id fails now, and not after the jobs before it have ended.
+        Map<String, Job> jobs = new LinkedHashMap<>();
+        ids.forEach(id -> jobs.put(id, reconnect.read(() -> client.jobs().get(id)).value()));
+
+        var watch = new JobWatch(client, session);
+        int firstFailure = ExitCode.OK;
+        for (Map.Entry<String, Job> job : jobs.entrySet()) {
+            long leftMillis = timeoutMillis - (System.nanoTime() - startNanos) / 1_000_000;
+            int code =
+                    watch.exitCode(
+                            JobWatch.ended(job.getValue())
+                                    ? job.getValue()
+                                    : awaitEnd(watch, job.getKey(), leftMillis));
+            if (code == ExitCode.OK) {
+                session.say("job %s completed".formatted(job.getKey()));
+            } else if (firstFailure == ExitCode.OK) {
+                firstFailure = code;
+            }
+        }
+        return firstFailure;
+    }
+
+    /// Polls on another thread, so that the timeout also holds while no controller answers.
+    private static Job awaitEnd(JobWatch watch, String id, long millis) throws IOException {
+        var end = new FutureTask<>(() -> watch.awaitEnd(id));
+        Thread.ofPlatform().daemon().start(end);
+        try {
+            return end.get(millis, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException late) {
+            throw new CliFailure(
+                    ExitCode.TIMEOUT,
+                    "timed out waiting for job %s; it is not cancelled".formatted(id));
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof RuntimeException cause) {
+                throw cause;
+            }
+            throw new IOException(failed);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", stopped);
+        } finally {
+            end.cancel(true);
+        }
+    }
+
+    private static long timeoutMillis(String text) {
+        try {
+            long millis = Spans.millis(text);
+            if (millis >= 0 && millis <= MAX_TIMEOUT_MILLIS) {
+                return millis;
+            }
+        } catch (IllegalArgumentException malformed) {
+            // Reported below.
+        }
+        throw CliFailure.usage(
+                "--timeout: expected a time from 0s to 365d, such as 2h, found " + text);
+    }
+}

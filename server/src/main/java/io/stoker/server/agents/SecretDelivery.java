@@ -1,0 +1,66 @@
+package io.stoker.server.agents;
+
+import io.stoker.model.JobSpec;
+import io.stoker.model.UserSecret;
+import io.stoker.model.feature.JobFeature;
+import io.stoker.server.view.ViewStore;
+import io.stoker.trust.EncryptionKeys;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/// Puts the values of a user's secrets into the order that starts a worker, as plain variables, so
+/// agents of any version pass them on. The node looks for the other names among its files.
+record SecretDelivery(ViewStore views, EncryptionKeys keys) implements UnaryOperator<JobSpec> {
+
+    /// Many variables can name one secret, and an oversized order would close the node's stream.
+    private static final int MAX_CHARS = UserSecret.MAX_CHARS_PER_USER;
+
+    @Override
+    public JobSpec apply(JobSpec job) {
+        if (!JobFeature.SECRETS.usedBy(job)) {
+            return job;
+        }
+        var variables = new TreeMap<>(job.environment());
+        int chars = 0;
+        for (Map.Entry<String, String> entry : job.environment().entrySet()) {
+            String key = entry.getKey();
+            Optional<UserSecret> secret =
+                    key.startsWith(JobSpec.SECRET)
+                            ? views.secret(job.user(), entry.getValue())
+                            : Optional.empty();
+            if (secret.isEmpty()) {
+                continue;
+            }
+            chars += secret.get().sealed().length();
+            if (chars > MAX_CHARS) {
+                return failing(
+                        job,
+                        key,
+                        "expected at most %d KiB of encrypted values in one job; name fewer"
+                                .formatted(MAX_CHARS >> 10));
+            }
+            Optional<String> value =
+                    keys.decrypt(secret.get().subject().id(), secret.get().sealed());
+            if (value.isEmpty()) {
+                return failing(
+                        job,
+                        key,
+                        "the controller lacks the key of %1$s; run `stoker secret set %1$s` again"
+                                .formatted(entry.getValue()));
+            }
+            variables.remove(key);
+            variables.put(key.substring(JobSpec.SECRET.length()), value.get());
+        }
+        return job.withEnvironment(variables);
+    }
+
+    /// A reason is no valid name, so every agent fails the worker and reports the text.
+    private static JobSpec failing(JobSpec job, String key, String reason) {
+        var variables = new TreeMap<>(job.environment());
+        variables.keySet().removeIf(name -> name.startsWith(JobSpec.SECRET));
+        variables.put(key, reason);
+        return job.withEnvironment(variables);
+    }
+}
