@@ -47,7 +47,7 @@ public final class TestServer implements AutoCloseable {
         this.metrics = Metrics.of(cluster.controller(), "1.2.3");
         try {
             data = Files.createTempDirectory("stoker-test-server");
-            new EncryptionKeys(data).ensureFile();
+            new EncryptionKeys(data).store("ab".repeat(32));
             faces =
                     HttpFaces.start(
                             config,
