@@ -67,7 +67,7 @@ class App extends Part {
   render() {
     const { screen, argument, filters } = router.route;
     const known = screenNamed(screen);
-    if (session.needed) return html`<div class="column"><main id="main" tabindex="-1"><sign-in></sign-in></main></div>`;
+    if (session.needed) return html`<main id="main" class="alone" tabindex="-1"><sign-in></sign-in></main>`;
     const cli = known?.cli(argument, filters);
     return html`
       <side-nav .screen=${screen}></side-nav>

@@ -1,7 +1,8 @@
 // The one list of screens. Routing, navigation, keyboard shortcuts and icons are derived from it,
 // so a new screen is a file screens/NAME.js and one line here.
 import { html } from 'lit';
-import { smallFleet } from './core/fleet.js';
+import { simulates, smallFleet } from './core/fleet.js';
+import { seesAll } from './core/roles.js';
 
 /**
  * @typedef {object} Screen
@@ -10,6 +11,7 @@ import { smallFleet } from './core/fleet.js';
  * @property {string} [key] typed after `g`; a screen with a key appears in the navigation
  * @property {string} [help] its label in the keyboard help; the name by default
  * @property {string} [icon] an SVG path on a 16 x 16 grid
+ * @property {() => boolean} [offered] whether the navigation shows it; always by default
  * @property {string} [parent] for a detail screen, the list that the navigation marks
  * @property {(argument: string) => import('lit').TemplateResult} view
  * @property {(argument: string) => string[]} topics the stream topics that it draws
@@ -26,17 +28,20 @@ export const SCREENS = [
   { name: 'job', title: 'Job', parent: 'jobs', view: (id) => html`<job-screen .jobId=${id}></job-screen>`, topics: (id) => [`job:${id}`, 'events'], cli: (id) => `stoker job ${id}` },
   { name: 'submit', title: 'Submit a job', parent: 'jobs', view: () => html`<submit-screen></submit-screen>`, topics: () => [], cli: () => 'stoker submit job.yaml' },
   { name: 'services', title: 'Services', key: 'v', view: () => html`<services-screen></services-screen>`, topics: () => [], cli: (_, { open }) => (/^[\w.-]+$/.test(open ?? '') ? `stoker service show ${open}` : 'stoker services'), icon: 'M2 8h4m0 0l3-4.5h5M6 8h8M6 8l3 4.5h5' },
+  { name: 'schedules', title: 'Schedules', key: 'd', view: () => html`<schedules-screen></schedules-screen>`, topics: () => [], cli: () => 'stoker schedule list', icon: 'M8 14a6 6 0 100-12 6 6 0 000 12zM8 5v3l2 1.5' },
   { name: 'nodes', title: 'Nodes', key: 'n', view: () => html`<nodes-screen></nodes-screen>`, topics: nodes, cli: () => 'stoker nodes', icon: 'M2.5 3h11v4h-11zM2.5 9h11v4h-11zM5 5h.01M5 11h.01' },
   { name: 'gpus', title: 'GPUs', key: 'h', help: 'GPU heatmap', view: () => html`<gpus-screen></gpus-screen>`, topics: () => ['heatmap'], cli: () => 'stoker gpus', icon: 'M4.5 4.5h7v7h-7zM6.5 2v2.5M9.5 2v2.5M6.5 11.5V14M9.5 11.5V14M2 6.5h2.5M2 9.5h2.5M11.5 6.5H14M11.5 9.5H14' },
   { name: 'queues', title: 'Queues', key: 'q', view: () => html`<queues-screen></queues-screen>`, topics: () => [], cli: () => 'stoker queues', icon: 'M2.5 3.5h11M4 8h8M5.5 12.5h5' },
+  { name: 'reservations', title: 'Reservations', key: 'r', view: () => html`<reservations-screen></reservations-screen>`, topics: () => [], cli: () => 'stoker reservation list', icon: 'M2.5 3.5h11v10h-11zM2.5 6.5h11M5.5 2v3M10.5 2v3' },
+  { name: 'users', title: 'Users', key: 'u', view: () => html`<users-screen></users-screen>`, topics: () => [], cli: () => 'stoker users', icon: 'M8 8a2.8 2.8 0 100-5.6A2.8 2.8 0 008 8zM2.5 14a5.5 4 0 0111 0' },
   { name: 'cost', title: 'Cost', key: 'c', view: () => html`<cost-screen></cost-screen>`, topics: () => [], cli: (_, { by }) => `stoker usage --by ${by === 'user' || by === 'gpu-type' ? by : 'queue'}`, icon: 'M8 1.5v13M11 4.5H6.8a1.8 1.8 0 000 3.5h2.4a1.8 1.8 0 010 3.5H4.5' },
-  { name: 'whatif', title: 'What-if', key: 'w', help: 'what-if', view: () => html`<whatif-screen></whatif-screen>`, topics: () => [], cli: () => 'stoker whatif', icon: 'M2 8h4l4-4.5h4M6 8l4 4.5h4M12 1.5l2 2-2 2M12 10.5l2 2-2 2' },
+  { name: 'whatif', title: 'What-if', key: 'w', offered: seesAll, help: 'what-if', view: () => html`<whatif-screen></whatif-screen>`, topics: () => [], cli: () => 'stoker whatif', icon: 'M2 8h4l4-4.5h4M6 8l4 4.5h4M12 1.5l2 2-2 2M12 10.5l2 2-2 2' },
   { name: 'health', title: 'Health', key: 'e', view: () => html`<health-screen></health-screen>`, topics: () => [], cli: (_, { open }) => `stoker health ${/^\w[\w.-]*$/.test(open ?? '') ? open : ''}`.trim(), icon: 'M1.5 8.5h3l2-5 3 9 2-4h3' },
   { name: 'faults', title: 'Faults', key: 'f', view: () => html`<faults-screen></faults-screen>`, topics: () => [...nodes(), 'faults', 'events'], cli: () => 'stoker fault ls', icon: 'M9 1.5L3 9h4.2L6.5 14.5 13 6.5H8.6z' },
-  { name: 'simulator', title: 'Simulator', key: 's', view: () => html`<simulator-screen></simulator-screen>`, topics: () => [...nodes(), 'events'], cli: () => 'stoker sim status', icon: 'M2.5 5h6m3 0h2M2.5 11h2m3 0h6M10 3.5v3M6 9.5v3' },
+  { name: 'simulator', title: 'Simulator', key: 's', offered: simulates, view: () => html`<simulator-screen></simulator-screen>`, topics: () => [...nodes(), 'events'], cli: () => 'stoker sim status', icon: 'M2.5 5h6m3 0h2M2.5 11h2m3 0h6M10 3.5v3M6 9.5v3' },
 ];
 
-export const NAVIGATION = SCREENS.filter((screen) => screen.key);
+export const navigation = () => SCREENS.filter((screen) => screen.key && (screen.offered?.() ?? true));
 
 /** @param {string} name */
 export const screenNamed = (name) => SCREENS.find((screen) => screen.name === name);
@@ -45,10 +50,10 @@ export const screenNamed = (name) => SCREENS.find((screen) => screen.name === na
  * Returns the filters as flags, quoted where a shell would misread a value.
  * @param {Record<string, string>} filters
  */
-function jobsCommand({ state, queue, realm, user, q }) {
+function jobsCommand({ state, queue, realm, user, q, since }) {
   /** @param {string} text */
   const quoted = (text) => (/^[\w./,-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
-  const flags = [['--state', state === 'active' ? '' : state], ['--queue', queue], ['--realm', realm], ['--user', user], ['--grep', q]];
+  const flags = [['--state', state === 'active' ? '' : state], ['--queue', queue], ['--realm', realm], ['--user', user], ['--grep', q], ['--since', since]];
   const words = flags.map(([flag, value]) => (value ? `${flag} ${quoted(value)}` : ''));
   return ['stoker jobs', state ? '' : '--all', ...words].filter(Boolean).join(' ');
 }

@@ -36,7 +36,7 @@ async function send(method, path, body, signal, headers) {
     if (failure.name === 'AbortError') throw failure;
     throw new Problem(0, {
       title: 'The controller does not answer',
-      detail: 'Is `stoker up` still running? The page reconnects by itself.',
+      detail: 'The page reconnects by itself.',
     });
   }
   const text = await response.text();

@@ -10,6 +10,8 @@ const MOST_STREAMED = 64;
 // Whether the whole fleet fits on the stream; not before its size is known.
 export const smallFleet = () => live.cluster !== undefined && live.cluster.nodes.total <= MOST_STREAMED;
 
+export const simulates = () => live.cluster?.nodes.simulated > 0;
+
 export const byId = (a, b) => a.metadata.id - b.metadata.id;
 
 export class Fleet {

@@ -50,6 +50,23 @@ export function clock(millis, withMillis = false) {
   return withMillis ? `${text}.${pad(at.getMilliseconds(), 3)}` : text;
 }
 
+/** Such as "Dec 28 14:05", with the year unless it is this one. @param {number} millis */
+export function dateTime(millis) {
+  if (!millis) return NOTHING;
+  const at = new Date(millis);
+  const year = at.getFullYear() === new Date(now()).getFullYear() ? undefined : 'numeric';
+  return `${at.toLocaleDateString('en-US', { year, month: 'short', day: 'numeric' })} ${clock(millis).slice(0, 5)}`;
+}
+
+/** The time of day, or the date too if it is more than 12 hours away. @param {number} millis */
+export const moment = (millis) => (Math.abs(now() - millis) < 43_200_000 ? clock(millis) : dateTime(millis));
+
+/** @param {number} value */
+export function bytes(value) {
+  if (value < 1024) return `${value} B`;
+  return value < 2 ** 20 ? `${trim(value / 1024)} KiB` : mib(value / 2 ** 20);
+}
+
 // For titles: the full date, so that a relative time never hides the absolute one.
 export function fullTime(millis) {
   return millis ? new Date(millis).toISOString() : '';

@@ -1,12 +1,11 @@
 // Keyboard: two strokes to a screen, one to search or to get help. Never while a person types.
 import { go } from './router.js';
-import { NAVIGATION } from '../screens.js';
+import { navigation } from '../screens.js';
 
-const SCREENS = Object.fromEntries(NAVIGATION.map(({ key, name }) => [key, name]));
 export const keys = new EventTarget();
 
-export const SHORTCUTS = [
-  ...NAVIGATION.map(({ key, name, help = name }) => [`g ${key}`, help]),
+export const shortcuts = () => [
+  ...navigation().map(({ key, name, help = name }) => [`g ${key}`, help]),
   ['/', 'search jobs'], ['j k', 'next and previous row'],
   ['x', 'select the row'], ['Enter', 'open the row'], ['t', 'dark or light'], ['?', 'this help'], ['Esc', 'close'],
 ];
@@ -15,10 +14,11 @@ let waitsUntil = 0;
 
 addEventListener('keydown', (event) => {
   if (event.ctrlKey || event.metaKey || event.altKey || typing(event.target)) return;
-  if (Date.now() < waitsUntil && SCREENS[event.key]) {
+  const screen = navigation().find(({ key }) => key === event.key);
+  if (Date.now() < waitsUntil && screen) {
     waitsUntil = 0;
     event.preventDefault();
-    go(SCREENS[event.key]);
+    go(screen.name);
     return;
   }
   waitsUntil = event.key === 'g' ? Date.now() + 1_200 : 0;

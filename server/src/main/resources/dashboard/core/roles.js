@@ -1,7 +1,7 @@
 // What the signed-in role may do. The server decides; this only hides what it would refuse.
 import { session } from './session.js';
 
-/** @typedef {{user: string | null, role: string, queues: string[]}} Identity */
+/** @typedef {{user: string | null, role: string, queues: string[], token: string | null}} Identity */
 
 const ROLES = ['viewer', 'submitter', 'operator', 'admin'];
 const USER_KEY = 'stoker-user';
@@ -14,8 +14,11 @@ const atLeast = (role) => ROLES.indexOf(who()?.role ?? '') >= ROLES.indexOf(role
 /** Whether the caller is bound to no queues. */
 export const seesAll = () => who()?.queues.length === 0;
 
+/** @param {string} queue @param {string} parent */
+export const within = (queue, parent) => queue === parent || queue.startsWith(`${parent}/`);
+
 /** @param {string} queue */
-export const mayUse = (queue) => seesAll() || (who()?.queues ?? []).some((own) => queue === own || queue.startsWith(`${own}/`));
+export const mayUse = (queue) => seesAll() || (who()?.queues ?? []).some((own) => within(queue, own));
 
 export const maySubmit = () => atLeast('submitter');
 
@@ -24,11 +27,24 @@ export const mayOperate = () => atLeast('operator') && seesAll();
 /** @param {string} queue */
 export const mayPause = (queue) => atLeast('operator') && mayUse(queue);
 
+export const mayAdminister = () => atLeast('admin') && seesAll();
+
+/** @param {{user: string, queue: string}} spec */
+export const mayReadLog = ({ user, queue }) => mayUse(queue) && (atLeast('operator') || user === who()?.user);
+
 /** @param {{user: string, queue: string}} spec of a job, or of a service's replicas */
-export const mayChange = ({ user, queue }) => maySubmit() && mayUse(queue) && (atLeast('operator') || user === who()?.user);
+export const mayChange = (spec) => maySubmit() && mayReadLog(spec);
+
+/** @param {{user: string, queue: string}} spec */
+export const mayReadFiles = (spec) => mayChange(spec) && (mayAdminister() || spec.user === who()?.user);
 
 /** @param {{spec: {user: string, queue: string}, status: {heldBy: string | null}}} job */
 export const mayRelease = ({ spec, status }) => mayChange(spec) && (atLeast('operator') || status.heldBy === who()?.user);
+
+/** @param {{user: string, role: string, queues: string[]}} token */
+export const mayRevoke = ({ user, role, queues }) => atLeast(user === who()?.user ? role : 'admin') && (queues.length ? queues.every(mayUse) : seesAll());
+
+export const myToken = () => who()?.token;
 
 /** Whether the server knows no user, as in the demo; the visitor then chooses a name. */
 export const anonymous = () => !who()?.user;

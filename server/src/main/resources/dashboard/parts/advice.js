@@ -1,6 +1,6 @@
 // When a job will start, which jobs are in its way, and what would let it start sooner.
 import { html, nothing } from 'lit';
-import { clock, duration, now } from '../core/format.js';
+import { moment, duration, now } from '../core/format.js';
 import { link } from '../core/router.js';
 
 /**
@@ -15,9 +15,9 @@ const fromNow = (time) => (time ? `in ${duration((Date.parse(time) - now()) / 10
 
 /** @param {Start} start */
 const expectedStart = ({ p10, p50, p90, basis, ageSeconds }) => html`<h3>Expected start</h3>
-  <p data-estimate><b>${fromNow(p50)}</b>${p50 ? html`, at ${clock(Math.max(now(), Date.parse(p50)))}
+  <p data-estimate><b>${fromNow(p50)}</b>${p50 ? html`, at ${moment(Math.max(now(), Date.parse(p50)))}
     <span class="muted">(P10 ${fromNow(p10)}, P90 ${fromNow(p90)})</span>` : nothing}</p>
-  <p class="faint">Forecast made ${duration(ageSeconds)} ago; ${basis}</p>`;
+  <details class="faint"><summary>Forecast made ${duration(ageSeconds)} ago</summary>${basis}</details>`;
 
 /** @param {Blocker[]} blockers */
 const blockerTable = (blockers) => html`<h3>Blocked by</h3><div class="table-wrap capped"><table data-blockers>

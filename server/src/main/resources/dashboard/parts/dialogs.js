@@ -1,6 +1,6 @@
 import { Part, html } from '../core/part.js';
 import { says } from '../core/says.js';
-import { keys, SHORTCUTS } from '../core/keys.js';
+import { keys, shortcuts } from '../core/keys.js';
 
 const TOAST_MILLIS = 5_000;
 
@@ -54,7 +54,7 @@ class DialogHost extends Part {
   helping() {
     return html`<dialog aria-labelledby="keys" @close=${() => { this.help = false; }}>
       <h2 id="keys">Keyboard</h2>
-      <dl class="shortcuts">${SHORTCUTS.map(([stroke, what]) => html`
+      <dl class="shortcuts">${shortcuts().map(([stroke, what]) => html`
         <dt>${stroke.split(' ').map((k) => html`<kbd>${k}</kbd> `)}</dt><dd>${what}</dd>`)}</dl>
       <div class="actions"><button autofocus @click=${() => { this.help = false; }}>Close</button></div></dialog>`;
   }

@@ -1,12 +1,12 @@
 import { Part, html } from '../core/part.js';
-import { clock, duration, now } from '../core/format.js';
+import { clock, dateTime, duration, now } from '../core/format.js';
 import { faultKind } from '../core/states.js';
 
 const LABEL = 104;
 const LANE = 26;
 const MOST_LANES = 24;
 const MAX_TICKS = 6;
-const TICK_PIXELS = 130;
+const TICK_PIXELS = 170;
 
 // Faults over time: one lane a node, a bar from report to recovery, a tick where it recovered.
 class FaultLanes extends Part {
@@ -40,7 +40,7 @@ class FaultLanes extends Part {
     return html`<div class="lanes" role="img" aria-label=${`${shown.length} faults on ${lanes.length} nodes in the last ${this.minutes} minutes`}>
       ${Array.from({ length: ticks }, (_, i) => {
         const at = from + ((to - from) * i) / (ticks - 1);
-        return html`<span class="lane-tick faint" data-edge=${i === 0 ? 'first' : i === ticks - 1 ? 'last' : 'inner'} .style=${`left:${x(at)}px`}>${clock(at)}</span>`;
+        return html`<span class="lane-tick faint" data-edge=${i === 0 ? 'first' : i === ticks - 1 ? 'last' : 'inner'} .style=${`left:${x(at)}px`}>${this.minutes > 60 ? dateTime(at) : clock(at)}</span>`;
       })}
       ${lanes.map((node) => html`<div class="lane" .style=${`height:${LANE}px`}><span class="mono muted clip-text">${node}</span>
         ${shown.filter((f) => f.spec.node === node).map((f) => this.bar(f, x, to))}</div>`)}
@@ -52,7 +52,7 @@ class FaultLanes extends Part {
     const opened = Date.parse(status.openedAt);
     const closed = status.closedAt ? Date.parse(status.closedAt) : to;
     const left = x(opened);
-    const title = `${faultKind(spec.kind)} on ${spec.node}${spec.gpu === null ? '' : ` GPU ${spec.gpu}`}${spec.injected ? ', injected' : ''}: ${spec.message} · ${clock(opened)} · ${
+    const title = `${faultKind(spec.kind)} on ${spec.node}${spec.gpu === null ? '' : ` GPU ${spec.gpu}`}${spec.injected ? ', injected' : ''}: ${spec.message} · ${dateTime(opened)} · ${
       status.closedAt ? `recovered after ${duration((closed - opened) / 1000)}` : `open for ${duration((to - opened) / 1000)}`}`;
     return html`<i class=${`fault-bar ${status.closedAt ? 'over' : 'open'} ${spec.injected ? 'injected' : ''}`} data-kind=${spec.kind} title=${title}
       .style=${`left:${left}px;width:${Math.max(4, x(closed) - left)}px`}></i>`;

@@ -3,11 +3,11 @@ import { html } from '../core/part.js';
 import { link } from '../core/router.js';
 import { gpuState } from '../core/states.js';
 import { percent, mib, trim, watts } from '../core/format.js';
-import { realmMark, virtualMark } from './marks.js';
+import { realmMark } from './marks.js';
 
 export function gpuTable(gpus, withNode = false) {
   return html`<div class="table-wrap"><table><thead><tr>${withNode ? html`<th>Node</th>` : ''}<th class="num">GPU</th><th>Type</th><th>State</th>
-    <th class="num">Held</th><th class="num">Load</th><th class="num">Memory</th><th class="num">Temp</th><th class="num">Power</th><th class="num">Xid</th><th>Job</th><th>Kind</th></tr></thead>
+    <th class="num">Held</th><th class="num">Load</th><th class="num">Memory</th><th class="num">Temp</th><th class="num">Power</th><th class="num">Xid</th><th>Job</th><th></th></tr></thead>
     <tbody>${gpus.map((g) => gpuRow(g, withNode))}</tbody></table></div>`;
 }
 
@@ -23,5 +23,5 @@ function gpuRow(gpu, withNode) {
     <td class="num">${t?.temperatureCelsius != null ? `${trim(t.temperatureCelsius, 0)} °C` : '–'}</td><td class="num">${watts(t?.powerWatts)}</td>
     <td class="num">${t?.xid || '–'}</td>
     <td class="clip">${gpu.jobs.map((j) => html`<a class="job-chip" href=${link('job', j.id)}>${j.id} ${j.name}</a> `)}</td>
-    <td>${realmMark(gpu.realm)} ${gpu.virtual && gpu.realm === 'real' ? virtualMark() : ''}</td></tr>`;
+    <td>${realmMark(gpu.realm, gpu.virtual)}</td></tr>`;
 }

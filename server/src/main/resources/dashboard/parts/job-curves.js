@@ -17,12 +17,7 @@ class JobCurves extends Part {
     this.series = new Fresh(this, (signal) => get(`/api/v1/jobs/${this.jobId}/series`, signal), EVERY_MILLIS);
   }
 
-  willUpdate(changed) {
-    if (changed.has('jobId') && changed.get('jobId') !== undefined) {
-      this.chosen = undefined;
-      this.series.value = undefined;
-      this.series.refresh();
-    }
+  willUpdate() {
     this.curves = new Map((this.series.value?.items ?? []).map((one) => [one.name,
       one.points.map((p) => ({ x: Date.parse(p.at), y: p.value ?? NaN }))]));
     // Who tells steps but no throughput still has one.

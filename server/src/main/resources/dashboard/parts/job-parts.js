@@ -14,8 +14,8 @@ export function attemptsTable(attempts) {
       <td class="num">${a.number}</td><td>${clockMark(time(a.placedAt))}</td>
       <td class="num">${a.startedAt ? between(time(a.startedAt), time(a.endedAt)) : '–'}</td>
       <td class="mono clip">${a.nodes.slice(0, 6).join(' ')}${a.nodes.length > 6 ? ` +${a.nodes.length - 6}` : ''}</td>
-      <td>${a.endedAt ? words(a.cause) : html`<span class="muted">lives</span>`}</td>
-      <td class="clip muted" title=${a.message}>${a.message}</td></tr>`)}</tbody></table>`;
+      <td>${a.endedAt ? words(a.cause) : html`<span class="muted">running</span>`}</td>
+      <td class="muted">${a.message}</td></tr>`)}</tbody></table>`;
 }
 
 export function workersTable(workers) {
@@ -39,7 +39,7 @@ export function timeline(job) {
       const start = at(time(a.placedAt));
       const end = at(time(a.endedAt) || to);
       const tone = !a.endedAt ? 'running' : a.cause === 'SUCCESS' ? 'good' : a.cause === 'CANCELLED' || a.cause === 'REQUEUED' ? 'idle' : 'danger';
-      return html`<i data-tone=${tone} title=${`attempt ${a.number}: ${words(a.cause) || 'lives'}`}
+      return html`<i data-tone=${tone} title=${`attempt ${a.number}: ${words(a.cause) || 'running'}`}
         .style=${`--from:${start}%;--w:${Math.max(.6, end - start)}%`}></i>`;
     })}</div><div class="row faint"><span>${clockMark(from)}</span><span class="grow"></span><span>${duration(span / 1000)}</span></div>`;
 }

@@ -4,7 +4,7 @@ import { link } from '../core/router.js';
 import { isLive } from '../core/states.js';
 import { count, duration } from '../core/format.js';
 import { icon } from './icons.js';
-import { jobMark, realmMark, virtualMark, whyMark } from './marks.js';
+import { dateMark, jobMark, realmMark, whyMark } from './marks.js';
 import { mayChange, mayRelease } from '../core/roles.js';
 
 export const COLUMNS = [
@@ -12,12 +12,13 @@ export const COLUMNS = [
   { label: 'User', sort: 'spec.user' }, { label: 'Queue', sort: 'spec.queue' }, { label: 'State', sort: 'status.state' },
   { label: 'Wait', sort: 'status.waitSeconds', num: true }, { label: 'Run', sort: 'status.runSeconds', num: true },
   { label: 'Request' }, { label: 'Prio', sort: 'spec.priority', num: true },
-  { label: 'Nodes, or why it waits' }, { label: 'Realm' }, { label: '' },
+  { label: 'Nodes, or why it waits' }, { label: 'Submitted', sort: 'status.submittedAt' }, { label: '' },
 ];
 
 export function jobRow(job, { picked, at, pick, act }) {
   const { metadata, spec, status } = job;
   const id = metadata.id;
+  const reason = status.reason?.message ?? status.message;
   return html`<tr class=${at ? 'cursor' : ''} aria-selected=${picked ? 'true' : 'false'} data-job=${id}>
     <td>${mayChange(spec) ? html`<input type="checkbox" .checked=${picked} @change=${pick} aria-label=${`select job ${id}`}>` : ''}</td>
     <td class="num mono"><a href=${link('job', id)}>${metadata.task?.name ?? id}</a></td>
@@ -30,9 +31,10 @@ export function jobRow(job, { picked, at, pick, act }) {
     <td class="num">${duration(status.startedAt && status.attempt ? status.runSeconds : null)}</td>
     <td class="mono">${status.request}</td>
     <td class="num muted">${spec.priority}</td>
-    <td class="clip wide">${status.tasks ? taskCounts(job) : where(status)}</td>
-    <td>${realmMark(spec.realm)}${status.virtual && spec.realm === 'real' ? html` ${virtualMark()}` : ''}</td>
-    <td class="row-actions">${actions(job, act)}</td></tr>`;
+    <td class="clip wide">${realmMark(spec.realm)} ${status.tasks ? taskCounts(job) : where(status)}</td>
+    <td class="muted">${dateMark(status.submittedAt)}</td>
+    <td class="row-actions">${actions(job, act)}</td></tr>
+    ${reason ? html`<tr class="reason"><td colspan="2"></td><td class="muted" colspan=${COLUMNS.length - 1}>${reason}</td></tr>` : ''}`;
 }
 
 // An array's tasks by state, as a link to the list of them.
@@ -44,8 +46,7 @@ export function taskCounts({ metadata, status: { tasks } }) {
 }
 
 function where(status) {
-  if (status.reason) return html`${whyMark(status.reason)} <span class="muted" title=${status.reason.message}>${status.reason.message}</span>`;
-  if (status.message) return html`<span class="muted" title=${status.message}>${status.message}</span>`;
+  if (status.reason) return whyMark(status.reason);
   const more = status.nodeCount - Math.min(3, status.nodes.length);
   return html`<span class="mono muted">${status.nodes.slice(0, 3).join(' ')}${more > 0 ? ` +${more}` : ''}</span>${
     status.cause && status.cause !== 'SUCCESS' ? html` <span class="faint">${status.cause.toLowerCase().replaceAll('_', ' ')}</span>` : ''}`;

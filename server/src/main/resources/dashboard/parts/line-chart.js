@@ -1,7 +1,7 @@
 import { Part, html } from '../core/part.js';
 import { live } from '../core/live.js';
 import { keepLoaded, points, rangeMinutes } from '../core/history.js';
-import { clock, now } from '../core/format.js';
+import { moment, now } from '../core/format.js';
 import { seesAll } from '../core/roles.js';
 
 const CHART_FILE = '/webjars/chart.js/4.4.3/dist/chart.umd.js';
@@ -94,13 +94,13 @@ class LineChart extends Part {
         tooltip: {
           animation: false, backgroundColor: colour('raised'), titleColor: colour('text'), bodyColor: colour('text'),
           borderColor: colour('line-strong'), borderWidth: 1, titleFont: font, bodyFont: font, boxWidth: 8, boxHeight: 8,
-          callbacks: { title: (items) => clock(items[0]?.parsed.x), label: (i) => ` ${i.dataset.label} ${format(i.parsed.y)}` },
+          callbacks: { title: (items) => moment(items[0]?.parsed.x), label: (i) => ` ${i.dataset.label} ${format(i.parsed.y)}` },
         },
       },
       scales: {
-        x: { type: 'linear', grid: { display: false }, border: { color: colour('line') }, ticks: { color: colour('faint'), font, maxTicksLimit: 6, maxRotation: 0, align: 'inner', callback: (v) => clock(v) } },
+        x: { type: 'linear', grid: { display: false }, border: { color: colour('line') }, ticks: { color: colour('faint'), font, maxTicksLimit: 6, maxRotation: 0, autoSkipPadding: 36, align: 'inner', callback: (v) => moment(v) } },
         y: {
-          min: this.whole ? undefined : 0, max: this.ratio ? 1 : undefined, suggestedMax: this.ratio ? 1 : this.whole ? undefined : 4, border: { display: false },
+          min: this.whole && !this.series[0].fill ? undefined : 0, max: this.ratio ? 1 : undefined, suggestedMax: this.ratio ? 1 : this.whole ? undefined : 4, border: { display: false },
           grid: { color: colour('line') }, ticks: { color: colour('faint'), font, maxTicksLimit: 5, precision: this.ratio || this.whole ? undefined : 0, callback: format },
         },
       },

@@ -2,7 +2,8 @@
 // a table holds hundreds of them.
 import { html, svg, nothing } from '../core/part.js';
 import { jobState, nodeState } from '../core/states.js';
-import { ago, clock, fullTime } from '../core/format.js';
+import { ago, dateTime, fullTime, moment } from '../core/format.js';
+import { simulates } from '../core/fleet.js';
 
 const dot = (look) => html`<span class="state" data-tone=${look.tone} data-shape=${look.shape}><i></i>${look.word}</span>`;
 
@@ -13,18 +14,20 @@ export const nodeMark = (node) => dot(nodeState(node.status.display));
 const isSimulated = (realm) => String(realm).toLowerCase() === 'simulated';
 
 // Everything that is not real says so.
-export const realmMark = (realm) => isSimulated(realm)
-  ? html`<span class="badge simulated" title="exists only in the simulator">simulated</span>`
-  : html`<span class="badge real" title="real machines, real processes">real</span>`;
-
-export const virtualMark = () => html`<span class="badge virtual" title="a slot without hardware behind it">virtual</span>`;
+export function realmMark(realm, virtual = false) {
+  if (isSimulated(realm)) return html`<span class="badge simulated" title="exists only in the simulator">simulated</span>`;
+  if (virtual) return html`<span class="badge virtual" title="a slot without hardware behind it">virtual</span>`;
+  return simulates() ? html`<span class="badge real" title="real machines, real processes">real</span>` : nothing;
+}
 
 export const whyMark = (reason) => reason
   ? html`<span class="badge why" title=${reason.message ?? ''}>${reason.code}</span>`
   : nothing;
 
 export const agoMark = (millis) => html`<time title=${fullTime(millis)}>${ago(millis)}</time>`;
-export const clockMark = (millis) => html`<time title=${`${fullTime(millis)} · ${ago(millis)}`}>${clock(millis)}</time>`;
+export const clockMark = (millis) => html`<time title=${`${fullTime(millis)} · ${ago(millis)}`}>${moment(millis)}</time>`;
+/** @param {?string} time */
+export const dateMark = (time) => html`<time class="date" title=${time ?? ''}>${dateTime(Date.parse(time))}</time>`;
 
 export const bar = (ratio, tone, label) => html`<div class="bar" data-tone=${tone ?? nothing}
   role="img" aria-label=${label ?? `${Math.round((ratio ?? 0) * 100)}%`}><i .style=${`--w:${Math.max(0, Math.min(100, (ratio ?? 0) * 100))}%`}></i></div>`;

@@ -2,7 +2,7 @@ import { Part, html } from '../core/part.js';
 import { link } from '../core/router.js';
 import { cellAt } from '../core/cells.js';
 import { trim, watts, between } from '../core/format.js';
-import { nodeMark, realmMark, virtualMark } from './marks.js';
+import { nodeMark, realmMark } from './marks.js';
 
 const SHOWN_JOBS = 3;
 
@@ -20,7 +20,7 @@ class NodeCard extends Part {
       </header>
       ${this.meters()}
       <footer>${this.foot(status)}<span class="grow"></span>
-        ${status.gpus.virtual && spec.realm === 'real' ? virtualMark() : ''}${realmMark(spec.realm)}</footer>
+        ${realmMark(spec.realm, status.gpus.virtual)}</footer>
     </article>`;
   }
 

@@ -2,6 +2,7 @@
 import { html } from 'lit';
 import { RANGES, rangeMinutes } from '../core/history.js';
 import { refine } from '../core/router.js';
+import { simulates } from '../core/fleet.js';
 
 /**
  * @param {string} label
@@ -13,3 +14,15 @@ export const segments = (label, filter, choices, chosen) => html`<div class="seg
   type="button" aria-pressed=${value === chosen ? 'true' : 'false'} @click=${() => refine({ [filter]: value })}>${text}</button>`)}</div>`;
 
 export const timeRange = () => segments('Time range', 'range', RANGES, rangeMinutes());
+
+/**
+ * @param {string} label
+ * @param {string} filter
+ * @param {string[][]} choices value and text
+ */
+export const dropdown = (label, filter, choices, chosen = '') => html`<select aria-label=${label}
+  @change=${(/** @type {{target: HTMLSelectElement}} */ event) => refine({ [filter]: event.target.value })}>
+  ${choices.map(([value, text]) => html`<option value=${value} .selected=${value === chosen}>${text}</option>`)}</select>`;
+
+export const realmFilter = (chosen = '') => (simulates() || chosen
+  ? dropdown('Realm', 'realm', [['', 'Real and simulated'], ['real', 'Real only'], ['simulated', 'Simulated only']], chosen) : '');

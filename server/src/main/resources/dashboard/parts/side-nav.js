@@ -1,7 +1,8 @@
 import { Part, Watch, html, nothing } from '../core/part.js';
 import { live } from '../core/live.js';
 import { icon, brandMark } from './icons.js';
-import { NAVIGATION, screenNamed } from '../screens.js';
+import { navigation, screenNamed } from '../screens.js';
+import { seesAll } from '../core/roles.js';
 
 // The way to every screen, with the counts that call for attention.
 class SideNav extends Part {
@@ -21,13 +22,13 @@ class SideNav extends Part {
     const at = screenNamed(this.screen)?.parent ?? this.screen;
     return html`
       <a class="brand" href="#/overview" aria-label="Stoker, overview">${brandMark()}<b>Stoker</b></a>
-      <nav aria-label="Screens">${NAVIGATION.map(({ name, title, key }) => html`
+      <nav aria-label="Screens">${navigation().map(({ name, title, key }) => html`
         <a class="nav-link" href=${`#/${name}`} title=${`${title} (g ${key})`}
           aria-current=${at === name ? 'page' : nothing}>${icon(name)}<span>${title}</span>${this.badge(name)}</a>`)}
       </nav>
       <div class="nav-foot">
         <span>${live.cluster ? `v${live.cluster.version}` : ''}</span>
-        <a href="/docs">API</a><a href="/metrics">Metrics</a>
+        <a href="/docs">API</a>${seesAll() ? html`<a href="/metrics">Metrics</a>` : ''}
       </div>`;
   }
 

@@ -45,14 +45,15 @@ class TopBar extends Part {
       <button class="plain theme-toggle" @click=${() => globalThis.stokerTheme.toggle()}
         aria-label=${dark ? 'Switch to the light theme' : 'Switch to the dark theme'} title="Theme (t)">${icon(dark ? 'sun' : 'moon')}</button>
       <button class="plain" @click=${() => keys.dispatchEvent(new Event('help'))} aria-label="Keyboard help" title="Help (?)">${icon('help')}</button>
-      ${session.who?.token ? html`<button class="plain" @click=${signOut} title="Sign out (${session.who.role})">${session.who.user}</button>` : ''}`;
+      ${session.who?.token ? html`<a class="name" href="#/users">${session.who.user}</a>
+        <button class="small" @click=${signOut} title="Sign out (${session.who.role})">Sign out</button>` : ''}`;
   }
 
   fleet() {
     const nodes = live.cluster?.nodes;
     if (!nodes) return '';
     return html`
-      ${nodes.real ? html`<span class="badge real">${nodes.real} real ${nodes.real === 1 ? 'node' : 'nodes'}</span>` : ''}
+      ${nodes.real ? html`<span class="badge">${nodes.real}${nodes.simulated ? ' real' : ''} ${nodes.real === 1 ? 'node' : 'nodes'}</span>` : ''}
       ${nodes.simulated ? html`<span class="badge simulated">${nodes.simulated} simulated ${nodes.simulated === 1 ? 'node' : 'nodes'}</span>` : ''}
       ${this.controllers()}
       ${live.cluster.ready ? '' : html`<span class="badge why">not ready</span>`}`;

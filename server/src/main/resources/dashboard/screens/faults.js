@@ -7,11 +7,12 @@ import { count, duration, now } from '../core/format.js';
 import { faultKind } from '../core/states.js';
 import { clockMark, empty, problemMark } from '../parts/marks.js';
 import { mayOperate } from '../core/roles.js';
+import { simulates } from '../core/fleet.js';
 import '../parts/fault-lanes.js';
 import '../parts/fault-form.js';
 import '../parts/event-list.js';
 
-const WINDOWS = [[5, '5 min'], [15, '15 min'], [60, '1 h']];
+const WINDOWS = [[5, '5 min'], [15, '15 min'], [60, '1 h'], [1_440, '24 h'], [10_080, '7 d'], [43_200, '30 d']];
 const MOST_ROWS = 100;
 const INFRASTRUCTURE = new Set(['NODE', 'GPU', 'NETWORK']);
 
@@ -33,7 +34,7 @@ class FaultsScreen extends Part {
   }
 
   render() {
-    const minutes = Number(router.route.filters.minutes) || 15;
+    const minutes = Number(router.route.filters.minutes) || (simulates() ? 15 : 1_440);
     const faults = [...live.faults.values()].sort((a, b) => b.metadata.id - a.metadata.id);
     const after = now() - minutes * 60_000;
     const inside = faults.filter((f) => !f.status.closedAt || Date.parse(f.status.closedAt) > after);
@@ -44,14 +45,14 @@ class FaultsScreen extends Part {
       ${problemMark(this.past.problem)}
       <div class="stack">
         <section class="panel"><header><h2>Timeline</h2><span class="grow"></span>
-          <span class="lane-key"><i class="fault-bar open"></i>open <i class="fault-bar over"></i>recovered <i class="fault-bar over injected"></i>injected</span></header>
+          <span class="lane-key"><i class="fault-bar open"></i>open <i class="fault-bar over"></i>recovered ${simulates() ? html`<i class="fault-bar over injected"></i>injected` : ''}</span></header>
           <div class="body"><fault-lanes .faults=${faults} .minutes=${minutes}></fault-lanes></div></section>
-        ${mayOperate() ? html`<section class="panel"><header><h2>Inject a fault</h2><span class="badge simulated">simulated nodes only</span></header>
+        ${mayOperate() && simulates() ? html`<section class="panel"><header><h2>Inject a fault</h2><span class="badge simulated">simulated nodes only</span></header>
           <div class="body"><fault-form></fault-form></div></section>` : ''}
         <div class="halves">
           <section class="panel"><header><h2>Faults</h2><span class="grow"></span><span>${count(faults.length)}</span></header>
             <div class="body flush">${faults.length ? html`<div class="table-wrap capped tall">${this.table(faults.slice(0, MOST_ROWS))}</div>`
-              : empty('No faults yet', html`Inject a fault above; <code>stoker demo</code> breaks nodes by itself.`)}</div></section>
+              : empty('No faults yet', 'Failures of nodes, GPUs and networks appear here.')}</div></section>
           <section class="panel"><header><h2>What followed</h2></header>
             <div class="body capped tall"><event-list .events=${live.events.filter(followed)} most="100"></event-list></div></section>
         </div></div>`;

@@ -5,11 +5,16 @@ import { onJobs } from '../core/actions.js';
 import { link } from '../core/router.js';
 import { isLive } from '../core/states.js';
 import { dollars, duration, gpusOfMilli, mib, plural, trim } from '../core/format.js';
-import { agoMark, clockMark, jobMark, problemMark, realmMark, virtualMark, whyMark } from '../parts/marks.js';
+import { clockMark, dateMark, jobMark, problemMark, realmMark, whyMark } from '../parts/marks.js';
 import { attemptsTable, workersTable, timeline } from '../parts/job-parts.js';
 import { advice } from '../parts/advice.js';
 import { taskCounts } from '../parts/job-row.js';
-import { mayChange, mayRelease } from '../core/roles.js';
+import { mayChange, mayReadFiles, mayReadLog, mayRelease } from '../core/roles.js';
+import { priorityName } from '../core/admission.js';
+import { keyed } from 'lit/directives/keyed.js';
+import '../parts/job-outputs.js';
+import '../parts/job-update.js';
+import '../parts/job-use.js';
 import '../parts/log-view.js';
 import '../parts/job-curves.js';
 import '../parts/event-list.js';
@@ -54,10 +59,13 @@ class JobScreen extends Part {
         : html`<div class="empty">Reading job ${this.jobId}…</div>`;
     }
     const { status } = job;
-    return html`${this.head(job)}
+    const ran = job.spec.realm === 'real' && status.attempts?.length > 0;
+    // Keyed, so that no part keeps the state of the job before.
+    return keyed(job.metadata.id, html`${this.head(job)}
       <div class="job">
         <div class="stack">
           ${this.summary(job)}
+          ${ran ? html`<job-use .job=${job}></job-use>` : ''}
           ${status.progress ? html`<section class="panel"><header><h2>Progress</h2></header><div class="body">
             <job-curves .jobId=${job.metadata.id} .progress=${status.progress}></job-curves></div></section>` : ''}
           ${status.attempts?.length ? html`<section class="panel"><header><h2>Attempts</h2><span class="grow"></span><span>${status.requeues ? plural(status.requeues, 'requeue') : ''}</span></header>
@@ -67,13 +75,19 @@ class JobScreen extends Part {
         </div>
         <div class="stack">
           ${this.whyPanel(job)}
-          <section class="panel"><header><h2>Output</h2></header><div class="body">${job.spec.realm === 'simulated'
-            ? html`<p class="muted">A simulated worker runs no program, so it writes nothing.</p>` : status.attempt
-            ? html`<log-view .jobId=${job.metadata.id} .ranks=${job.spec.workers} .attempt=${status.attempt} .live=${isLive(status.state)}></log-view>`
-            : html`<p class="muted">It has not run yet. Its output appears here line by line.</p>`}</div></section>
+          ${isLive(status.state) && mayChange(job.spec) ? html`<job-update .job=${job}></job-update>` : ''}
+          <section class="panel"><header><h2>Log</h2></header><div class="body">${this.log(job, ran)}</div></section>
+          ${ran && mayReadFiles(job.spec) ? html`<job-outputs .job=${job}></job-outputs>` : ''}
           <section class="panel"><header><h2>Events</h2></header><div class="body capped"><event-list .events=${this.past.value} most="200"></event-list></div></section>
         </div>
-      </div>`;
+      </div>`);
+  }
+
+  log({ metadata, spec, status }, ran) {
+    if (spec.realm === 'simulated') return html`<p class="muted">A simulated worker runs no program, so it writes nothing.</p>`;
+    if (!mayReadLog(spec)) return html`<p class="muted">Only ${spec.user} and operators may read this log.</p>`;
+    if (!ran) return html`<p class="muted">${status.tasks ? 'Each task has its own log.' : 'It has not run yet.'}</p>`;
+    return html`<log-view .jobId=${metadata.id} .ranks=${spec.workers} .attempts=${status.attempts} .attempt=${status.attempt} .live=${isLive(status.state)}></log-view>`;
   }
 
   head(job) {
@@ -83,7 +97,7 @@ class JobScreen extends Part {
     return html`<div class="screen-head">
       <a class="muted" href="#/jobs" aria-label="All jobs">Jobs</a><span class="faint">/</span>
       <h1><span class="mono muted">${metadata.id}</span> ${metadata.name}</h1>${jobMark(status.state, status.display)}
-      ${realmMark(spec.realm)}${status.virtual && spec.realm === 'real' ? virtualMark() : ''}${status.flags.map((f) => html`<span class="badge why">${f.toLowerCase()}</span>`)}
+      ${realmMark(spec.realm, status.virtual)}${status.flags.map((f) => html`<span class="badge why">${f.toLowerCase()}</span>`)}
       <span class="grow"></span>
       ${status.state === 'PENDING' ? (status.heldBy ? button('release', 'Release') : button('hold', 'Hold')) : ''}
       ${status.state === 'RUNNING' || status.state === 'SCHEDULED' ? button('requeue', 'Requeue') : ''}
@@ -92,15 +106,16 @@ class JobScreen extends Part {
 
   summary(job) {
     const { metadata, spec, status } = job;
-    const labels = Object.entries(metadata.labels);
+    const labels = Object.entries(metadata.labels).filter(([name]) => !name.startsWith('stoker/'));
     const fact = (name, value) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
     return html`<section class="panel"><header><h2>Summary</h2></header><div class="body"><dl class="facts">
-      ${fact('Queue', spec.queue)}${fact('User', spec.user)}${fact('Kind', spec.kind)}${fact('Priority', spec.priority)}
+      ${fact('Queue', spec.queue)}${fact('User', spec.user)}${fact('Kind', spec.kind)}${fact('Priority', priorityName(spec.priority))}
       ${fact('Request', html`<span class="mono">${status.request}</span>`)}
-      ${fact('Per worker', `${gpusOfMilli(spec.gpus.count * spec.gpus.milliEach)} GPU, ${trim(spec.cpuMilli / 1000)} CPU, ${mib(spec.memoryMib)}`)}
+      ${fact('Per worker', [spec.gpus.count && `${gpusOfMilli(spec.gpus.count * spec.gpus.milliEach)} GPU`, spec.cpuMilli && `${trim(spec.cpuMilli / 1000, 3)} CPU`,
+        spec.memoryMib && mib(spec.memoryMib)].filter(Boolean).join(', '))}
       ${fact('Waited', duration(status.waitSeconds))}${fact('Running time', duration(status.startedAt ? status.runSeconds : null))}
       ${fact('Attempt', `${status.attempt || '–'} · ${status.retries} of ${spec.retries.max} retries used`)}
-      ${fact('Submitted', agoMark(Date.parse(status.submittedAt)))}
+      ${fact('Submitted', dateMark(status.submittedAt))}
       ${fact('Ended', status.finishedAt ? html`${clockMark(Date.parse(status.finishedAt))} ${status.cause ? status.cause.toLowerCase().replaceAll('_', ' ') : ''}${status.exitCode === null ? '' : `, code ${status.exitCode}`}` : 'not yet')}
       ${status.cost ? fact('Cost so far', `${dollars(status.cost.dollars)}${status.cost.dollarsPerHour ? `, ${dollars(status.cost.dollarsPerHour)}/h` : ''}`) : ''}
       ${spec.time.limitSeconds ? fact('Time limit', duration(spec.time.limitSeconds)) : ''}
@@ -108,7 +123,10 @@ class JobScreen extends Part {
       ${fact('Nodes', html`<span class="mono">${status.nodes.length ? status.nodes.map((n) => html`<a href=${link('nodes', '', { q: n })}>${n}</a> `) : '–'}</span>`)}
       ${labels.length ? fact('Labels', labels.map(([k, v]) => `${k}=${v}`).join(', ')) : ''}
       ${status.tasks ? html`<div class="whole"><dt>Array</dt><dd>${taskCounts(job)}</dd></div>` : ''}
-      <div class="whole"><dt>Runs</dt><dd class="mono">${workloadText(spec.workload)}</dd></div>
+      ${spec.image ? fact('Image', spec.image) : ''}
+      ${mayReadLog(spec) ? html`<div class="whole"><dt>Runs</dt><dd class="mono">${workloadText(spec.workload)}</dd></div>` : ''}
+      ${status.state === 'RUNNING' && spec.realm === 'real' && !status.tasks && mayReadFiles(spec) ? html`<div class="whole"><dt>Connect</dt>
+        <dd class="mono">stoker exec ${metadata.id}</dd>${spec.ports.map((port) => html`<dd class="mono">stoker port-forward ${metadata.id} ${port}</dd>`)}</div>` : ''}
     </dl>${status.message ? html`<p class="note">${status.message}</p>` : ''}${this.gpuTime(status.gpuSeconds)}</div></section>`;
   }
 

@@ -9,10 +9,12 @@ import { isLive } from '../core/states.js';
 import { empty, problemMark, warningMark } from '../parts/marks.js';
 import { COLUMNS, jobRow } from '../parts/job-row.js';
 import { mayChange, mayRelease, maySubmit, myName } from '../core/roles.js';
+import { dropdown, realmFilter } from '../parts/segments.js';
 
 const PAGE = 50;
 const REFRESH_MILLIS = 1_000;
 const SELDOM_MILLIS = 3_000; // when nothing changes, waiting times still grow
+const RANGES = [['', 'Any time'], ['1h', 'Last hour'], ['1d', 'Last day'], ['7d', 'Last 7 days'], ['30d', 'Last 30 days']];
 const VIEWS = [
   ['', 'All'], ['active', 'Active'], ['PENDING', 'Pending'], ['RUNNING', 'Running'],
   ['COMPLETED', 'Completed'], ['FAILED,TIMED_OUT,DEADLINE_MISSED,REJECTED', 'Failed'], ['CANCELLED', 'Cancelled'],
@@ -66,8 +68,8 @@ class JobsScreen extends Part {
   }
 
   parameters() {
-    const { q, state, queue, realm, sort, user, array } = router.route.filters;
-    return { q, state, queue, realm, sort, user, array, withoutTasks: array ? '' : true, limit: PAGE, continue: this.pages.at(-1) };
+    const { q, state, queue, realm, sort, user, since, array } = router.route.filters;
+    return { q, state, queue, realm, sort, user, since, array, withoutTasks: array ? '' : true, limit: PAGE, continue: this.pages.at(-1) };
   }
 
   rows() {
@@ -112,12 +114,9 @@ class JobsScreen extends Part {
         ${filters.q ? html`<button class="small" @click=${() => refine({ q: '' })} title="Remove this search">“${filters.q}” ✕</button>` : ''}
         ${filters.user && filters.user !== myName() ? html`<button class="small" @click=${() => refine({ user: '' })}>user ${filters.user} ✕</button>` : ''}
         ${filters.array ? html`<button class="small" @click=${() => refine({ array: '' })}>started tasks of array ${filters.array} ✕</button>` : ''}
-        <select aria-label="Queue" @change=${(e) => refine({ queue: e.target.value })}>
-          <option value="">All queues</option>${(this.queues.value?.items ?? []).map((queue) => html`
-          <option value=${queue.metadata.name} ?selected=${filters.queue === queue.metadata.name}>${queue.metadata.name}</option>`)}</select>
-        <select aria-label="Realm" @change=${(e) => refine({ realm: e.target.value })}>
-          ${[['', 'Real and simulated'], ['real', 'Real only'], ['simulated', 'Simulated only']].map(([value, label]) => html`
-          <option value=${value} ?selected=${(filters.realm ?? '') === value}>${label}</option>`)}</select>
+        ${dropdown('Queue', 'queue', [['', 'All queues'], ...(this.queues.value?.items ?? []).map(({ metadata }) => [metadata.name, metadata.name])], filters.queue)}
+        ${dropdown('Time range', 'since', RANGES, filters.since)}
+        ${realmFilter(filters.realm)}
         ${maySubmit() ? html`<a class="button primary" href="#/submit">Submit a job</a>` : ''}
       </div>
       ${problemMark(this.page.problem)}
@@ -156,8 +155,7 @@ class JobsScreen extends Part {
     if (Object.values(filters).some(Boolean)) {
       return empty('No job matches', html`<a class="quiet-link" href=${link('jobs')}>Show all jobs</a>`);
     }
-    return empty('No job yet', html`Submit one with <code>stoker submit job.yaml</code> or <code>stoker run -- nvidia-smi</code>,
-      or let the generator make some on the <a class="quiet-link" href="#/simulator">simulator screen</a>.`);
+    return empty('No job yet', html`Submit one with <code>stoker submit job.yaml</code> or <code>stoker run -- nvidia-smi</code>.`);
   }
 
   pager() {

@@ -4,11 +4,17 @@ import { Fleet, MOST_LISTED, smallFleet } from '../core/fleet.js';
 import { get } from '../core/api.js';
 import { link, refine, router } from '../core/router.js';
 import { drain, undrain } from '../core/actions.js';
-import { between, count, mib, percent, trim, watts } from '../core/format.js';
-import { empty, nodeMark, realmMark, virtualMark, bar } from '../parts/marks.js';
+import { between, count, duration, mib, percent, trim, watts } from '../core/format.js';
+import { empty, nodeMark, realmMark, bar } from '../parts/marks.js';
 import { gpuTable } from '../parts/gpu-table.js';
 import { mayOperate } from '../core/roles.js';
+import { realmFilter } from '../parts/segments.js';
+import { detail, table } from '../parts/table.js';
 
+const CONTROLLERS = [
+  ['Name', ({ metadata }) => metadata.name, 'name'], ['Role', ({ status }) => status.role], ['Address', ({ spec }) => spec.http, 'mono'],
+  ['Entries behind', ({ status }) => count(status.entriesBehind), 'num'], ['Silent for', ({ status }) => duration(status.silentSeconds), 'num'],
+];
 const VIEWS = [['', 'All'], ['up', 'Up'], ['suspect', 'Suspect'], ['lost', 'Lost'], ['drain', 'Drained']];
 
 // All nodes with what they hold; a row opens to its GPUs and jobs.
@@ -39,12 +45,11 @@ class NodesScreen extends Part {
           aria-pressed=${(filters.state ?? '') === state ? 'true' : 'false'} @click=${() => refine({ state })}>${label}</button>`)}</div>
         <span class="grow"></span>
         <input type="search" placeholder="Name or rack" aria-label="Filter nodes" .value=${filters.q ?? ''} @input=${(e) => this.seek(e.target.value)}>
-        <select aria-label="Realm" @change=${(e) => refine({ realm: e.target.value })}>
-          ${[['', 'Real and simulated'], ['real', 'Real only'], ['simulated', 'Simulated only']].map(([value, label]) => html`
-          <option value=${value} ?selected=${(filters.realm ?? '') === value}>${label}</option>`)}</select></div>
+        ${realmFilter(filters.realm)}</div>
       <section class="panel">${nodes.length ? html`<div class="table-wrap">${this.table(nodes.slice(0, MOST_LISTED), filters.open)}</div>
         <div class="pager muted">${count(Math.min(nodes.length, MOST_LISTED))} of ${count(this.total(nodes))}${this.total(nodes) > MOST_LISTED ? ': narrow the filter to see others' : ''}</div>`
-        : this.nothing(known)}</section>`;
+        : this.nothing(known)}</section>
+      ${live.cluster?.controllers?.length ? html`<section class="panel note"><header><h2>Controllers</h2></header>${table(CONTROLLERS, live.cluster.controllers)}</section>` : ''}`;
   }
 
   seek(q) {
@@ -59,13 +64,13 @@ class NodesScreen extends Part {
   nothing(known) {
     if (!known) return empty('Reading nodes…', '');
     if (live.cluster.nodes.total) return empty('No node matches', html`<a class="quiet-link" href=${link('nodes')}>Show all nodes</a>`);
-    return empty('No node has joined', html`Start one with <code>stoker agent</code>; <code>stoker demo</code> brings eight simulated ones.`);
+    return empty('No node has joined', html`Start one with <code>stoker agent</code>.`);
   }
 
   table(nodes, open) {
-    return html`<table class="nodes"><thead><tr><th>Node</th><th>State</th><th>Realm</th><th>GPUs</th><th>Type</th><th>Rack</th>
+    return html`<table class="nodes"><thead><tr><th>Node</th><th>State</th><th>GPUs</th><th>Type</th><th>Rack</th>
       <th class="num">Load</th><th class="num">Temp</th><th class="num">Power</th><th class="num">CPU</th><th class="num">Memory</th><th class="num">Disk free</th><th>Jobs</th><th class="num">Since</th><th></th></tr></thead>
-      <tbody>${nodes.map((n) => html`${this.row(n, open === n.metadata.name)}${open === n.metadata.name ? html`<tr class="detail"><td colspan="15">${this.detail(n)}</td></tr>` : ''}`)}</tbody></table>`;
+      <tbody>${nodes.map((n) => html`${this.row(n, open === n.metadata.name)}${open === n.metadata.name ? html`<tr class="detail"><td colspan="14">${this.detail(n)}</td></tr>` : ''}`)}</tbody></table>`;
   }
 
   row(node, open) {
@@ -73,20 +78,18 @@ class NodesScreen extends Part {
     const { total, allocated, idle, faulted } = status.gpus;
     return html`<tr data-node=${metadata.name}>
       <td><button class="plain small name mono" aria-expanded=${open ? 'true' : 'false'} @click=${() => this.toggle(metadata.name)}>${open ? '▾' : '▸'} ${metadata.name}</button></td>
-      <td title=${status.stateReason}>${nodeMark(node)}</td><td>${realmMark(spec.realm)}</td>
+      <td>${nodeMark(node)}${detail(status.stateReason || status.drainReason)}</td>
       <td title=${`${allocated} allocated, ${idle} idle, ${faulted} faulted, ${total} in all`}><div class="gpu-use">
         ${bar(total ? status.gpus.heldMilli / (total * 1000) : 0, faulted ? 'warn' : undefined, `${allocated} of ${total} GPUs`)}<span>${allocated}/${total}${faulted ? ` ✖${faulted}` : ''}</span></div></td>
-      <td class="muted">${types(spec)}${status.gpus.virtual && spec.realm === 'real' ? virtualMark() : ''}</td>
+      <td class="muted">${types(spec)}${realmMark(spec.realm, status.gpus.virtual)}</td>
       <td class="muted mono">${[spec.block, spec.rack].filter(Boolean).join('/') || '–'}</td>
       <td class="num">${percent(status.utilizationRatio)}</td>
       <td class="num">${status.maxTemperatureCelsius === null ? '–' : `${trim(status.maxTemperatureCelsius, 0)} °C`}</td>
       <td class="num">${watts(status.powerWatts)}</td>
       <td class="num muted">${trim(status.cpu.heldMilli / 1000)}/${trim(status.cpu.totalMilli / 1000, 0)}</td>
-      <td class="num muted">${mib(status.memory.totalMib)}</td>
-      <td class="num muted">${status.disk ? mib(status.disk.freeMib) : '–'}</td>
-      <td class="clip">${status.stateReason || status.drainReason
-        ? html`<span class="muted" title=${status.stateReason || status.drainReason}>${status.stateReason || status.drainReason}</span>`
-        : status.jobs.slice(0, 5).map((id) => html`<a class="job-chip" href=${link('job', id)}>${id}</a> `)}${status.jobs.length > 5 ? `+${status.jobs.length - 5}` : ''}</td>
+      <td class="num muted" title="held by jobs, and in all">${trim(status.memory.heldMib / 1024)}/${trim(status.memory.totalMib / 1024, 0)} GiB${bar(status.memory.heldMib / status.memory.totalMib || 0)}</td>
+      <td class="num muted">${status.disk ? diskFree(status.disk) : '–'}</td>
+      <td>${status.jobs.slice(0, 5).map((id) => html`<a class="job-chip" href=${link('job', id)}>${id}</a> `)}${status.jobs.length > 5 ? `+${status.jobs.length - 5}` : ''}</td>
       <td class="num muted" title=${status.stateSince}>${between(Date.parse(status.stateSince))}</td>
       <td class="row-actions">${!mayOperate() ? '' : status.drained
         ? html`<button class="small" @click=${() => undrain(node)}>Undrain</button>`
@@ -106,4 +109,10 @@ customElements.define('nodes-screen', NodesScreen);
 function types(spec) {
   const names = [...new Set(spec.gpus.map((g) => g.type))].filter((name) => name.toLowerCase() !== 'virtual');
   return names.length ? `${names.join(', ')} ` : '';
+}
+
+/** @param {{freeMib: number, totalMib: number}} disk */
+function diskFree({ freeMib, totalMib }) {
+  const used = 1 - freeMib / totalMib;
+  return html`<div title=${`${percent(used)} of ${mib(totalMib)} used`}>${mib(freeMib)}${bar(used, used > 0.9 ? 'danger' : undefined)}</div>`;
 }

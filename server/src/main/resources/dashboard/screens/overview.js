@@ -68,7 +68,7 @@ class OverviewScreen extends Part {
     return html`<dl class="headline">
       ${tile('GPUs', count(c.gpus.total), kinds(c), 'available')}
       ${tile('Allocated', percent(held), `${gpusOfMilli(c.gpus.heldMilli)} of ${count(c.gpus.total)}`, 'allocated', 'a')}
-      ${tile('Busy', percent(c.telemetry?.utilizationRatio), madeUp || 'measured', 'busy', 'b')}
+      ${tile('Busy', percent(c.telemetry?.utilizationRatio), c.telemetry?.utilizationRatio == null ? 'no sensor' : madeUp || 'measured', 'busy', 'b')}
       ${tile('Running', count(c.jobs.running), `${rate(c.rates.startedPerMinute)} starts/min`, 'running', 'a', link('jobs', '', { state: 'RUNNING' }))}
       ${tile('Pending', count(c.jobs.pending), c.jobs.held ? `${c.jobs.held} held` : 'in all queues', 'pending', 'c', link('jobs', '', { state: 'PENDING' }))}
       ${tile('Oldest wait', c.jobs.pending ? duration(oldest) : 'none', `p90 start ${duration(c.waitSeconds.p90)}`)}
@@ -80,7 +80,7 @@ class OverviewScreen extends Part {
   nodes() {
     const number = live.cluster.nodes.total;
     if (!number) {
-      return html`<section class="panel">${empty('No node has joined', html`Start one with <code>stoker agent</code>, or try <code>stoker demo</code> for eight simulated ones.`)}</section>`;
+      return html`<section class="panel">${empty('No node has joined', html`Start one with <code>stoker agent</code>.`)}</section>`;
     }
     if (number > MOST_CARDS) return this.manyNodes(number);
     const rows = new Map(cellRows().map((r) => [r.id, r]));
@@ -99,7 +99,7 @@ class OverviewScreen extends Part {
 // What the GPUs are, so that nobody takes a simulated one for hardware.
 function kinds(c) {
   const { real, simulated } = c.realms;
-  const parts = [[(real?.gpus ?? 0) - (real?.virtual ?? 0), 'real'], [simulated?.gpus ?? 0, 'simulated'], [real?.virtual ?? 0, 'virtual']];
+  const parts = [[(real?.gpus ?? 0) - (real?.virtual ?? 0), 'physical'], [simulated?.gpus ?? 0, 'simulated'], [real?.virtual ?? 0, 'virtual']];
   return parts.filter(([n]) => n > 0).map(([n, word]) => `${count(n)} ${word}`).join(' · ') || 'none yet';
 }
 

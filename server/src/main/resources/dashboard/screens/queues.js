@@ -1,18 +1,17 @@
-import { Part, Watch, Fresh, html } from '../core/part.js';
-import { live } from '../core/live.js';
+import { Part, Fresh, html } from '../core/part.js';
 import { get } from '../core/api.js';
-import { link } from '../core/router.js';
 import { addQueue, queueVerb } from '../core/actions.js';
-import { count, duration, gpusOfMilli } from '../core/format.js';
-import { bar, empty, problemMark } from '../parts/marks.js';
+import { duration } from '../core/format.js';
+import { empty } from '../parts/marks.js';
+import { RULE_COLUMNS, useColumns } from '../parts/queue-columns.js';
+import { listing, table } from '../parts/table.js';
 import { mayOperate, mayPause } from '../core/roles.js';
 
 // Each tenant's place: what it holds, what it waits for, and since when.
 class QueuesScreen extends Part {
   constructor() {
     super();
-    new Watch(this, live, 'cluster');
-    this.queues = new Fresh(this, (signal) => get('/api/v1/queues?limit=200', signal), 1_000);
+    this.queues = new Fresh(this, (signal) => get('/api/v1/queues?limit=1000', signal), 2_000);
     this.policy = new Fresh(this, (signal) => get('/api/v1/policies', signal), 10_000);
   }
 
@@ -31,33 +30,20 @@ class QueuesScreen extends Part {
   }
 
   render() {
-    const queues = this.queues.value?.items;
+    const queues = this.queues.value?.items ?? [];
     const policy = this.policy.value?.spec;
     return html`<div class="screen-head"><h1>Queues</h1><span class="grow"></span>
         ${policy ? html`<span class="muted">order <b>${policy.order}</b> · placement <b>${policy.place}</b> · ${policy.strict
           ? 'no job overtakes the first' : `others may pass for ${duration(policy.reserveAfterSeconds)}`}</span>` : ''}</div>
-      ${problemMark(this.queues.problem)}
-      <section class="panel">${!queues ? html`<div class="empty">Reading queues…</div>` : queues.length ? html`<div class="table-wrap">${this.table(queues)}</div>`
-        : empty('No queue yet', html`Add one below; jobs choose it with <code>queue: research/vision</code>.`)}
+      <div class="stack"><section class="panel">${listing(this.queues, [...useColumns(queues), ['', (queue) => this.action(queue), 'row-actions']],
+          empty('No queue yet', html`Operators add one with <code>stoker queue create</code>.`))}
         ${mayOperate() ? html`<form class="pager" @submit=${this.add}><input name="name" required maxlength="128" placeholder="research/vision" aria-label="Name of the new queue">
-          <button class="small">Add queue</button></form>` : ''}</section>`;
+          <button class="small">Add queue</button></form>` : ''}</section>
+      ${queues.length ? html`<section class="panel"><header><h2>Members and limits</h2></header>${table(RULE_COLUMNS, queues)}</section>` : ''}</div>`;
   }
 
-  table(queues) {
-    const total = Math.max(1, (live.cluster?.gpus.total ?? 1) * 1000);
-    return html`<table><thead><tr><th>Queue</th><th>GPUs held</th><th class="num">Held</th><th class="num">Wanted</th><th class="num">Running</th>
-      <th class="num">Pending</th><th class="num">On hold</th><th class="num">Finished</th><th class="num">Oldest wait</th><th></th></tr></thead><tbody>${queues.map((queue) => {
-      const { name } = queue.metadata;
-      const s = queue.status;
-      return html`<tr data-queue=${name}><td><a class="name" href=${link('jobs', '', { queue: name })}>${name}</a>${queue.spec.paused ? html` <span class="badge why">paused</span>` : ''}</td>
-        <td class="share"><div class="stacked">${bar(s.heldGpuMilli / total, undefined, `${gpusOfMilli(s.heldGpuMilli)} GPUs held`)}${bar(s.pendingGpuMilli / total, 'warn', `${gpusOfMilli(s.pendingGpuMilli)} GPUs wanted`)}</div></td>
-        <td class="num">${gpusOfMilli(s.heldGpuMilli)}</td><td class="num">${gpusOfMilli(s.pendingGpuMilli)}</td>
-        <td class="num">${count(s.running + s.scheduled)}</td>
-        <td class="num">${s.pending ? html`<a class="quiet-link" href=${link('jobs', '', { queue: name, state: 'PENDING' })}>${count(s.pending)}</a>` : '0'}</td>
-        <td class="num">${count(s.held)}</td><td class="num">${count(s.finished)}</td><td class="num">${s.pending ? duration(s.oldestPendingSeconds) : '–'}</td>
-        <td class="row-actions">${!mayPause(name) ? '' : queue.spec.paused ? html`<button class="small" @click=${() => this.act(name, 'resume')}>Resume</button>`
-          : html`<button class="small" @click=${() => this.act(name, 'pause')}>Pause</button>`}</td></tr>`;
-    })}</tbody></table>`;
+  action({ metadata: { name }, spec: { paused } }) {
+    return mayPause(name) ? html`<button class="small" @click=${() => this.act(name, paused ? 'resume' : 'pause')}>${paused ? 'Resume' : 'Pause'}</button>` : '';
   }
 }
 customElements.define('queues-screen', QueuesScreen);

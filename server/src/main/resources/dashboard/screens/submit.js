@@ -1,7 +1,7 @@
 import { html, nothing } from 'lit';
 import { live as bound } from 'lit/directives/live.js';
-import { call, get, query } from '../core/api.js';
-import { dollars, duration, plural } from '../core/format.js';
+import { call, query } from '../core/api.js';
+import { dollars, duration, mib, plural } from '../core/format.js';
 import { live } from '../core/live.js';
 import { Fresh, Part, Watch } from '../core/part.js';
 import { anonymous, chooseName, maySubmit, mayUse, myName } from '../core/roles.js';
@@ -10,24 +10,35 @@ import { tell } from '../core/says.js';
 import { advice } from '../parts/advice.js';
 import { empty, problemMark } from '../parts/marks.js';
 import { segments } from '../parts/segments.js';
+import { priorities, queueChoices } from '../core/admission.js';
+import { simulates } from '../core/fleet.js';
+import { choiceField, textField } from '../parts/fields.js';
 
 const PAUSE_MILLIS = 500;
 const MAX_CHARACTERS = 65_536;
-const PRIORITIES = ['low', 'normal', 'high'];
+
+/** Returns lines of NAME=VALUE as a map. */
+const pairs = (text = '') => text.trim() && Object.fromEntries(text.split('\n').filter((line) => line.trim()).map((line) => {
+  const [name, ...value] = line.split('=');
+  return [name.trim(), value.length ? value.join('=') : null];
+}));
 
 /**
- * Returns the form as a job file. Values are quoted as JSON, which is YAML too.
+ * Returns the form as a job file. Values are written as JSON, which is YAML too.
  * @param {Record<string, string>} values
  */
-function jobFile({ name, run, gpus, workers, queue, priority, limit, realm }) {
-  const texts = { name, run, queue, priority, realm };
-  return [
-    ...Object.entries(texts).filter(([, value]) => value).map(([key, value]) => `${key}: ${JSON.stringify(value)}`),
-    `gpus: ${Number(gpus)}`,
-    `workers: ${Number(workers)}`,
-    ...(limit ? ['time:', `  limit: ${JSON.stringify(limit)}`] : []),
-    '',
-  ].join('\n');
+function jobFile({ gpus, gpuType, workers, retries, limit, env, secrets, realm, ...texts }) {
+  const keys = {
+    ...texts,
+    gpus: gpuType ? `${gpuType}:${gpus}` : Number(gpus),
+    workers: Number(workers),
+    retries: retries && Number(retries),
+    time: limit && { limit },
+    env: pairs(env),
+    secrets: pairs(secrets),
+    realm: realm === 'real' ? '' : realm,
+  };
+  return Object.entries(keys).filter(([, value]) => value || value === 0).map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`).join('');
 }
 
 /** @param {{dollars: number | null, dollarsPerHour: number | null, seconds: number | null} | null} cost */
@@ -41,14 +52,14 @@ class SubmitScreen extends Part {
     new Watch(this, live, 'cluster');
     new Watch(this, router, 'route');
     /** @type {Record<string, string>} */
-    this.values = { name: 'my-job', run: 'nvidia-smi', gpus: '1', workers: '1', queue: '', priority: 'normal', limit: '1h', realm: '' };
+    this.values = { name: 'my-job', run: 'nvidia-smi', gpus: '1', workers: '1', queue: '', priority: '', limit: '', realm: '' };
     /** @type {string | undefined} the file, once it was edited by hand */
     this.edited = undefined;
     /** @type {unknown} */
     this.refusal = undefined;
     this.sending = false;
     this.timer = 0;
-    this.queues = new Fresh(this, (/** @type {AbortSignal} */ signal) => get('/api/v1/queues?limit=500', signal));
+    this.queues = new Fresh(this, (/** @type {AbortSignal} */ signal) => queueChoices(myName(), signal));
     this.estimate = new Fresh(this, (/** @type {AbortSignal} */ signal) => this.send('/api/v1/estimates', signal), 30_000);
   }
 
@@ -59,8 +70,10 @@ class SubmitScreen extends Part {
 
   willUpdate() {
     const nodes = /** @type {{cluster?: {nodes: {real: number, simulated: number}}}} */ (live).cluster?.nodes;
-    if (nodes && !this.values.realm) {
+    if (nodes && !this.queues.busy && !this.values.realm) {
       this.values.realm = nodes.simulated > nodes.real ? 'simulated' : 'real';
+      // A token that is bound to queues may exclude its user's default.
+      if (!this.queueNames().includes('')) this.values.queue = this.queueNames()[0] ?? '';
       this.estimate.refresh();
     }
   }
@@ -70,17 +83,18 @@ class SubmitScreen extends Part {
   }
 
   file() {
-    return (this.asYaml() ? this.edited : undefined) ?? jobFile({ ...this.values, queue: this.queue() });
+    return (this.asYaml() ? this.edited : undefined) ?? jobFile(this.values);
   }
 
   /** @returns {string[]} */
   queueNames() {
-    const names = (this.queues.value?.items ?? []).map((/** @type {{metadata: {name: string}}} */ one) => one.metadata.name);
-    return [...new Set(['default', ...names])].filter(mayUse);
+    const { rules = new Map(), defaultQueue = '' } = this.queues.value ?? {};
+    return [...(mayUse(defaultQueue) ? [''] : []), ...rules.keys()];
   }
 
-  queue() {
-    return this.values.queue || (this.queueNames()[0] ?? '');
+  /** @returns {import('../core/admission.js').Rules | undefined} */
+  rules() {
+    return this.queues.value?.rules.get(this.values.queue || this.queues.value.defaultQueue);
   }
 
   /**
@@ -99,6 +113,7 @@ class SubmitScreen extends Part {
     else if (name === 'file') this.edited = value;
     else {
       this.values[name] = value;
+      if (!priorities(this.rules()).includes(this.values.priority)) this.values.priority = '';
       this.edited = undefined;
     }
     this.refusal = undefined;
@@ -116,6 +131,7 @@ class SubmitScreen extends Part {
       const made = await this.send('/api/v1/jobs');
       tell(`${made.kind} submitted`);
       if (made.kind === 'Job') go('job', made.metadata.id);
+      else if (made.kind === 'Schedule') go('schedules');
       else go(made.kind.includes('Service') ? 'services' : 'jobs');
     } catch (problem) {
       this.refusal = problem;
@@ -139,17 +155,29 @@ class SubmitScreen extends Part {
   }
 
   form() {
-    /** @type {(name: string, label: string) => unknown} */
-    const text = (name, label) => html`<label class="field"><span>${label}</span><input name=${name} maxlength="4096" value=${this.values[name]}></label>`;
-    /** @type {(name: string, label: string, min: number, max: number, step: string) => unknown} */
-    const number = (name, label, min, max, step) => html`<label class="field"><span>${label}</span>
-      <input name=${name} type="number" required min=${min} max=${max} step=${step} value=${this.values[name]}></label>`;
-    /** @type {(name: string, label: string, choices: string[]) => unknown} */
-    const choice = (name, label, choices) => html`<label class="field"><span>${label}</span><select name=${name}>${choices.map((one) => html`
-      <option ?selected=${one === this.values[name]}>${one}</option>`)}</select></label>`;
-    return html`${text('name', 'Name')}${text('run', 'Command')}<div class="fields">
-      ${number('gpus', 'GPUs per worker', 0, 64, 'any')}${number('workers', 'Workers', 1, 100_000, '1')}${text('limit', 'Time limit')}
-      ${choice('queue', 'Queue', this.queueNames())}${choice('priority', 'Priority', PRIORITIES)}${choice('realm', 'Nodes', ['real', 'simulated'])}</div>`;
+    const { values } = this;
+    const { defaultTimeSeconds = 0, maxTimeSeconds = 0, cpuMilliPerGpu = 0, memoryMibPerGpu = 0 } = this.rules() ?? {};
+    const seconds = defaultTimeSeconds || maxTimeSeconds;
+    /** @type {(name: string, label: string, hint?: string) => unknown} */
+    const text = (name, label, hint) => textField(name, label, values[name], hint);
+    /** @type {(name: string, label: string, hint: string) => unknown} */
+    const lines = (name, label, hint) => html`<label class="field"><span>${label}</span>
+      <textarea class="mono" name=${name} rows="3" maxlength="16384" spellcheck="false" placeholder=${hint} .value=${bound(values[name] ?? '')}></textarea></label>`;
+    /** @type {(name: string, label: string, min: number, max: number, step: string, hint?: string) => unknown} */
+    const number = (name, label, min, max, step, hint = '') => html`<label class="field"><span>${label}</span>
+      <input name=${name} type="number" ?required=${!hint} min=${min} max=${max} step=${step} placeholder=${hint} value=${values[name] ?? ''}></label>`;
+    return html`${text('name', 'Name')}${lines('run', 'Command', 'python train.py')}
+      <div class="curves">${text('workdir', 'Directory on the node', 'a new, empty one')}${text('image', 'Container image', 'none')}</div>
+      <div class="fields">
+        ${number('workers', 'Workers', 1, 100_000, '1')}${number('gpus', 'GPUs per worker', 0, 64, 'any')}${text('gpuType', 'GPU type', 'any')}
+        ${text('cpus', 'CPUs per worker', cpuMilliPerGpu ? `${cpuMilliPerGpu / 1000} per GPU` : 'such as 4')}
+        ${text('memory', 'Memory per worker', memoryMibPerGpu ? `${mib(memoryMibPerGpu)} per GPU` : 'such as 16GiB')}
+        ${text('limit', `Time limit${maxTimeSeconds ? `, up to ${duration(maxTimeSeconds)}` : ''}`, seconds ? duration(seconds) : 'such as 2h')}
+        ${choiceField('queue', 'Queue', this.queueNames(), values.queue, `mine (${this.queues.value?.defaultQueue ?? '…'})`)}
+        ${choiceField('priority', 'Priority', ['', ...priorities(this.rules())], values.priority, 'default')}${number('retries', 'Retries', 0, 1000, '1', 'default')}
+        ${text('array', 'Array', 'such as 0-9')}${text('reservation', 'Reservation', 'none')}${text('schedule', 'Schedule', 'such as 0 6 * * *')}
+        ${simulates() ? choiceField('realm', 'Nodes', ['real', 'simulated'], values.realm) : nothing}</div>
+      <div class="curves">${lines('env', 'Environment', 'NAME=value')}${lines('secrets', 'Secrets', 'VARIABLE=name of the secret')}</div>`;
   }
 
   outlook() {

@@ -59,7 +59,7 @@ class WhatIfScreen extends Part {
     /** @type {(name: string, label: string, unchanged: string, choices: string[]) => unknown} */
     const choice = (name, label, unchanged, choices) => html`<label class="field"><span>${label}</span><select name=${name}>
       <option value="">${unchanged}</option>${choices.map((one) => html`<option>${one}</option>`)}</select></label>`;
-    return html`<div class="screen-head"><h1>What-if</h1><span class="badge simulated">simulated</span>
+    return html`<div class="screen-head"><h1>What-if</h1><span class="badge simulated">forecast</span>
         <span class="muted">Runs a copy of the cluster until its work is done. Nothing is changed.</span></div>
       <div class="job"><form class="panel" @submit=${this.compare}><header><h2>Changes</h2></header><div class="body stack"><div class="fields">
           ${policy ? POLICIES.map(([key, label]) => choice(key, label, `as now (${policy.spec[key]})`, policy.choices[key])) : nothing}
@@ -68,7 +68,7 @@ class WhatIfScreen extends Part {
           ${choice('queue', 'Quota of queue', 'none', queues)}
           <label class="field"><span>Quota in GPUs</span><input name="quotaGpus" type="number" min="0" max="1000000"></label></div>
         <div class="row"><label class="row"><input type="checkbox" name="forecast">Keep submitting jobs like the recent ones</label><span class="grow"></span>
-          <button class="primary" ?disabled=${this.run.running}>${this.run.running ? 'Simulating…' : 'Compare'}</button></div>
+          <button class="primary" ?disabled=${this.run.running}>${this.run.running ? 'Comparing……' : 'Compare'}</button></div>
         ${problemMark(this.run.problem ?? this.policy.problem)}</div></form>
       <section class="panel" aria-live="polite">${this.run.result ? this.table(this.run.result) : empty('No comparison yet', 'Choose a change, then Compare.')}</section></div>`;
   }

@@ -1,19 +1,15 @@
 package io.stoker.dist.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
-import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import com.microsoft.playwright.options.WaitForSelectorState;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("system")
 class DashboardBrowserIT {
-    private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
+
     private static final double WITHIN_MILLIS = 60_000;
     private static final String HOSTILE = "<img src=x onerror=alert(1)>";
     private static final List<String> SCREENS =
@@ -50,6 +46,9 @@ class DashboardBrowserIT {
                     "nodes",
                     "gpus",
                     "queues",
+                    "schedules",
+                    "reservations",
+                    "users",
                     "cost",
                     "health",
                     "faults",
@@ -58,42 +57,20 @@ class DashboardBrowserIT {
     private final List<String> complaints = new ArrayList<>();
     private final List<String> dialogs = new ArrayList<>();
     private DemoProcess demo;
-    private Playwright playwright;
-    private Browser browser;
+    private Chromium chromium;
     private BrowserContext context;
     private Page page;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        assumeTrue(
-                Files.isExecutable(CHROMIUM),
-                "skipped: no browser at " + CHROMIUM + " (Debian: chromium)");
+        chromium = Chromium.start();
         demo = DemoProcess.start(folder);
-        playwright =
-                Playwright.create(
-                        new Playwright.CreateOptions()
-                                .setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
-        browser =
-                playwright
-                        .chromium()
-                        .launch(
-                                new BrowserType.LaunchOptions()
-                                        .setExecutablePath(CHROMIUM)
-                                        .setArgs(
-                                                List.of(
-                                                        "--headless",
-                                                        "--no-sandbox",
-                                                        "--disable-gpu",
-                                                        "--no-first-run",
-                                                        "--disable-background-networking",
-                                                        "--disable-component-update",
-                                                        "--disable-sync")));
     }
 
     @AfterAll
     void stop() {
-        if (playwright != null) {
-            playwright.close();
+        if (chromium != null) {
+            chromium.close();
         }
         if (demo != null) {
             demo.close();
@@ -105,11 +82,12 @@ class DashboardBrowserIT {
         complaints.clear();
         dialogs.clear();
         context =
-                browser.newContext(
-                        new Browser.NewContextOptions()
-                                .setViewportSize(1440, 900)
-                                .setColorScheme(ColorScheme.DARK)
-                                .setReducedMotion(ReducedMotion.REDUCE));
+                chromium.browser()
+                        .newContext(
+                                new Browser.NewContextOptions()
+                                        .setViewportSize(1440, 900)
+                                        .setColorScheme(ColorScheme.DARK)
+                                        .setReducedMotion(ReducedMotion.REDUCE));
         page = context.newPage();
         page.setDefaultTimeout(WITHIN_MILLIS);
         page.onConsoleMessage(message -> {
@@ -426,6 +404,7 @@ class DashboardBrowserIT {
         page.fill("[name=workers]", "9999");
         page.waitForSelector(".why-panel .problem:has-text('9999')");
         page.fill("[name=workers]", "2");
+        page.fill("[name=limit]", "1h");
         // Two H100s for an hour at $3, and 1.4 kWh at $0.12.
         page.waitForSelector("[data-cost]:text-is('$6.17')");
         page.click("submit-screen button.primary");
@@ -433,10 +412,10 @@ class DashboardBrowserIT {
         assertThat(page.textContent("job-screen h1")).contains(HOSTILE + ": \"#");
 
         show("submit?as=yaml");
-        page.fill("textarea", "name: tasks\nrealm: simulated\nrun: x\ngpsu: 1");
+        page.fill("[name=file]", "name: tasks\nrealm: simulated\nrun: x\ngpsu: 1");
         page.click("submit-screen button.primary");
         page.waitForSelector("form .problem:has-text('gpsu')");
-        page.fill("textarea", "name: tasks\nrealm: simulated\nrun: x\narray: 0-9999%5");
+        page.fill("[name=file]", "name: tasks\nrealm: simulated\nrun: x\narray: 0-9999%5");
         page.click("submit-screen button.primary");
         page.waitForSelector("job-screen [data-tasks]");
 

@@ -1,12 +1,9 @@
 package io.stoker.dist.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.microsoft.playwright.Browser;
-import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.options.Cookie;
 import com.microsoft.playwright.options.SameSiteAttribute;
 import io.stoker.cli.config.Setting;
@@ -34,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("system")
 class SignInBrowserIT {
-    private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
 
     /// Opens the stream before the sign-in is sent, and hands over the refusal after it has ended.
     private static final String LATE_REFUSAL =
@@ -65,6 +61,11 @@ class SignInBrowserIT {
     @TempDir private Path folder;
 
     private ClusterProcess controller(Optional<ClusterPlan.DemoPlan> demo) {
+        return ClusterProcess.start(
+                new ClusterPlan(settings(folder), folder.resolve("data"), false, demo));
+    }
+
+    static Settings settings(Path folder) {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
         Session session =
                 new Session(
@@ -79,27 +80,15 @@ class SignInBrowserIT {
         for (Setting port : List.of(Setting.HTTP, Setting.RAFT, Setting.AGENTS)) {
             settings = settings.with(port, FreePorts.nextAddress(), "test");
         }
-        return ClusterProcess.start(new ClusterPlan(settings, folder.resolve("data"), false, demo));
+        return settings;
     }
 
     @Test
     void aLinkSignsInOnceAndATokenAlways() throws Exception {
-        assumeTrue(
-                Files.isExecutable(CHROMIUM),
-                "skipped: no browser at " + CHROMIUM + " (Debian: chromium)");
+
         try (ClusterProcess controller = controller(Optional.empty());
-                Playwright playwright =
-                        Playwright.create(
-                                new Playwright.CreateOptions()
-                                        .setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")))) {
-            Page page =
-                    playwright
-                            .chromium()
-                            .launch(
-                                    new BrowserType.LaunchOptions()
-                                            .setExecutablePath(CHROMIUM)
-                                            .setArgs(List.of("--headless", "--no-sandbox")))
-                            .newPage();
+                Chromium chromium = Chromium.start()) {
+            Page page = chromium.browser().newPage();
             String link = controller.dashboard();
 
             page.navigate(link);
@@ -138,22 +127,11 @@ class SignInBrowserIT {
 
     @Test
     void eachRoleIsOfferedOnlyItsActions() throws Exception {
-        assumeTrue(
-                Files.isExecutable(CHROMIUM),
-                "skipped: no browser at " + CHROMIUM + " (Debian: chromium)");
+
         var demo = new ClusterPlan.DemoPlan(8, 8, 100, 1, false, "H100", 0.1);
         try (ClusterProcess controller = controller(Optional.of(demo));
-                Playwright playwright =
-                        Playwright.create(
-                                new Playwright.CreateOptions()
-                                        .setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")))) {
-            Browser browser =
-                    playwright
-                            .chromium()
-                            .launch(
-                                    new BrowserType.LaunchOptions()
-                                            .setExecutablePath(CHROMIUM)
-                                            .setArgs(List.of("--headless", "--no-sandbox")));
+                Chromium chromium = Chromium.start()) {
+            Browser browser = chromium.browser();
             Page admin = browser.newPage();
             admin.navigate(controller.dashboard());
             admin.waitForSelector("top-bar [data-state=live]");
@@ -178,6 +156,8 @@ class SignInBrowserIT {
                     page.navigate(controller.url() + "/#/" + screen);
                     page.waitForSelector(
                             screen + "-screen " + (screen.endsWith("es") ? "tbody tr" : ".panel"));
+                    // The forms wait for the cluster's size.
+                    page.waitForSelector("side-nav [href='#/simulator']");
                     assertThat(page.locator("fault-form, .row-actions button").count() > 0)
                             .as("%s on %s", role, screen)
                             .isEqualTo(role.equals("operator"));

@@ -1,0 +1,241 @@
+package io.stoker.dist.dashboard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Browser;
+import com.microsoft.playwright.Download;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ReducedMotion;
+import io.stoker.cli.config.Setting;
+import io.stoker.cli.config.Settings;
+import io.stoker.dist.assembly.ClusterPlan;
+import io.stoker.dist.assembly.ClusterProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The dashboard of a cluster with TLS, tokens and a real node, used by ordinary users.
+@Timeout(180)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("system")
+class TeamBrowserIT {
+    private static final String PROGRAM =
+            """
+            echo "<b>Attempt[$STOKER_ATTEMPT]</b> $GREETING"; test $STOKER_ATTEMPT = 1 || exit 1
+            cd $STOKER_OUTPUT_DIR; mkdir -p plots; echo '<h1>loss' > 'plots/a #1.html'
+            seq 20000; sleep 300
+            """;
+
+    private final List<String> errors = new ArrayList<>();
+    private Chromium chromium;
+    private ClusterProcess cluster;
+    private Page admin;
+    private Page ada;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws IOException {
+        chromium = Chromium.start();
+        Settings settings =
+                SignInBrowserIT.settings(folder)
+                        .with(Setting.TLS, "on", "test")
+                        .with(Setting.GPUS, "4", "test");
+        cluster =
+                ClusterProcess.start(
+                        new ClusterPlan(settings, folder.resolve("data"), true, Optional.empty()));
+        admin = signIn(Files.readString(cluster.token().orElseThrow()).strip());
+        call(
+                admin,
+                "PUT",
+                "queues/vision",
+                "{quotaGpuMilli: 1000, budgetGpuSeconds: 360000, budgetWindowSeconds: 86400, admission: {members: ['ada'], maxPriority: 'normal', maxTimeSeconds: 7200}}");
+        call(admin, "PUT", "queues/nlp", "{quotaGpuMilli: 3000, admission: {members: ['ben']}}");
+        ada = user("ada");
+    }
+
+    @AfterEach
+    void noScriptFailed() {
+        assertThat(errors).isEmpty();
+    }
+
+    @AfterAll
+    void stop() {
+        if (chromium != null) {
+            chromium.close();
+        }
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    private Page signIn(String token) {
+        Page page =
+                chromium.browser()
+                        .newPage(
+                                new Browser.NewPageOptions()
+                                        .setIgnoreHTTPSErrors(true)
+                                        .setReducedMotion(ReducedMotion.REDUCE));
+        page.onPageError(errors::add);
+        page.navigate(cluster.url() + "/#/users");
+        assertThat(page.url()).startsWith("https:");
+        assertThat(page.locator("sign-in input").boundingBox().width).isGreaterThan(300);
+        page.fill("sign-in input", token);
+        page.click("sign-in button");
+        page.waitForSelector("top-bar [data-state=live]");
+        return page;
+    }
+
+    private Page user(String name) {
+        return signIn(
+                String.valueOf(
+                        call(admin, "POST", "tokens", "{user: '" + name + "'}").get("secret")));
+    }
+
+    private static Map<?, ?> call(Page page, String method, String path, String body) {
+        return (Map<?, ?>)
+                page.evaluate(
+                        "import('/ui/core/api.js').then((api) => api.call('%s', '/api/v1/%s', %s))"
+                                .formatted(method, path, body));
+    }
+
+    private void show(Page page, String screen) {
+        page.navigate(cluster.url() + "/#/" + screen);
+    }
+
+    @Test
+    void aUserRunsAJobAndOnlyTheyReadItsLogAndOutputs() {
+        String job = submitFromTheForm();
+        try {
+            readsTheLog();
+            ada.click("job-outputs button:text-is('plots/')");
+            Download file = ada.waitForDownload(() -> ada.click("job-outputs td a"));
+            assertThat(file.suggestedFilename()).isEqualTo("a #1.html");
+            assertThat(file.path()).hasContent("<h1>loss");
+            ada.waitForFunction(
+                    "() => document.querySelector('job-use [data-value=memoryMib]')?.textContent > 0");
+
+            show(ada, "queues");
+            ada.waitForSelector("[data-queue=vision]");
+            assertThat(ada.locator("tr:has([data-queue=vision]) .state").allTextContents())
+                    .as("quota, in use, borrowed")
+                    .containsExactly("1", "3", "2");
+            assertThat(ada.innerText("main")).contains("of 100 GPU-hours", "ada\tnormal\t2h 00m");
+            anotherUserIsRefusedAndThenDisabled(job);
+        } finally {
+            call(admin, "POST", "jobs/" + job + "/cancel", "{}");
+            show(ada, "job/" + job);
+            ada.waitForSelector(".screen-head :text('cancelled')");
+        }
+    }
+
+    private String submitFromTheForm() {
+        show(ada, "submit");
+        ada.waitForSelector("[data-start]");
+        assertThat(ada.locator("[name=queue] option").allTextContents())
+                .containsExactly("mine (vision)", "default", "vision");
+        assertThat(ada.textContent("[name=priority]")).contains("normal").doesNotContain("high");
+        Map.of(
+                        "run",
+                        PROGRAM,
+                        "gpus",
+                        "3",
+                        "cpus",
+                        "0.5",
+                        "memory",
+                        "256MiB",
+                        "env",
+                        "GREETING=a=b")
+                .forEach((name, value) -> ada.fill("[name=" + name + "]", value));
+        ada.click("submit-screen button.primary");
+        assertThat(ada.innerText("job-screen .facts"))
+                .contains("vision", "3 GPU, 0.5 CPU, 256 MiB", "2h 00m");
+        return ada.innerText("h1 .mono");
+    }
+
+    private void readsTheLog() {
+        ada.waitForSelector(".log:has-text('20000')");
+        assertThat(ada.textContent(".log")).doesNotContain("Attempt");
+        assertThat(ada.waitForDownload(() -> ada.click("log-view a")).path())
+                .content()
+                .startsWith("<b>Attempt[1]")
+                .endsWith("20000\n");
+        ada.fill("log-view [type=search]", "attempt[");
+        ada.keyboard().press("Enter");
+        ada.waitForSelector(".log mark");
+        assertThat(ada.textContent(".log")).isEqualTo("<b>Attempt[1]</b> a=b\n");
+        ada.selectOption("[aria-label=Attempt]", "1");
+        ada.waitForSelector(".log:has-text('Attempt[0]')");
+    }
+
+    private void anotherUserIsRefusedAndThenDisabled(String job) {
+        try (Page ben = user("ben")) {
+            show(ben, "job/" + job);
+            ben.waitForSelector("text=Only ada and operators");
+            assertThat(ben.locator("job-outputs, job-screen button").count()).isZero();
+            for (String path : List.of("logs/download", "outputs/list", "outputs/download")) {
+                assertThat(
+                                ben.evaluate(
+                                        "async (url) => (await fetch(url)).status",
+                                        "/api/v1/jobs/" + job + "/" + path))
+                        .as(path)
+                        .isEqualTo(403);
+            }
+            show(admin, "users");
+            admin.fill("users-screen [type=search]", "ben");
+            admin.click("[data-users] tr:only-child:has-text('ben') button");
+            admin.click("dialog [data-yes]");
+            ben.waitForSelector("sign-in form");
+            admin.click("button:text-is('Enable')");
+            admin.waitForSelector("button:text-is('Disable')");
+        }
+    }
+
+    @Test
+    void aUserChangesAWaitingJobButCannotRaiseItsTimeLimit() {
+        call(ada, "POST", "jobs", "{name: 'later', run: 'true', held: true, time: {limit: '1h'}}");
+        show(ada, "jobs?q=later&since=1h");
+        assertThat(ada.innerText("tr.reason")).contains("held");
+        assertThat(ada.innerText("tr[data-job] time")).matches("\\w+ \\d+.* \\d\\d:\\d\\d");
+        ada.click("a:text-is('later')");
+        ada.fill("[name=time]", "90m");
+        ada.click("job-update button");
+        ada.waitForSelector(".toast:has-text('raise a time limit')");
+
+        ada.fill("[name=time]", "30m");
+        ada.selectOption("[name=priority]", "low");
+        ada.selectOption("[name=queue]", "default");
+        ada.click("job-update button");
+        assertThat(ada.innerText(".facts:has-text('30m 00s')")).contains("low", "default");
+    }
+
+    @Test
+    void aUserIsOfferedNeitherSimulationNorAdministration() {
+        show(admin, "reservations");
+        Map.of("name", "talk", "start", "2099-01-01T10:00", "gpus", "4", "users", "ada, ben")
+                .forEach((name, value) -> admin.fill("[name=" + name + "]", value));
+        admin.click("button:text-is('Reserve')");
+        admin.waitForSelector("tr:has-text('Jan 1, 2099 12:00') button");
+        call(admin, "POST", "jobs", "{name: 'backup', run: 'true', schedule: '@yearly'}");
+        for (String screen : List.of("nodes", "queues", "reservations", "schedules")) {
+            show(ada, screen);
+            ada.waitForSelector(screen + "-screen tbody tr");
+            assertThat(ada.locator("main form, .row-actions button").count()).as(screen).isZero();
+            assertThat(ada.textContent("body"))
+                    .as(screen)
+                    .doesNotContainPattern("(?i)simulat|real");
+        }
+        show(admin, "faults");
+        assertThat(admin.textContent("faults-screen:has(h1)")).doesNotContainIgnoringCase("inject");
+    }
+}

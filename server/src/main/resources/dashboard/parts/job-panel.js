@@ -1,0 +1,28 @@
+import { Part } from '../core/part.js';
+
+/**
+ * @typedef {object} Job
+ * @property {{id: number}} metadata
+ * @property {{user: string, queue: string, priority: number, time: {limitSeconds: ?number}}} spec
+ * @property {{state: string, workers: {rank: number, node: string}[]}} status
+ */
+
+/** A part of a job's page. The page sets `job` before it connects the part. */
+export class JobPanel extends Part {
+  /** @type {Job | undefined} */
+  #job;
+
+  get job() {
+    return /** @type {Job} */ (this.#job);
+  }
+
+  set job(job) {
+    this.#job = job;
+    this.requestUpdate();
+  }
+
+  /** @param {string} rest */
+  url(rest) {
+    return `/api/v1/jobs/${this.job.metadata.id}/${rest}`;
+  }
+}

@@ -1,0 +1,93 @@
+import { html, nothing } from 'lit';
+import { priorityName } from '../core/admission.js';
+import { count, dollars, duration, gpusOfMilli, mib, plural, trim } from '../core/format.js';
+import { link } from '../core/router.js';
+import { bar, dateMark } from './marks.js';
+import { detail } from './table.js';
+
+/**
+ * @typedef {object} Queue
+ * @property {{name: string}} metadata
+ * @property {Record<string, number>} spec
+ * @property {Record<string, number> & {admission: import('../core/admission.js').Rules, budgetRefillsAt: string, dollarsRefillAt: string}} status
+ * @typedef {import('./table.js').Column<Queue>} Column
+ */
+
+/** @param {number} milli */
+const gpus = (milli) => plural(milli / 1000, 'GPU');
+
+/** @param {unknown[]} limits of which those that are not set are falsy */
+const joined = (...limits) => limits.filter(Boolean).join(', ') || '–';
+
+/**
+ * Sums over each queue and those below it, as the server does for borrowing.
+ * @param {Queue[]} queues
+ * @param {(queue: Queue) => number} value
+ */
+function subtreeSum(queues, value) {
+  /** @type {Map<string, number>} */
+  const sums = new Map();
+  for (const queue of queues) {
+    for (const path = queue.metadata.name.split('/'); path.length; path.pop()) {
+      sums.set(path.join('/'), (sums.get(path.join('/')) ?? 0) + value(queue));
+    }
+  }
+  return (/** @type {Queue} */ queue) => sums.get(queue.metadata.name) ?? 0;
+}
+
+/** @param {Queue} queue */
+function budgets({ spec, status }) {
+  /** @type {(text: string, ratio: number, refill: string) => unknown} */
+  const budget = (text, ratio, refill) => html`<div>${text}${bar(ratio, ratio >= 0.9 ? 'danger' : undefined)}${detail(refill && html`resets ${dateMark(refill)}`)}</div>`;
+  const all = [
+    spec.budgetGpuSeconds && budget(`${trim(status.spentGpuSeconds / 3600, 2)} of ${trim(spec.budgetGpuSeconds / 3600)} GPU-hours`,
+      status.spentGpuSeconds / spec.budgetGpuSeconds, status.budgetRefillsAt),
+    spec.budgetDollars && budget(`${dollars(status.spentDollars)} of ${dollars(spec.budgetDollars)}`, status.spentDollars / spec.budgetDollars, status.dollarsRefillAt),
+  ].filter(Boolean);
+  return all.length ? all : '–';
+}
+
+/**
+ * @param {Queue[]} queues
+ * @returns {Column[]}
+ */
+export function useColumns(queues) {
+  const held = subtreeSum(queues, (one) => one.status.heldGpuMilli);
+  const quota = subtreeSum(queues, (one) => one.spec.quotaGpuMilli);
+  const scale = Math.max(1, ...queues.map(held), ...queues.map(quota));
+  /** @type {(tone: string, title: string, milli: number) => unknown} */
+  const part = (tone, title, milli) => (milli > 0 ? html`<i data-tone=${tone} title=${`${gpus(milli)} ${title}`} .style=${`--w:${(milli * 100) / scale}%`}></i>` : nothing);
+  /** @type {(tone: string, milli: number) => unknown} */
+  const amount = (tone, milli) => (milli ? html`<span class="state" data-tone=${tone} data-shape="square"><i></i>${gpusOfMilli(milli)}</span>` : '0');
+  return [
+    ['Queue', ({ metadata: { name }, spec }) => html`<a class="name" data-queue=${name} href=${link('jobs', '', { queue: name })}>${name}</a>
+      ${spec.paused ? html`<span class="badge why">paused</span>` : nothing}`],
+    ['GPUs', (one) => html`<div class="split" aria-hidden="true">${part('running', 'within quota', held(one) - one.status.borrowedGpuMilli)}${
+      part('changing', 'borrowed', one.status.borrowedGpuMilli)}${part('idle', 'of quota unused', quota(one) - held(one))}</div>`, 'share'],
+    ['Quota', (one) => amount('idle', quota(one)), 'num'],
+    ['In use', (one) => amount('running', held(one)), 'num'],
+    ['Borrowed', ({ spec, status }) => html`${amount('changing', status.borrowedGpuMilli)}${detail(spec.borrowGpuMilli >= 0 && `at most ${gpusOfMilli(spec.borrowGpuMilli)}`)}`, 'num'],
+    ['Wanted', ({ status }) => gpusOfMilli(status.pendingGpuMilli), 'num'],
+    ['Budget', budgets],
+    ['Running jobs', ({ status }) => html`${count(status.running + status.scheduled)}${detail(status.finished && `${count(status.finished)} finished`)}`, 'num'],
+    ['Pending jobs', ({ metadata, status }) => (status.pending ? html`<a class="quiet-link" href=${link('jobs', '', { queue: metadata.name, state: 'PENDING' })}>${count(status.pending)}</a>
+      ${detail(joined(status.held && `${count(status.held)} held`, `oldest ${duration(status.oldestPendingSeconds)}`))}` : '0'), 'num'],
+  ];
+}
+
+/** @type {Column[]} */
+export const RULE_COLUMNS = [
+  ['Queue', ({ metadata }) => metadata.name, 'name'],
+  ['Members', ({ status }) => status.admission.members.join(', ') || 'everyone'],
+  ['Highest priority', ({ status: { admission } }) => (admission.maxPriority === null ? 'any' : priorityName(admission.maxPriority))],
+  ['Default time', ({ status: { admission } }) => duration(admission.defaultTimeSeconds || admission.maxTimeSeconds || null), 'num'],
+  ['Maximum time', ({ status }) => duration(status.admission.maxTimeSeconds || null), 'num'],
+  ['Default per GPU', ({ status: { admission } }) => joined(admission.cpuMilliPerGpu && plural(admission.cpuMilliPerGpu / 1000, 'core'),
+    admission.memoryMibPerGpu && mib(admission.memoryMibPerGpu))],
+  ['Maximum per user', ({ spec, status: { admission } }) => joined(spec.maxGpuMilliPerUser && gpus(spec.maxGpuMilliPerUser),
+    spec.maxJobsPerUser && `${count(spec.maxJobsPerUser)} running`, admission.maxWaitingPerUser && `${count(admission.maxWaitingPerUser)} waiting`)],
+  ['Maximum in all', ({ spec }) => joined(spec.maxGpuMilli && gpus(spec.maxGpuMilli), spec.maxJobsRunning && `${count(spec.maxJobsRunning)} running`,
+    spec.maxMemoryMib && `${mib(spec.maxMemoryMib)} memory`, spec.maxStorageMib && `${mib(spec.maxStorageMib)} storage`,
+    spec.maxNetworkMbps && `${count(spec.maxNetworkMbps)} Mbit/s`, spec.lendGpuMilli >= 0 && `${gpus(spec.lendGpuMilli)} lent`)],
+  ['Weight', ({ spec }) => spec.weight, 'num'],
+];

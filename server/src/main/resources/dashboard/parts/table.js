@@ -1,0 +1,37 @@
+import { html, nothing } from 'lit';
+import { count } from '../core/format.js';
+import { problemMark } from './marks.js';
+
+/**
+ * A heading, the content of a cell, and its class.
+ * @template T
+ * @typedef {[string, (row: T) => unknown, string?]} Column
+ */
+
+/**
+ * A table whose rows become cards on a phone.
+ * @template T
+ * @param {Column<T>[]} columns
+ * @param {T[]} rows
+ */
+export const table = (columns, rows) => html`<div class="table-wrap"><table class="list">
+  <thead><tr>${columns.map(([label, , style]) => html`<th class=${style === 'num' ? style : nothing}>${label}</th>`)}</tr></thead>
+  <tbody>${rows.map((row) => html`<tr>${columns.map(([label, cell, style]) => html`<td class=${style ?? nothing}
+    data-label=${label || nothing}>${cell(row)}</td>`)}</tr>`)}</tbody></table></div>`;
+
+/**
+ * One page of a list of the API, in each state of loading.
+ * @template T
+ * @param {{value?: {items: T[], metadata: {total: number}}, problem?: unknown}} page
+ * @param {Column<T>[]} columns
+ * @param {unknown} none shown for an empty list
+ */
+export function listing({ value, problem }, columns, none) {
+  if (!value) return problem ? problemMark(problem) : html`<div class="empty">Loading…</div>`;
+  const { items, metadata } = value;
+  return html`${problemMark(problem)}${items.length ? table(columns, items) : none}${metadata.total > items.length
+    ? html`<p class="pager muted">The first ${count(items.length)} of ${count(metadata.total)}</p>` : nothing}`;
+}
+
+/** @param {unknown} text a second line of a cell */
+export const detail = (text) => (text ? html`<small class="muted">${text}</small>` : nothing);

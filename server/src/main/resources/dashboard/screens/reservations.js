@@ -1,0 +1,65 @@
+import { post } from '../core/api.js';
+import { count, plural } from '../core/format.js';
+import { Part, html, nothing } from '../core/part.js';
+import { mayOperate } from '../core/roles.js';
+import { attempt } from '../core/says.js';
+import { choiceField, filled, textField } from '../parts/fields.js';
+import { dateMark, empty } from '../parts/marks.js';
+import { ResourceList } from '../parts/resource-list.js';
+import { detail, listing } from '../parts/table.js';
+
+/**
+ * @typedef {object} Reservation
+ * @property {{name: string}} metadata
+ * @property {{kind: string, cron: ?string, zone: ?string, queues: string[], users: string[], note: string}} spec
+ * @property {{open: boolean, startAt: ?string, endAt: ?string, nodes: string[], gpus: number}} status
+ */
+
+const MAX_NAMED_NODES = 8;
+
+/** @param {string} [text] */
+const names = (text) => text?.split(/[\s,]+/).filter(Boolean);
+
+class ReservationsScreen extends Part {
+  reservations = new ResourceList(this, 'reservations');
+
+  /** @param {SubmitEvent} event */
+  async create(event) {
+    event.preventDefault();
+    const form = /** @type {HTMLFormElement} */ (event.target);
+    const { start, gpus, nodes, users, queues, ...texts } = filled(form);
+    const body = { ...texts, start: start && new Date(start).toISOString(), gpus: gpus && Number(gpus), nodes: names(nodes), users: names(users), queues: names(queues) };
+    if (await attempt(`${texts.name} created`, () => post('/api/v1/reservations', body))) {
+      form.reset();
+      this.reservations.refresh();
+    }
+  }
+
+  render() {
+    /** @type {import('../parts/table.js').Column<Reservation>[]} */
+    const columns = [
+      ['Reservation', ({ metadata, spec }) => html`<span class="name">${metadata.name}</span>${detail(spec.note)}`],
+      ['State', ({ status: { open } }) => html`<span class="state" data-tone=${open ? 'good' : 'idle'} data-shape=${open ? 'dot' : 'ring'}><i></i>${open ? 'active' : 'planned'}</span>`],
+      ['For', ({ spec }) => (spec.kind === 'maintenance' ? html`<span class="badge why">maintenance</span>`
+        : [...spec.users, ...spec.queues.map((queue) => `queue ${queue}`)].join(', ') || 'everyone')],
+      ['Start', ({ spec, status }) => html`${dateMark(status.startAt)}${detail(spec.cron && `repeats ${spec.cron}, ${spec.zone}`)}`],
+      ['End', ({ status }) => dateMark(status.endAt)],
+      ['GPUs', ({ status }) => count(status.gpus), 'num'],
+      ['Nodes', ({ status: { nodes } }) => (nodes.length > MAX_NAMED_NODES ? plural(nodes.length, 'node') : nodes.join(', '))],
+      ['', ({ metadata }) => (mayOperate() ? this.reservations.button('Delete', metadata.name, 'Its nodes become available to all jobs.') : nothing), 'row-actions'],
+    ];
+    return html`<div class="screen-head"><h1>Reservations</h1><span class="grow"></span>${this.reservations.searchField()}</div><div class="stack">
+      <section class="panel">${listing(this.reservations, columns, empty('No reservations', 'Operators reserve nodes for users, queues or maintenance.'))}</section>
+      ${mayOperate() ? this.form() : nothing}</div>`;
+  }
+
+  form() {
+    return html`<form class="panel" @submit=${this.create}><header><h2>New reservation</h2></header><div class="body stack"><div class="fields wide">
+      ${textField('name', 'Name')}${choiceField('kind', 'Kind', ['reservation', 'maintenance'])}
+      <label class="field"><span>Start</span><input name="start" type="datetime-local" max="9999-01-01T00:00" required></label>${textField('duration', 'Duration', '2h')}${textField('note', 'Note')}
+      <label class="field"><span>GPUs</span><input name="gpus" type="number" min="1" max="1000000"></label>${textField('nodes', 'or nodes', '', 'with commas')}${textField('rack', 'or a rack')}
+      ${textField('users', 'For users', '', 'with commas')}${textField('queues', 'For queues', '', 'with commas')}</div>
+      <div><button class="primary">Reserve</button></div></div></form>`;
+  }
+}
+customElements.define('reservations-screen', ReservationsScreen);
