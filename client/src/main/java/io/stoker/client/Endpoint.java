@@ -1,5 +1,6 @@
 package io.stoker.client;
 
+import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.spec.json.JsonWriter;
 import java.util.function.Consumer;
@@ -35,8 +36,12 @@ record Endpoint(ServerClient server, String path) {
     }
 
     <T> Reply<T> send(String method, Object body, Class<T> type) {
-        return Reply.of(
-                server.call(method, path, JSON, JsonWriter.line(RecordJson.write(body))), type);
+        try {
+            return Reply.of(
+                    server.call(method, path, JSON, JsonWriter.line(RecordJson.write(body))), type);
+        } catch (ClientException refused) {
+            throw refused.withoutPositions();
+        }
     }
 
     <T> Reply<T> delete(Class<T> type) {

@@ -54,4 +54,9 @@ public enum PriorityClass {
     public static List<String> words() {
         return HIGHEST_FIRST.stream().map(PriorityClass::word).toList();
     }
+
+    /// {@return the word of a priority that is exactly a class, else its number}
+    public static String text(int priority) {
+        return of(priority).priority == priority ? of(priority).word() : Integer.toString(priority);
+    }
 }

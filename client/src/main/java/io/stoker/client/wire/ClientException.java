@@ -49,4 +49,14 @@ public final class ClientException extends RuntimeException {
     public String code() {
         return code;
     }
+
+    /// {@return this failure without positions in a body that no person wrote}
+    public ClientException withoutPositions() {
+        return kind == Kind.INVALID
+                ? new ClientException(
+                        kind,
+                        code,
+                        String.valueOf(getMessage()).replaceAll("line 1, column \\d+: ", ""))
+                : this;
+    }
 }

@@ -1,10 +1,13 @@
 package io.stoker.control.advice;
 
+import io.stoker.control.decide.JobAdmission;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
+import io.stoker.model.PriorityClass;
+import io.stoker.model.QueueAdmission;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.TimeRules;
 import io.stoker.model.TopologyRules;
@@ -51,12 +54,16 @@ final class Variants {
                 || budget) {
             limit(spec, changes);
         }
-        if (spec.priority() < HIGHEST_CLASS) {
-            changes.add(new Change("priority", "critical", spec.withPriority(HIGHEST_CLASS)));
+        int highest = QueueAdmission.of(spec.queue(), state.queues()::get).capped(HIGHEST_CLASS);
+        if (spec.priority() < highest) {
+            changes.add(
+                    new Change(
+                            "priority", PriorityClass.text(highest), spec.withPriority(highest)));
         }
         for (String queue : state.queues().keySet()) {
-            if (!queue.equals(spec.queue())) {
-                changes.add(new Change("queue", queue, spec.withQueue(queue)));
+            JobSpec moved = JobAdmission.withDefaults(state, spec.withQueue(queue));
+            if (!queue.equals(spec.queue()) && JobAdmission.queueRefuses(state, moved).isEmpty()) {
+                changes.add(new Change("queue", queue, moved));
             }
         }
         return changes;

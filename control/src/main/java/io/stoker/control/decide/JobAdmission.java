@@ -49,12 +49,12 @@ public final class JobAdmission {
         return firstRefusal(CHECKS, state, job);
     }
 
-    static Optional<Rejection> queueRefuses(ClusterState state, JobSpec job) {
+    public static Optional<Rejection> queueRefuses(ClusterState state, JobSpec job) {
         return firstRefusal(QUEUE_CHECKS, state, job);
     }
 
     /// {@return the job as it is checked and submitted: with its queue's defaults}
-    static JobSpec withDefaults(ClusterState state, JobSpec job) {
+    public static JobSpec withDefaults(ClusterState state, JobSpec job) {
         return QueueChecks.rules(state, job).withDefaults(job);
     }
 

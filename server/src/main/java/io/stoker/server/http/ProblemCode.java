@@ -151,15 +151,10 @@ public enum ProblemCode {
     NOT_ADMITTED(
             403,
             "The queue does not accept the job",
-            "Stay within the queue's rules, or choose another queue."),
+            "`stoker queue show` prints a queue's rules."),
     SHARE_EXCEEDED(
-            409,
-            "The user's share is used up",
-            "Remove something of your own; other users are not affected."),
-    UPDATE_REFUSED(
-            409,
-            "The change is not possible",
-            "Nothing was changed; `detail` says what is possible."),
+            409, "The user's share is used up", "The limit applies to each user separately."),
+    UPDATE_REFUSED(409, "The change is not possible", "Nothing was changed."),
     UNKNOWN_SECRET(404, "No such secret", "`stoker secret list` lists your secrets."),
     NO_ENCRYPTION_KEY(409, "Secrets cannot be encrypted", "Ask an administrator."),
     UNKNOWN_USER(404, "No such user", "`stoker users` lists the users."),

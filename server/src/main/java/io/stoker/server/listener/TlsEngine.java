@@ -25,8 +25,9 @@ final class TlsEngine extends JdkSSLEngineOptions {
     static void enable(HttpServerOptions options, SSLContext context) {
         // Handshakes run on worker threads, so that they do not delay other connections.
         options.setSsl(true)
-// Off: the header timeout includes the handshake, and Vert.x would end it after 10 s.
-.setSslHandshakeTimeout(0)
+                // Off: the header timeout includes the handshake, and Vert.x would end it after 10
+                // s.
+                .setSslHandshakeTimeout(0)
                 .setSslEngineOptions(new TlsEngine(context).setUseWorkerThread(true))
                 .setKeyCertOptions(unusedKeys());
     }

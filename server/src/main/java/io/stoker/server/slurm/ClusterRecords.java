@@ -2,7 +2,6 @@ package io.stoker.server.slurm;
 
 import io.stoker.model.ArrayRules;
 import io.stoker.model.HostList;
-import io.stoker.model.JobSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.QueueAdmission;
@@ -42,7 +41,7 @@ final class ClusterRecords {
                                 NodeWords.reason(node)));
     }
 
-    static List<String> partition(QueueSpec queue, Views views) {
+    static List<String> partition(QueueSpec queue, Views views, String user) {
         QueueAdmission rules = views.admission(queue.name());
         List<NodeImage> nodes =
                 views.nodes().stream().filter(node -> node.spec().realm() == Realm.REAL).toList();
@@ -50,7 +49,7 @@ final class ClusterRecords {
                 "PartitionName=" + queue.name(),
                 "Default=%s DefaultTime=%s MaxTime=%s MaxNodes=UNLIMITED"
                         .formatted(
-                                queue.name().equals(JobSpec.DEFAULT_QUEUE) ? "YES" : "NO",
+                                queue.name().equals(views.defaultQueue(user)) ? "YES" : "NO",
                                 SlurmWords.spanOr(rules.defaultTimeMillis(), "NONE"),
                                 SlurmWords.spanOr(rules.maxTimeMillis(), "UNLIMITED")),
                 "Nodes=" + HostList.of(nodes.stream().map(node -> node.spec().name()).toList()),

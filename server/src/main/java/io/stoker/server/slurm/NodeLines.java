@@ -1,7 +1,6 @@
 package io.stoker.server.slurm;
 
 import io.stoker.model.HostList;
-import io.stoker.model.JobSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.QueueAdmission;
@@ -21,7 +20,7 @@ import java.util.function.ToIntFunction;
 
 /// `sinfo`: real nodes by queue and state. Every queue may use every node, so each is a partition
 /// with all of them.
-record NodeLines(Views views) {
+record NodeLines(Views views, String defaultQueue) {
     private static final String USUAL = "%#P %.5a %.10l %.6D %.6t %N";
     private static final String LONG = "%#P %.5a %.10l %.6D %.11T %N";
     private static final String SUMMARY = "%#P %.5a %.10l %.16F %N";
@@ -37,11 +36,7 @@ record NodeLines(Views views) {
                             "P",
                             "Partition",
                             "PARTITION",
-                            line ->
-                                    line.queue()
-                                            + (line.queue().equals(JobSpec.DEFAULT_QUEUE)
-                                                    ? "*"
-                                                    : "")),
+                            line -> line.queue() + (line.isDefault() ? "*" : "")),
                     new Field<>("R", "PartitionName", "PARTITION", Line::queue),
                     new Field<>("a", "Available", "AVAIL", _ -> "up"),
                     new Field<>(
@@ -140,7 +135,8 @@ record NodeLines(Views views) {
                     new Field<>("V", "Cluster", "CLUSTER", _ -> "stoker"));
 
     /// Nodes that one line is about.
-    private record Line(String queue, QueueAdmission rules, List<NodeImage> nodes) {
+    private record Line(
+            String queue, boolean isDefault, QueueAdmission rules, List<NodeImage> nodes) {
 
         NodeImage first() {
             return nodes.getFirst();
@@ -215,7 +211,12 @@ record NodeLines(Views views) {
             String queue, List<NodeImage> nodes, LineFormat<Line> format, boolean byNode) {
         Map<String, List<NodeImage>> alike = new LinkedHashMap<>();
         for (NodeImage node : nodes) {
-            Line alone = new Line(queue, views.admission(queue), List.of(node));
+            Line alone =
+                    new Line(
+                            queue,
+                            queue.equals(defaultQueue),
+                            views.admission(queue),
+                            List.of(node));
             StringBuilder key = new StringBuilder(byNode ? node.spec().name() : "");
             for (Field<Line> field : format.fields()) {
                 boolean sums = !field.letters().isEmpty() && TOGETHER.contains(field.letters());
@@ -224,7 +225,8 @@ record NodeLines(Views views) {
             alike.computeIfAbsent(key.toString(), _ -> new ArrayList<>()).add(node);
         }
         return alike.values().stream()
-                .map(some -> new Line(queue, views.admission(queue), some))
+                .map(some ->
+                        new Line(queue, queue.equals(defaultQueue), views.admission(queue), some))
                 .toList();
     }
 

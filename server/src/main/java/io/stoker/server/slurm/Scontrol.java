@@ -191,7 +191,7 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
                             JobIds.split(List.of(names)),
                             views.queues(),
                             QueueSpec::name,
-                            queue -> ClusterRecords.partition(queue, views));
+                            queue -> ClusterRecords.partition(queue, views, question.user()));
             case "reservations" ->
                     records(
                             "Reservation",

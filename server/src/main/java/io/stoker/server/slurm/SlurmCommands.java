@@ -49,7 +49,10 @@ public final class SlurmCommands implements ScriptCommands {
             Reply reply =
                     switch (question.command()) {
                         case "squeue" -> printed(new JobLines(views, now).text(question));
-                        case "sinfo" -> printed(new NodeLines(views).text(question.options()));
+                        case "sinfo" ->
+                                printed(
+                                        new NodeLines(views, views.defaultQueue(question.user()))
+                                                .text(question.options()));
                         case "sacct" ->
                                 new PastJobs(views, now)
                                         .answer(question.options(), question.user());

@@ -5,11 +5,12 @@ import io.stoker.api.policy.AdmissionRules;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.Options;
-import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Plural;
 import io.stoker.client.RecordJson;
+import io.stoker.model.PriorityClass;
 import io.stoker.model.TimeRules;
 import io.stoker.spec.document.Quantities;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -81,7 +82,7 @@ final class AdmissionOptions {
                                 "maximum",
                                 rules.maxPriority() == null
                                         ? ""
-                                        : "priority " + rules.maxPriority(),
+                                        : "priority " + PriorityClass.text(rules.maxPriority()),
                                 time(rules.maxTimeSeconds()),
                                 rules.maxWaitingPerUser() == 0
                                         ? ""
@@ -95,7 +96,12 @@ final class AdmissionOptions {
                                         : rules.memoryMibPerGpu() + " MiB per GPU",
                                 rules.cpuMilliPerGpu() == 0
                                         ? ""
-                                        : Plural.of(Cells.milli(rules.cpuMilliPerGpu()), "core")
+                                        : Plural.of(
+                                                        BigDecimal.valueOf(
+                                                                        rules.cpuMilliPerGpu(), 3)
+                                                                .stripTrailingZeros()
+                                                                .toPlainString(),
+                                                        "core")
                                                 + " per GPU"))
                 .flatMap(Optional::stream)
                 .toList();
