@@ -7,6 +7,8 @@ import io.stoker.scheduler.backfill.TimeGuard;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.Shortage;
 import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.order.LearnedOrder;
 import io.stoker.scheduler.placement.PlaceShape;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.placement.StartSizes;
@@ -18,6 +20,7 @@ import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.rule.Exclusions;
 import io.stoker.scheduler.rule.RuleView;
 import io.stoker.scheduler.rule.Run;
+import io.stoker.scheduler.running.Tenants;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -154,9 +157,45 @@ final class JobTrial {
                 return;
             }
         }
-        cycle.preemption.ifPresent(by -> by.retryInQuota(shape, head.job()));
+
         shape.setLimitedAt(cycle.state.running().tenants().version(shape.key().queue()));
         rest(demand, shape, reason, Shape.Rest.LIMITED);
+        Optional<Tenants.Held> full = heldAtLimit(head.job(), reason);
+        // A learned order, or a queue's own, ranks by all shapes in line.
+        if (full.isPresent()
+                && shape.placed().passed() == 0
+                && !queue.hasOwnOrders()
+                && !(queue.order() instanceof LearnedOrder)) {
+            demand.park(shape, full.get(), queue.lanes());
+        } else {
+            cycle.preemption.ifPresent(by -> by.retryInQuota(shape, head.job()));
+        }
+    }
+
+    /// {@return the use that must change before the job can start} Empty when the refusal counts
+    /// planned runs, or preemption might lift it.
+    private Optional<Tenants.Held> heldAtLimit(PendingJob job, PendingReason reason) {
+        Tenants tenants = cycle.state.running().tenants();
+        Optional<Tenants.Held> full =
+                switch (reason) {
+                    case PendingReason.UserLimit limit ->
+                            ifHolds(
+                                    tenants.held(limit.queue(), limit.user()),
+                                    limit.jobs(),
+                                    limit.gpuMilli());
+                    case PendingReason.QueueLimit limit ->
+                            ifHolds(tenants.held(limit.queue()), limit.jobs(), limit.gpuMilli());
+                    default -> Optional.empty();
+                };
+        boolean ofUser = reason instanceof PendingReason.UserLimit;
+        return full.filter(
+                _ -> cycle.preemption.filter(by -> by.mayLiftLimit(job, ofUser)).isEmpty());
+    }
+
+    private static Optional<Tenants.Held> ifHolds(Tenants.Held held, int jobs, long gpuMilli) {
+        return jobs > 0 && held.jobs() == jobs && held.gpuMilli() == gpuMilli
+                ? Optional.of(held)
+                : Optional.empty();
     }
 
     private boolean seek(Demand demand, QueuedJob head) {
@@ -284,6 +323,9 @@ final class JobTrial {
                             shape.head().job().jobId(), shape.waiting(), shape.reason()));
         }
         demand.move(shape, where);
+        if (shape.retryAt() > now) {
+            queue.alarms().setWithoutWake(shape, shape.retryAt());
+        }
     }
 
     /// A job found no room, in this cycle or an earlier one. Room is kept for it only while the

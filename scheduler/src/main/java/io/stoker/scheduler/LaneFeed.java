@@ -1,5 +1,6 @@
 package io.stoker.scheduler;
 
+import io.stoker.model.Realm;
 import io.stoker.scheduler.backfill.TimeGuard;
 import io.stoker.scheduler.capacity.Target;
 import io.stoker.scheduler.preemption.Preemption;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -34,12 +36,23 @@ import org.jspecify.annotations.Nullable;
 /// turn has not come. One thing differs from a walk through all jobs: beside a large lane, EASY
 /// renews its reservation right after a start, not at the turn of the next long job. That matters
 /// only if a preemption lies between the two.
+///
+/// All other plain lanes, also those of queues with limits, skip their [IdleTurns].
 final class LaneFeed {
     /// Lanes up to this size try each shape, which then has a reason of its own.
     static final int SMALL_LANE = 16;
 
     /// Shapes that a search passes for one step of counted work.
     private static final int SHAPES_PER_STEP = 64;
+
+    /// With up to so many waiting shapes, each takes its turn and has a reason of its own.
+    private static final int FEW_SHAPES = 32;
+
+    /// Finding the idle turns costs a step for each lane, or for each shape where the rules are
+    /// asked. A cycle with more changes than this takes the turns instead.
+    private static final int MAX_REVIEWS = 32;
+
+    private static final int MAX_REVIEWS_WITH_RULES = 4;
 
     private static final class Feed {
         private final Lane lane;
@@ -48,6 +61,17 @@ final class LaneFeed {
         private boolean wentBack;
         private boolean explained;
         private @Nullable Shape offered;
+        private int offeredAt;
+
+        /// What holds for the shapes between `skippedFrom` and `position` that did not join.
+        private IdleTurns.Skip skip = IdleTurns.Skip.NOTHING;
+
+        private int skippedFrom;
+
+        /// The feeds of its queue that have offered nothing yet, see [#defer].
+        private List<Feed> deferred = List.of();
+
+        private boolean begun;
 
         /// No shape that was left out is within these.
         private Optional<Openings> openings = Optional.empty();
@@ -57,7 +81,7 @@ final class LaneFeed {
 
         private Feed(Lane lane) {
             this.lane = lane;
-            this.first = lane.at(0);
+            this.first = lane.first().shape();
         }
     }
 
@@ -68,10 +92,16 @@ final class LaneFeed {
     private final long walk;
     private final Map<Lane, Feed> feeds = new LinkedHashMap<>();
     private final List<Feed> large = new ArrayList<>();
+    private final List<Feed> others = new ArrayList<>();
     private final Set<Shape> ahead = new LinkedHashSet<>();
     private boolean skips;
     private int taken;
     private int claims;
+    private int reviews;
+    private int reviewedAt;
+    private @Nullable IdleTurns idle;
+    private boolean reviewDue;
+    private OptionalLong windowMillis = OptionalLong.empty();
 
     /// Whether jobs are left out that had their turn in an earlier cycle of this round.
     private boolean resumed;
@@ -84,19 +114,58 @@ final class LaneFeed {
         this.walk = cycle.queue.lanes().nextWalk();
     }
 
-    void start(List<Lane> lanes) {
+    void start(Realm realm, List<Lane> lanes) {
+        // Moves and growth read which jobs were refused.
+        boolean skipsIdle =
+                cycle.queue.shapeCount() > FEW_SHAPES
+                        && cycle.defragmentation.isEmpty()
+                        && !cycle.mayGrow(realm)
+                        && cycle.view.isPlain()
+                        && !guard.hearsAll()
+                        && !cycle.queue.hasOwnOrders();
+        Map<String, List<Feed>> byQueue = new LinkedHashMap<>();
         for (Lane lane : lanes) {
             Feed feed = new Feed(lane);
-            String queue = feed.first.key().queue();
+            String queue = lane.queue();
             if (!cycle.queue.paused(queue)) {
                 feeds.put(lane, feed);
                 if (lane.size() > SMALL_LANE
                         && lane.plain()
                         && cycle.state.running().tenants().isUnlimited(queue)) {
                     large.add(feed);
+                } else if (skipsIdle && lane.plain()) {
+                    others.add(feed);
+                    feed.deferred = byQueue.computeIfAbsent(queue, _ -> new ArrayList<>());
+                    feed.deferred.add(feed);
+                    continue;
                 }
                 offer(feed);
             }
+        }
+        byQueue.values().forEach(this::defer);
+    }
+
+    /// Most lanes are skipped before their queue has a turn. Until then its first job stands for
+    /// them.
+    private void defer(List<Feed> ofQueue) {
+        Feed best = ofQueue.getFirst();
+        for (Feed feed : ofQueue) {
+            best = feed.lane.first().before(best.lane.first()) ? feed : best;
+        }
+        offer(best);
+        if (best.offered != best.first) {
+            offerDeferred(best);
+        }
+    }
+
+    private void offerDeferred(Feed of) {
+        if (!of.deferred.isEmpty()) {
+            for (Feed feed : of.deferred) {
+                if (!feed.begun) {
+                    offer(feed);
+                }
+            }
+            of.deferred.clear();
         }
     }
 
@@ -119,6 +188,7 @@ final class LaneFeed {
 
     /// No GPUs are left for the demand: the very next job of each shape may ask for preemption.
     void exhausted(Demand demand) {
+        reviewDue = true;
         for (Shape shape : ahead) {
             if (shape.demand() == demand
                     && shape.rest() == Shape.Rest.READY
@@ -139,6 +209,8 @@ final class LaneFeed {
             afterPreemption(feed, cycle.preemption.get());
         }
         int now = cycle.placements.size() + claims;
+        reviewDue |= now != reviewedAt;
+        reviewedAt = now;
         if (skips ? now != taken : maySkip()) {
             taken = now;
             if (!skips && !large.isEmpty()) {
@@ -147,9 +219,115 @@ final class LaneFeed {
             skips = true;
             large.forEach(this::review);
         }
-        if (feed.offered == shape) {
+        boolean due = feed.offered == shape;
+        if (due) {
+            feed.offered = null;
+        }
+        if (!others.isEmpty()) {
+            reviewIdleTurns();
+        }
+        if (due && feed.offered == null) {
             offer(feed);
         }
+        offerDeferred(feed);
+    }
+
+    private OptionalLong window() {
+        if (reviews >= MAX_REVIEWS || trial.unpassed().isPresent()) {
+            return OptionalLong.empty();
+        }
+        if (guard.head().isPresent()) {
+            return guard.windowMillis();
+        }
+        return cycle.rules.quota().isPresent()
+                ? OptionalLong.of(Openings.ANY)
+                : OptionalLong.empty();
+    }
+
+    private void reviewIdleTurns() {
+        OptionalLong window = window();
+        if (window.equals(windowMillis) && (!reviewDue || window.isEmpty())) {
+            return;
+        }
+        windowMillis = window;
+        reviewDue = false;
+        idle = new IdleTurns(cycle, guard, window, ++reviews <= MAX_REVIEWS_WITH_RULES);
+        List<Feed> withdrawn = new ArrayList<>();
+        for (Feed feed : others) {
+            IdleTurns.Skip next = idle.of(feed.lane);
+            if (!next.continues(feed.skip)) {
+                if (feed.offered != null) {
+                    line.withdraw(feed.offered);
+                    feed.offered.unjoin();
+                    withdrawn.add(feed);
+                    feed.position = feed.offeredAt;
+                }
+                settle(feed, false);
+                feed.skip = next;
+                feed.skippedFrom = feed.position;
+                offer(feed);
+            }
+        }
+        withdrawn.forEach(this::offerDeferred);
+    }
+
+    /// Applies the skipped turns that have gone by, and goes back to the first that has not.
+    ///
+    /// @param complete whether all turns have gone by
+    private void settle(Feed feed, boolean complete) {
+        IdleTurns.Effect effect = feed.skip.effect();
+        Lane lane = feed.lane;
+        if (effect == IdleTurns.Effect.UNKNOWN) {
+            return;
+        }
+        if (!complete) {
+            feed.position =
+                    Math.clamp(lane.firstAfter(line::hadTurn), feed.skippedFrom, feed.position);
+        }
+        if (effect == IdleTurns.Effect.NONE || feed.skippedFrom == feed.position) {
+            return;
+        }
+        long minPriority = Long.MAX_VALUE;
+        long retryAt = 0;
+        if (effect == IdleTurns.Effect.LIMITED) {
+            lane.demand().limited(lane, Objects.requireNonNull(feed.skip.quota()));
+            if (cycle.preemption.isPresent()) {
+                minPriority = cycle.preemption.get().minRetryPriority(lane.queue());
+                retryAt = cycle.preemption.get().quotaRetryAt();
+            }
+        }
+        for (Shape shape : lane.between(feed.skippedFrom, feed.position)) {
+            if (shape.rest() != Shape.Rest.READY || shape.hasJoined(walk)) {
+                continue;
+            }
+            if (effect == IdleTurns.Effect.REFUSED) {
+                shape.stampRefused();
+            } else if (effect == IdleTurns.Effect.LIMITED) {
+                shape.stampLimited(minPriority, retryAt);
+            } else {
+                trial.passOver(lane.demand());
+                if (complete) {
+                    return;
+                }
+                passLongJobs(shape);
+            }
+        }
+    }
+
+    private void passLongJobs(Shape shape) {
+        if (!line.hadTurn(shape.last()) && shape.join(walk)) {
+            cycle.move(shape, cursor -> cursor.skipWhile(line::hadTurn));
+            shape.placed().markPassedTooLong();
+            skipTooLong(shape);
+            if (!shape.placed().atEnd()) {
+                line.add(shape);
+            }
+        }
+    }
+
+    /// @param complete whether the walk ended because nobody was left in line
+    void end(boolean complete) {
+        others.forEach(feed -> settle(feed, complete));
     }
 
     /// Once no GPUs are left for a demand, a turn is only a search for victims for the shape's
@@ -201,13 +379,15 @@ final class LaneFeed {
 
     /// Puts the lane's next shape in line.
     private void offer(Feed feed) {
+        feed.begun = true;
         feed.offered = null;
         Lane lane = feed.lane;
-        if (trial.waitsBehind(feed.first.demand()) && !guard.asksForMore()) {
+        if (trial.waitsBehind(lane.demand()) && !guard.asksForMore()) {
             return;
         }
         while (find(feed) < lane.end()) {
             Shape shape = lane.at(feed.position);
+            feed.offeredAt = feed.position;
             feed.position = lane.next(feed.position);
             if (resumed && lane.hadTurn(shape.last())) {
                 continue;
@@ -222,6 +402,9 @@ final class LaneFeed {
     }
 
     private int find(Feed feed) {
+        if (feed.skip != IdleTurns.Skip.NOTHING && feed.position < feed.lane.end()) {
+            feed.position = Objects.requireNonNull(idle).find(feed.lane, feed.position, feed.skip);
+        }
         if (feed.openings.isPresent() && feed.position < feed.lane.end()) {
             int found = feed.lane.find(feed.position, feed.openings.get(), feed.ruledOut);
             if (found != feed.position) {

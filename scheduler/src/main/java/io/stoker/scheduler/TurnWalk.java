@@ -60,8 +60,10 @@ final class TurnWalk {
     void run() {
         start();
         boolean suspended = false;
+        boolean complete = false;
         while (cycle.placements.size() < cycle.mostPlacements) {
             Optional<Shape> next = line.next();
+            complete = next.isEmpty();
             suspended = next.isPresent() && !trial.allWait() && cycle.spent() > limit && mustStop();
             if (next.isEmpty() || trial.allWait() || suspended) {
                 while (trial.movesDisplaced(Optional.empty(), Optional.empty())) {
@@ -70,6 +72,9 @@ final class TurnWalk {
                 break;
             }
             visit(next.get());
+        }
+        if (feed.isPresent()) {
+            feed.get().end(complete);
         }
 
         if (suspended && queue.lanes().isRepeating(realm, version())) {
@@ -94,14 +99,14 @@ final class TurnWalk {
         long front = queue.lanes().isDisturbed(realm, version()) ? Cycle.BUDGET / 2 : 0;
         limit = cycle.spent() + (toResume ? front : Cycle.BUDGET);
         for (Lane lane : lanes) {
-            boolean paused = queue.paused(lane.at(0).key().queue());
+            boolean paused = queue.paused(lane.queue());
             if (paused ? !lane.at(0).demand().ready().isEmpty() : feed.isEmpty()) {
                 for (int at = 0; at < lane.end(); at = lane.next(at)) {
                     enter(lane.at(at), paused);
                 }
             }
         }
-        feed.ifPresent(lazily -> lazily.start(lanes));
+        feed.ifPresent(lazily -> lazily.start(realm, lanes));
     }
 
     private void enter(Shape shape, boolean paused) {

@@ -29,7 +29,7 @@ class CycleBudgetTest {
         return Clusters.job(id, Clusters.spec(1, worker).withTime(new TimeRules(0, 0, 0, runs)));
     }
 
-    /// @param limited whether the queue has a limit, so that each shape must have its turn
+    /// @param limited whether the queue has a budget, so that each shape must have its turn
     private static SchedulerState cluster(boolean limited) {
         return cluster(limited, LONG_JOBS);
     }
@@ -47,7 +47,9 @@ class CycleBudgetTest {
         state.pending().add(job(SHORT_JOB, 1, LONG_JOBS + 1, 50));
         state.define(
                 new QueueSpec(job(1, 1, 1, 1).spec().queue(), false)
-                        .withLimits(0, limited ? 9 : 0));
+                        .withBudget(
+                                limited ? QueueSpec.MAX_BUDGET_GPU_MILLIS : 0,
+                                limited ? QueueSpec.MAX_WINDOW_MILLIS : 0));
         return state;
     }
 

@@ -7,6 +7,7 @@ import io.stoker.model.Draws;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.TimeRules;
@@ -24,16 +25,24 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LaneFeedTest {
+    private static final int EACH_TURN = -1;
+
     private static JobSpec spec(int workers, int gpus, long runs) {
         return Clusters.spec(workers, gpus).withTime(new TimeRules(0, 0, 0, runs));
     }
 
-    /// A limit that is never reached makes each shape take its turn.
+    /// With an order of its own, here the cluster's, each shape takes its turn.
+    private static QueueSpec queue(int limit) {
+        var queue = new QueueSpec(spec(1, 1, 1).queue(), false);
+        return limit == EACH_TURN
+                ? queue.toBuilder().order("fifo").build()
+                : queue.withLimits(0, limit);
+    }
+
     private static List<GangPlacement> starts(List<PendingJob> jobs, PolicySpec policy, int limit) {
         NodeSpec node = Clusters.node(Clusters.gpus(8, "H100", 80_000), 64_000, 64);
         Rehearsal rehearsal = new Rehearsal(Collections.nCopies(6, node));
-        rehearsal.state.define(
-                new QueueSpec(jobs.getFirst().spec().queue(), false).withLimits(0, limit));
+        rehearsal.state.define(queue(limit));
         List<GangPlacement> starts = new ArrayList<>();
         rehearsal.run(jobs, policy, 60, (_, cycle) -> starts.addAll(cycle.plan().placements()));
         return starts;
@@ -64,7 +73,8 @@ class LaneFeedTest {
             assertThat(starts(jobs, policy, 0))
                     .as("seed %d", seed)
                     .hasSize(jobs.size())
-                    .isEqualTo(starts(jobs, policy, 1_000));
+                    .isEqualTo(starts(jobs, policy, 1_000))
+                    .isEqualTo(starts(jobs, policy, EACH_TURN));
         }
     }
 
@@ -74,10 +84,13 @@ class LaneFeedTest {
         int leftOut = 0;
         for (int seed = 0; seed < 300; seed++) {
             CyclePlan indexed = preemptingCycle(seed, 0);
-            CyclePlan each = preemptingCycle(seed, 1_000);
+            CyclePlan each = preemptingCycle(seed, EACH_TURN);
 
             assertThat(indexed.plan()).as("seed %d", seed).isEqualTo(each.plan());
             assertThat(indexed.againAt()).as("seed %d", seed).isEqualTo(each.againAt());
+            assertThat(preemptingCycle(seed, 1_000).plan())
+                    .as("seed %d", seed)
+                    .isEqualTo(each.plan());
             evictions += indexed.plan().evictions().size();
             long turnsSaved = (each.report().work() - indexed.report().work()) / Cycle.TURN_WORK;
             leftOut += turnsSaved > 200 ? 1 : 0;
@@ -106,7 +119,7 @@ class LaneFeedTest {
                 run(state, 1_000 + 8 * node + gpu, priority, held);
             }
         }
-        state.define(new QueueSpec(spec(1, 1, 1).queue(), false).withLimits(0, limit));
+        state.define(queue(limit));
         state.pending().add(new PendingJob(1, spec(4, 8, 50), 0, 1, List.of()));
         for (int id = 2; id <= 400; id++) {
             JobSpec spec = spec(1, 1, draws.between(10, 120));
@@ -157,6 +170,67 @@ class LaneFeedTest {
 
         assertThat(Clusters.placed(cycle)).containsExactly(3L);
         assertThat(cycle.plan().evictions()).hasSize(evictions);
+    }
+
+    private static JobSpec ofUser(String user) {
+        return spec(1, 1, 100).toBuilder().user(user).build();
+    }
+
+    private static CyclePlan planEasy(SchedulerState state) {
+        return Planner.plan(
+                state,
+                Clusters.PLAIN.withBackfill("easy").withPreemption("priority"),
+                _ -> false,
+                10,
+                99);
+    }
+
+    /// Users 0 to 39 each run one job and have job 100 + their number waiting.
+    private static SchedulerState fortyUsers(QueueSpec queue) {
+        SchedulerState state =
+                SchedulerState.of(new PendingQueue(Clusters.FIFO), Clusters.eights(8));
+        state.define(queue);
+        for (int user = 0; user < 40; user++) {
+            Allocation held = Clusters.whole(user / 8, user % 8, 1);
+            state.free().allocate(held);
+            state.running()
+                    .placed(Clusters.job(1 + user, ofUser("u" + user)), 1 + user, 1, List.of(held));
+            state.pending().add(Clusters.job(100 + user, ofUser("u" + user)));
+        }
+        return state;
+    }
+
+    @Test
+    void aUserAtTheLimitIsTriedOnlyWhenThatUsersUseOrLimitChanges() {
+        QueueSpec queue = queue(0).withQuota(64_000);
+        SchedulerState state = fortyUsers(queue.withUserLimits(0, 1));
+        assertThat(Clusters.placed(planEasy(state))).isEmpty();
+
+        state.running().released(8, Clusters.whole(0, 7, 1));
+        state.pending().remove(107);
+        assertThat(planEasy(state).report().considered()).isZero();
+        assertThat(state.pending().reasonFor(139))
+                .containsInstanceOf(PendingReason.UserLimit.class);
+
+        state.running().released(7, Clusters.whole(0, 6, 1));
+        assertThat(Clusters.placed(planEasy(state))).containsExactly(106L);
+
+        state.pending().remove(106);
+        assertThat(Clusters.placed(planEasy(state))).isEmpty();
+        state.define(queue.withUserLimits(0, 2));
+        assertThat(Clusters.placed(planEasy(state))).hasSize(24);
+    }
+
+    @Test
+    void jobsBehindAFullQuotaGetItsReasonWithoutATurn() {
+        SchedulerState state = fortyUsers(queue(0).withQuota(40_000).withUserLimits(0, 2));
+
+        assertThat(planEasy(state).report().considered()).isOne();
+        assertThat(state.pending().reasonFor(139))
+                .containsInstanceOf(PendingReason.QueueQuota.class);
+
+        state.running().released(8, Clusters.whole(0, 7, 1));
+        assertThat(Clusters.placed(planEasy(state))).containsExactly(100L);
     }
 
     private static void run(SchedulerState state, long id, int priority, Allocation held) {

@@ -15,6 +15,7 @@ import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.order.Orders;
 import io.stoker.scheduler.quota.QuotaTree;
+import io.stoker.scheduler.running.QuotaLayout;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -155,9 +156,7 @@ class LimitsPropertyTest {
 
     /// With the quotas counted again from what runs.
     private boolean withinQuota(PendingJob job) {
-        QuotaTree tree = new QuotaTree();
-        specs.values().forEach(tree::define);
-        tree.sumUp();
+        QuotaTree tree = new QuotaTree(new QuotaLayout(specs.values()));
         for (PendingJob other : running.values()) {
             tree.take(other.spec().queue(), other.spec().totalGpuMilli());
         }

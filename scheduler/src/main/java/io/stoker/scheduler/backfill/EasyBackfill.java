@@ -9,6 +9,7 @@ import io.stoker.scheduler.queue.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// EASY backfilling: the first job of a realm that does not fit has a reservation, and others may
 /// pass it only where they do not delay it.
@@ -156,6 +157,20 @@ final class EasyBackfill implements TimeGuard {
             openings.ifPresent(bounds -> bounds.add(inTime, Openings.ANY, Openings.ANY));
         }
         return openings;
+    }
+
+    @Override
+    public OptionalLong windowMillis() {
+        return head.isPresent() && kept() instanceof KeptPlace place && !place.isStale()
+                ? OptionalLong.of(place.startAt() - room.now())
+                : OptionalLong.empty();
+    }
+
+    @Override
+    public boolean hasRoomOutside(Shape shape) {
+        boolean found = kept().hold(shape.last()) != Room.TOO_LITTLE;
+        kept().release();
+        return found;
     }
 
     private Kept kept() {

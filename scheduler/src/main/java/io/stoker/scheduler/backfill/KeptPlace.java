@@ -118,6 +118,11 @@ public final class KeptPlace implements Kept {
                 : anywhere(job, target, useful);
     }
 
+    /// {@return whether the next [#hold] finds the place again}
+    boolean isStale() {
+        return stale;
+    }
+
     List<Allocation> place() {
         return place;
     }

@@ -8,6 +8,7 @@ import io.stoker.scheduler.queue.Reasons;
 import io.stoker.scheduler.queue.Shape;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Keeps room for what is to start later, for one realm in one cycle. This is the one seam between
 /// a cycle and backfilling: a cycle asks it before each job and tells it what came of the job.
@@ -71,6 +72,18 @@ public sealed interface TimeGuard permits NoGuard, EasyBackfill, ConservativeBac
     /// has a [#head] and asks for no more.
     default Optional<Openings> openings(Shape shape, boolean preempts) {
         return Optional.empty();
+    }
+
+    /// {@return the run time above which a job finds only what [#hasRoomOutside] counts, and asking
+    /// changes nothing; empty when there is none now}
+    default OptionalLong windowMillis() {
+        return OptionalLong.empty();
+    }
+
+    /// {@return whether enough GPUs may be free for a job of this shape that runs longer than
+    /// [#windowMillis]}
+    default boolean hasRoomOutside(Shape shape) {
+        return true;
     }
 
     /// {@return the jobs that may start outside the [#openings]}

@@ -14,6 +14,7 @@ import io.stoker.scheduler.running.OfferBounds;
 import io.stoker.scheduler.running.RunningJobs;
 import io.stoker.scheduler.running.RunningJobs.Holding;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,6 +48,12 @@ final class Offers {
     }
 
     private static final int MOST_RIVALS = 64;
+
+    /// Bounds know no queues. Where they keep naming nodes whose gangs the job may not stop,
+    /// reading the rest unsorted costs less.
+    private static final int MIN_MISSES = 8;
+
+    private static final int NODES_PER_MISS = 128;
 
     private final FreeIndex free;
     private final RunningJobs running;
@@ -110,7 +117,7 @@ final class Offers {
                         bounds,
                         reach,
                         this::nodesOf,
-                        domain -> gatherIn(domain, bounds, mostSteps),
+                        domain -> gatherIn(domain, bounds, mostSteps, new BitSet(0)),
                         rooms.wholeGpus()
                                 ? Math.max(1, bounds.maxGpus() / each)
                                 : Integer.MAX_VALUE);
@@ -145,18 +152,25 @@ final class Offers {
 
     private void gatherCheapestFirst(DomainOffers domain, OfferBounds bounds, int mostSteps) {
         OfferBounds.Cursor cursor = bounds.new Cursor(challenger.reach());
+        var visited = new BitSet();
+        int missesLeft = MIN_MISSES + holders.nodeLimit() / NODES_PER_MISS;
         for (int node = cursor.next();
                 node >= 0 && steps <= mostSteps && !isBeaten(node, bounds, domain);
                 node = cursor.next()) {
-            visit(node, domain);
+            visited.set(node);
+            if (!visit(node, domain) && !domain.full() && --missesLeft == 0) {
+                gatherIn(domain, bounds, mostSteps, visited);
+                return;
+            }
         }
     }
 
-    private void gatherIn(DomainOffers domain, OfferBounds bounds, int mostSteps) {
+    private void gatherIn(DomainOffers domain, OfferBounds bounds, int mostSteps, BitSet visited) {
         OfferBounds.Reach reach = challenger.reach();
         for (int node : nodesOf(domain.number())) {
             if (steps <= mostSteps
                     && bounds.mayOffer(node, reach)
+                    && !visited.get(node)
                     && !isBeaten(node, bounds, domain)) {
                 visit(node, domain);
             }
@@ -172,11 +186,14 @@ final class Offers {
         return bounds.compare(node, last.major(), last.minor(), worst.price(), worst.node()) > 0;
     }
 
-    private void visit(int node, DomainOffers domain) {
+    /// {@return whether the node may have had an offer}
+    private boolean visit(int node, DomainOffers domain) {
         steps++;
-        if (rooms.takesWork(node) && mayHelp(node, domain)) {
+        boolean helps = rooms.takesWork(node) && mayHelp(node, domain);
+        if (helps) {
             look(node, domain);
         }
+        return helps;
     }
 
     /// Takes over what another search left, and looks only at nodes that changed since.

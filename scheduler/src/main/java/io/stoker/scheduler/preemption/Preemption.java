@@ -5,6 +5,7 @@ import io.stoker.model.Eviction;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.Realm;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.PendingJob;
@@ -24,6 +25,7 @@ import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.running.RunningJobs;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -294,10 +296,49 @@ public final class Preemption {
     /// time and change their rank without any event.
     public void retryInQuota(Shape shape, PendingJob job) {
         if (quotaVictims.mayExist(job)) {
-            pending.alarms()
-                    .setWithoutWake(shape, (now / QUOTA_RETRY_MILLIS + 1) * QUOTA_RETRY_MILLIS);
+            pending.alarms().setWithoutWake(shape, quotaRetryAt());
             quotaVictims.nextStoppableAt(job, now).ifPresent(at -> pending.alarms().set(shape, at));
         }
+    }
+
+    public long quotaRetryAt() {
+        return (now / QUOTA_RETRY_MILLIS + 1) * QUOTA_RETRY_MILLIS;
+    }
+
+    /// {@return the lowest priority of a job of this queue that gets a [#retryInQuota]}
+    public long minRetryPriority(String queue) {
+        return quotaVictims.minPriority(queue);
+    }
+
+    /// {@return whether gangs that are stopped for the job's quota might also lift the limit of its
+    /// user or queue}
+    public boolean mayLiftLimit(PendingJob job, boolean ofUser) {
+        if (!quotaVictims.mayExist(job)) {
+            return false;
+        }
+        return !ofUser
+                || running.ofUser(job.spec().queue(), job.spec().user()).stream()
+                        .anyMatch(gang -> rivalry.mayEverYield(gang, job));
+    }
+
+    public QuotaScreen screen() {
+        return new QuotaScreen(this, running, rules, rivalry);
+    }
+
+    /// {@return whether all further searches inside quotas are left to a cycle that is asked for
+    /// already}
+    boolean defersQuotaSearches() {
+        return !evictions.isEmpty() && againAt <= now + GO_ON_MILLIS;
+    }
+
+    /// {@return by node, the whole GPUs that a search finds free}
+    Map<Integer, Long> freeLater(Realm realm) {
+        return claimed.later(() -> {
+            Map<Integer, Long> masks = new LinkedHashMap<>();
+            free.target(realm, WorkerRequest.gpus(1).gpus())
+                    .forEachNode(node -> masks.put(node, free.table().usable(node)));
+            return masks;
+        });
     }
 
     private void missed(Shape shape) {

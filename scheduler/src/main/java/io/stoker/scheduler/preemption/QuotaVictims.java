@@ -21,16 +21,23 @@ import java.util.Set;
 record QuotaVictims(RunningJobs running, Rules rules, Rivalry rivalry) {
     /// {@return whether the job's queue runs a gang whose priority does not protect it}
     boolean mayExist(PendingJob job) {
-        if (rules.quota().isEmpty() || rivalry.lapsed(job)) {
-            return false;
-        }
-        Iterator<RunningGang> gangs = running.ofQueue(job.spec().queue()).iterator();
-        return gangs.hasNext() && gangs.next().job().priority() <= rivalry.mostPriority(job);
+        return rules.quota().isPresent()
+                && !rivalry.lapsed(job)
+                && job.priority() >= minPriority(job.spec().queue());
+    }
+
+    /// {@return the lowest priority of a job for which victims [#mayExist] in a queue}
+    long minPriority(String queue) {
+        Iterator<RunningGang> gangs = running.ofQueue(queue).iterator();
+        return gangs.hasNext()
+                ? rivalry.minPriorityAgainst(gangs.next().job().priority())
+                : Long.MAX_VALUE;
     }
 
     /// {@return when the next possible victim passes its minimum run time}
     OptionalLong nextStoppableAt(PendingJob job, long now) {
-        if (rules.quota().flatMap(quota -> quota.refuses(Run.start(job, now))).isEmpty()) {
+        if (!running.anyMinRun(job.spec().queue())
+                || rules.quota().flatMap(quota -> quota.refuses(Run.start(job, now))).isEmpty()) {
             return OptionalLong.empty();
         }
         return running.ofQueue(job.spec().queue()).stream()

@@ -13,9 +13,11 @@ import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.quota.ReclaimRule;
 import io.stoker.scheduler.running.HolderTable;
 import io.stoker.scheduler.running.RunningJobs;
+import io.stoker.scheduler.running.Tenants;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Whose place a waiting job may take, and who goes first among those.
 ///
@@ -63,11 +66,13 @@ final class Rivalry {
     private Set<Long> reclaimable = Collections.emptySet();
     private boolean read;
     private final Map<Long, PendingJob> rankedAs = new TreeMap<>();
-    private List<RunningGang> borrowers = List.of();
+
+    /// The gangs of each queue that the last [#challenger] may reclaim from.
+    private final List<Collection<RunningGang>> borrowing = new ArrayList<>();
+
     private final Set<Long> inQueueRefused = new TreeSet<>();
 
-    /// Whoever may be stopped at all, for quotas; listed once a cycle, when somebody may reclaim.
-    private final List<RunningGang> lowestFirst = new ArrayList<>();
+    private @Nullable Boolean staysInQueue;
 
     private Rivalry(
             boolean byOrder,
@@ -145,7 +150,16 @@ final class Rivalry {
     ///
     /// @return whether there are any
     boolean reclaimByNode(FreeIndex free, PendingJob wanted, Shape.Key gang) {
-        if (reclaimable.isEmpty() || borrowers.size() == reclaimable.size()) {
+        if (reclaimable.isEmpty()) {
+            return false;
+        }
+        List<RunningGang> borrowers =
+                borrowing.stream()
+                        .flatMap(Collection::stream)
+                        .filter(this::mayStop)
+                        .sorted(GangOrder.FIRST_TO_GIVE)
+                        .toList();
+        if (borrowers.size() == reclaimable.size()) {
             return false;
         }
         Set<Long> others =
@@ -160,25 +174,13 @@ final class Rivalry {
     }
 
     private Set<Long> reclaimable(RunningJobs running, PendingJob wanted) {
-        if (lowestFirst.isEmpty()) {
-            for (RunningGang gang : running.byExpectedEnd()) {
-                if (mayStop(gang)) {
-                    lowestFirst.add(gang);
-                }
+        borrowing.clear();
+        for (String queue : running.tenants().queues()) {
+            if (quotas().yields(queue, wanted.spec())) {
+                borrowing.add(running.ofQueue(queue));
             }
-            lowestFirst.sort(GangOrder.FIRST_TO_GIVE);
         }
-        lowestFirst.removeIf(gang -> stopped.contains(gang.epoch()));
-        ReclaimRule rule = quotas.orElseThrow();
-        Map<String, Boolean> yields = new TreeMap<>();
-        borrowers =
-                lowestFirst.stream()
-                        .filter(gang ->
-                                yields.computeIfAbsent(
-                                        gang.job().spec().queue(),
-                                        _ -> rule.yields(gang.job().spec(), wanted.spec())))
-                        .toList();
-        return rule.reclaimable(borrowers, wanted.spec());
+        return quotas().reclaimable(borrowing, this::mayStop, wanted.spec());
     }
 
     private boolean[] queues(RunningJobs running, PendingJob wanted) {
@@ -249,7 +251,7 @@ final class Rivalry {
         return rankedAs.getOrDefault(job.jobId(), job);
     }
 
-    private boolean isAhead(PendingJob one, PendingJob other) {
+    boolean isAhead(PendingJob one, PendingJob other) {
         int majors = Long.compare(order.major(one), order.major(other));
         return majors != 0 ? majors < 0 : order.minor(one) < order.minor(other);
     }
@@ -279,6 +281,39 @@ final class Rivalry {
         return mayStop(gang)
                 && gang.job().priority() <= mostPriority(wanted)
                 && isAhead(ranked(wanted), order.moves() ? gang.asWaiting(now) : gang.job());
+    }
+
+    /// {@return false if [#yieldsInQueue] is false now and at all later times}
+    boolean mayEverYield(RunningGang gang, PendingJob wanted) {
+        return gang.live()
+                && gang.job().priority() <= mostPriority(wanted)
+                && gang.job().spec().preemption().preemptible()
+                && (order.moves() || isAhead(wanted, gang.job()));
+    }
+
+    /// {@return the lowest priority of a job that may stop a gang of this priority}
+    long minPriorityAgainst(int priority) {
+        return !byOrder ? priority + 1L : knowsPriorities ? priority : Long.MIN_VALUE;
+    }
+
+    /// {@return whether a job under a quota stops gangs of other queues only by reclaim}
+    boolean staysInQueue(RunningJobs running) {
+        if (staysInQueue == null) {
+            Tenants tenants = running.tenants();
+            staysInQueue =
+                    insideQueue
+                            || tenants.queues().stream()
+                                    .allMatch(queue ->
+                                            tenants.held(queue).jobs() == 0
+                                                    || tenants.quotaLayout()
+                                                            .leaf(queue)
+                                                            .takesPart());
+        }
+        return staysInQueue;
+    }
+
+    ReclaimRule quotas() {
+        return quotas.orElseThrow();
     }
 
     /// A gang is stopped by the cycle at work.

@@ -51,6 +51,8 @@ public final class Alarms {
     }
 
     private static boolean rests(Shape shape) {
-        return shape.rest == Shape.Rest.REFUSED || shape.rest == Shape.Rest.LIMITED;
+        return shape.stamp != 0
+                || shape.rest == Shape.Rest.REFUSED
+                || shape.rest == Shape.Rest.LIMITED;
     }
 }

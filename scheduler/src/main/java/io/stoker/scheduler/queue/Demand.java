@@ -1,13 +1,16 @@
 package io.stoker.scheduler.queue;
 
 import io.stoker.model.GpuRequest;
+import io.stoker.model.PendingReason;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.Shortage;
 import io.stoker.scheduler.capacity.Target;
 import io.stoker.scheduler.running.Tenants;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Shapes that want the same GPUs for each worker in one realm. When no node has such GPUs free,
@@ -33,6 +36,17 @@ public final class Demand extends IndexedHeap.Item<Demand> {
     private Optional<Reasons.OfDemand> reasons = Optional.empty();
     private long refusedAtVersion = NEVER;
 
+    private final ParkedShapes parked = new ParkedShapes();
+    private final Map<Reasons.LaneName, Reasons.Own> limitedLanes = new LinkedHashMap<>();
+
+    /// See [Shape#stamp]. One counts up and the other down, which wakes all shapes that carry it.
+    long refusedStamp = 1;
+
+    long limitedStamp = -1;
+
+    /// The time of the last cycle.
+    long now;
+
     Demand(Key key) {
         this.key = key;
     }
@@ -47,6 +61,7 @@ public final class Demand extends IndexedHeap.Item<Demand> {
         same.exhausted = Optional.empty();
         same.untried = Optional.empty();
         same.refusedAtVersion = NEVER;
+        same.wakeLanes();
         same.forgetReasons();
         return same;
     }
@@ -59,7 +74,11 @@ public final class Demand extends IndexedHeap.Item<Demand> {
     }
 
     boolean isEmpty() {
-        return ready.isEmpty() && refused.isEmpty() && paused.isEmpty() && limited.isEmpty();
+        return ready.isEmpty()
+                && refused.isEmpty()
+                && paused.isEmpty()
+                && limited.isEmpty()
+                && parked.isEmpty();
     }
 
     public IndexedHeap<Shape> ready() {
@@ -95,6 +114,7 @@ public final class Demand extends IndexedHeap.Item<Demand> {
     }
 
     public void remove(Shape shape) {
+        unpark(shape);
         heap(shape.rest).remove(shape);
         if (shape.rest != Shape.Rest.READY) {
             // Another shape of the same key must not inherit its reason.
@@ -103,12 +123,14 @@ public final class Demand extends IndexedHeap.Item<Demand> {
     }
 
     public void headChanged(Shape shape) {
+        unpark(shape);
         heap(shape.rest).update(shape);
     }
 
     public void move(Shape shape, Shape.Rest rest) {
         remove(shape);
         shape.rest = rest;
+        shape.stamp = 0;
         add(shape);
         reasons = Optional.empty();
     }
@@ -120,6 +142,7 @@ public final class Demand extends IndexedHeap.Item<Demand> {
                 add(shape);
             }
         }
+        unparkAll();
     }
 
     /// {@return the best job that rests because it was refused}
@@ -137,6 +160,7 @@ public final class Demand extends IndexedHeap.Item<Demand> {
     void wake(long version) {
         if (refusedAtVersion != version) {
             awaken(refused);
+            refusedStamp++;
             exhausted = Optional.empty();
             untried = Optional.empty();
             forgetReasons();
@@ -146,6 +170,7 @@ public final class Demand extends IndexedHeap.Item<Demand> {
 
     /// Lets shapes be tried again whose limits may have become easier.
     void ease(Tenants tenants, boolean all) {
+        wakeLanes();
         if (limited.isEmpty()) {
             return;
         }
@@ -159,6 +184,9 @@ public final class Demand extends IndexedHeap.Item<Demand> {
     /// Lets everything be tried again.
     void forget() {
         awaken(refused);
+        refusedStamp++;
+        wakeLanes();
+        unparkAll();
         awaken(paused);
         awaken(limited);
         exhausted = Optional.empty();
@@ -190,6 +218,38 @@ public final class Demand extends IndexedHeap.Item<Demand> {
         reasons = Optional.empty();
     }
 
+    /// Gives the reason for the shapes of a lane that [Shape#stampLimited].
+    public void limited(Lane lane, PendingReason reason) {
+        limitedLanes.put(
+                new Reasons.LaneName(lane.queue(), lane.workers()), new Reasons.Own(reason, true));
+        reasons = Optional.empty();
+    }
+
+    private void wakeLanes() {
+        limitedStamp--;
+        if (!limitedLanes.isEmpty()) {
+            limitedLanes.clear();
+            reasons = Optional.empty();
+        }
+    }
+
+    /// Keeps a limited shape out of all cycles until `held` or its first job changes.
+    public void park(Shape shape, Tenants.Held held, Lanes lanes) {
+        remove(shape);
+        parked.add(shape, new ParkedShapes.Watch(held, () -> unpark(shape), lanes));
+    }
+
+    private void unpark(Shape shape) {
+        if (shape.parked != null) {
+            parked.remove(shape, shape.parked);
+            limited.add(shape);
+        }
+    }
+
+    private void unparkAll() {
+        parked.all().forEach(this::unpark);
+    }
+
     public Target target(FreeIndex free) {
         if (target.isPresent() && target.get().holdsFor(free)) {
             return target.get();
@@ -205,7 +265,12 @@ public final class Demand extends IndexedHeap.Item<Demand> {
             return reasons.get();
         }
         Optional<Shortage> shortage = exhausted.isPresent() ? exhausted : untried;
-        if (refused.isEmpty() && paused.isEmpty() && limited.isEmpty() && shortage.isEmpty()) {
+        if (refused.isEmpty()
+                && paused.isEmpty()
+                && limited.isEmpty()
+                && shortage.isEmpty()
+                && parked.isEmpty()
+                && limitedLanes.isEmpty()) {
             Reasons.OfDemand none = Reasons.OfDemand.none(key);
             reasons = Optional.of(none);
             return none;
@@ -213,7 +278,13 @@ public final class Demand extends IndexedHeap.Item<Demand> {
         List<Shape> resting = new ArrayList<>(refused.items());
         resting.addAll(paused.items());
         resting.addAll(limited.items());
-        Reasons.OfDemand made = Reasons.OfDemand.of(key, resting, shortage);
+        Reasons.OfDemand made =
+                new Reasons.OfDemand(
+                        key,
+                        Reasons.own(resting),
+                        shortage,
+                        parked.reasons(),
+                        new LinkedHashMap<>(limitedLanes));
         reasons = Optional.of(made);
         return made;
     }

@@ -1,6 +1,10 @@
 package io.stoker.scheduler.queue;
 
 import io.stoker.model.WorkerRequest;
+import io.stoker.scheduler.rule.Run;
+import io.stoker.scheduler.running.VictimBound;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// does not change during a cycle.
 public final class Lane {
     /// @param plain whether only room and run time decide if its jobs start
-    record Key(Demand.Key demand, String queue, int workers, boolean plain) {
+    record Key(Demand demand, String queue, int workers, boolean plain) {
         static Key of(Shape shape) {
             Shape.Key key = shape.key;
             boolean plain =
@@ -18,7 +22,7 @@ public final class Lane {
                             && key.roles().isEmpty()
                             && shape.last().job.spec().reservation().isEmpty()
                             && !key.elastic().active();
-            return new Key(shape.demand.key, key.queue(), key.workers(), plain);
+            return new Key(shape.demand, key.queue(), key.workers(), plain);
         }
     }
 
@@ -26,6 +30,9 @@ public final class Lane {
     static final class Entry extends SortedBlocks.Item<Entry> {
         final Lane lane;
         private final Shape shape;
+
+        /// Read once after each change of the shape; -1 until then.
+        long runMillis;
 
         Entry(Lane lane, Shape shape) {
             this.lane = lane;
@@ -39,7 +46,10 @@ public final class Lane {
 
         @Override
         long runMillis() {
-            return shape.jobs.minRunMillis(shape.jobs.end());
+            if (runMillis < 0) {
+                runMillis = shape.jobs.minRunMillis(shape.jobs.end());
+            }
+            return runMillis;
         }
 
         @Override
@@ -49,7 +59,7 @@ public final class Lane {
 
         @Override
         int priority() {
-            return shape.jobs.first().priority();
+            return shape.firstPriority;
         }
 
         @Override
@@ -64,8 +74,100 @@ public final class Lane {
     /// The last job that had its turn in the current round, see [Lanes].
     @Nullable QueuedJob reached;
 
+    /// How many of its shapes have a scope, spares or a time to wait for a domain.
+    private int special;
+
+    private int withSpares;
+
+    // Each cycle reads these of every lane, and few lanes change between two cycles.
+    private @Nullable QueuedJob first;
+    private Shape @Nullable [] shapes;
+    private @Nullable Run sample;
+    private long minRunMillis = -1;
+
+    private final Map<Integer, VictimBound> victimBounds = new LinkedHashMap<>();
+
     Lane(Key key) {
         this.key = key;
+    }
+
+    public Demand demand() {
+        return key.demand();
+    }
+
+    public String queue() {
+        return key.queue();
+    }
+
+    public int workers() {
+        return key.workers();
+    }
+
+    /// {@return whether the rules see the same scope and number of GPUs in all its jobs}
+    public boolean isUniform() {
+        return special == 0;
+    }
+
+    /// {@return whether all its jobs take the same number of GPUs}
+    public boolean hasOneSize() {
+        return withSpares == 0;
+    }
+
+    /// {@return a cache for preemption, which is dropped when the order or policy changes}
+    public Map<Integer, VictimBound> victimBounds() {
+        return victimBounds;
+    }
+
+    /// Counts a shape that joins (`change` 1) or leaves (-1).
+    void count(Shape.Key shape, int change) {
+        first = null;
+        shapes = null;
+        minRunMillis = -1;
+        boolean spares = shape.topology().spares() > 0;
+        withSpares += spares ? change : 0;
+        special +=
+                spares || !shape.scope().isEmpty() || shape.topology().preferredForMillis() > 0
+                        ? change
+                        : 0;
+    }
+
+    /// {@return the first job of its first shape}
+    public QueuedJob first() {
+        if (first == null) {
+            first = at(0).jobs.first();
+            sample = null;
+        }
+        return first;
+    }
+
+    /// {@return the start of its first job, for rules that do not read the time}
+    public Run sample() {
+        QueuedJob job = first();
+        if (sample == null) {
+            sample = Run.start(job.job, 0);
+        }
+        return sample;
+    }
+
+    public long minRunMillis() {
+        if (minRunMillis < 0) {
+            minRunMillis = entries.minRunMillis(end());
+        }
+        return minRunMillis;
+    }
+
+    /// {@return the shapes between two positions; read only}
+    public Shape[] between(int from, int until) {
+        boolean all = from == 0 && until == end();
+        if (all && shapes != null) {
+            return shapes;
+        }
+        var found = new Shape[all ? size() : entries.count(from, until)];
+        for (int i = 0, at = from; at < until; at = next(at)) {
+            found[i++] = at(at);
+        }
+        shapes = all ? found : shapes;
+        return found;
     }
 
     public boolean plain() {
@@ -98,7 +200,9 @@ public final class Lane {
 
     /// {@return the position of the first shape whose first job has not had its turn}
     public int firstAfter(Predicate<QueuedJob> hadTurn) {
-        return entries.firstAfter(entry -> hadTurn.test(entry.shape.jobs.first()));
+        return !hadTurn.test(first())
+                ? 0
+                : entries.firstAfter(entry -> hadTurn.test(entry.shape.jobs.first()));
     }
 
     /// {@return whether the job's turn came earlier in the current round}

@@ -74,7 +74,7 @@ public final class Lanes {
         lanes.values().removeIf(lane -> lane.size() == 0);
         List<Lane> own = new ArrayList<>();
         for (Lane lane : lanes.values()) {
-            if (lane.key.demand().realm() == realm) {
+            if (lane.key.demand().key.realm() == realm) {
                 lane.reached = isUnfinished(realm) ? lane.reached : null;
                 own.add(lane);
             }
@@ -86,12 +86,13 @@ public final class Lanes {
         shape.changed = false;
         if (shape.entry != null) {
             shape.entry.lane.entries.remove(shape.entry);
+            shape.entry.lane.count(shape.key, -1);
             listed--;
         }
     }
 
     private void list(Shape shape) {
-        if (shape.jobs.isEmpty()) {
+        if (shape.jobs.isEmpty() || shape.parked != null) {
             shape.entry = null;
             return;
         }
@@ -99,7 +100,10 @@ public final class Lanes {
             shape.entry =
                     new Lane.Entry(lanes.computeIfAbsent(Lane.Key.of(shape), Lane::new), shape);
         }
+        shape.entry.runMillis = -1;
         shape.entry.lane.entries.add(shape.entry);
+        shape.entry.lane.count(shape.key, 1);
+        shape.firstPriority = shape.jobs.first().priority();
         listed++;
     }
 

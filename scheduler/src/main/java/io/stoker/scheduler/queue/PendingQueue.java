@@ -50,7 +50,7 @@ public final class PendingQueue {
     /// The last demand that went: the next job often wants the same, and its target still holds.
     private Optional<Demand> gone = Optional.empty();
 
-    private final TreeMap<String, QueueState> queues = new TreeMap<>();
+    private final Map<String, QueueState> queues = new LinkedHashMap<>();
     private Set<String> perUser = Collections.emptySortedSet();
     private long easedAt;
     private long changes;
@@ -406,7 +406,7 @@ public final class PendingQueue {
         }
         Shape shape = shapes.values().iterator().next();
         boolean tried =
-                shape.rest == Shape.Rest.READY
+                shape.rest() == Shape.Rest.READY
                         && shape.demand.exhausted().isEmpty()
                         && !paused(shape.key.queue());
         return tried ? Optional.of(shape.head()) : Optional.empty();
@@ -419,6 +419,7 @@ public final class PendingQueue {
     /// Lets the shapes be tried again whose time has come, and jobs fall behind that can not be in
     /// time any more.
     public void ring(long now) {
+        demands.values().forEach(demand -> demand.now = now);
         for (QueuedJob late : lapses.due(now)) {
             late.lapse(ranking.in(late.shape.key.queue()), ranking.order());
             moved(late);

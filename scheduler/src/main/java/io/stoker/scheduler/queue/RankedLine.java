@@ -1,10 +1,10 @@
 package io.stoker.scheduler.queue;
 
 import io.stoker.scheduler.quota.SharePoints;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +53,7 @@ public final class RankedLine implements OrderedLine {
     }
 
     private final Optional<SharePoints> points;
-    private final Map<String, Queue> queues = new TreeMap<>();
+    private final Map<String, Queue> queues = new LinkedHashMap<>();
     private final TreeSet<Queue> inLine = new TreeSet<>();
 
     /// The last turn since all queues were ranked.

@@ -4,6 +4,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.Shortage;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Why jobs wait, as one cycle left it: an immutable picture that any thread may read. Cheap to
 /// make: it lists kinds of jobs that were refused one by one, and keeps one entry for all kinds
@@ -31,27 +33,41 @@ public final class Reasons {
     /// @param key the demand
     /// @param own reasons of shapes that have one of their own
     /// @param shortage the reason of all others, if they were refused together
-    record OfDemand(Demand.Key key, Map<Shape.Key, Own> own, Optional<Shortage> shortage) {
-
-        static OfDemand of(Demand.Key key, List<Shape> shapes, Optional<Shortage> shortage) {
-            Map<Shape.Key, Own> own = new LinkedHashMap<>();
-            for (Shape shape : shapes) {
-                own.put(shape.key, new Own(shape.reason, shape.rest != Shape.Rest.REFUSED));
-            }
-            return new OfDemand(key, own, shortage);
-        }
+    /// @param parked more reasons of single shapes, by queue
+    /// @param lanes reasons of shapes that a quota refused together
+    record OfDemand(
+            Demand.Key key,
+            Map<Shape.Key, Own> own,
+            Optional<Shortage> shortage,
+            Map<String, Map<Shape.Key, Own>> parked,
+            Map<LaneName, Own> lanes) {
 
         /// {@return that all its shapes may start, or were not looked at}
         static OfDemand none(Demand.Key key) {
-            return new OfDemand(key, Collections.emptyMap(), Optional.empty());
+            return new OfDemand(
+                    key,
+                    Collections.emptyMap(),
+                    Optional.empty(),
+                    Collections.emptyMap(),
+                    Collections.emptyMap());
         }
 
         boolean isNone() {
-            return own.isEmpty() && shortage.isEmpty();
+            return own.isEmpty() && shortage.isEmpty() && parked.isEmpty() && lanes.isEmpty();
+        }
+
+        private @Nullable Own find(Shape.Key shape) {
+            Own found = own.get(shape);
+            if (found == null) {
+                found = parked.getOrDefault(shape.queue(), Collections.emptyMap()).get(shape);
+            }
+            return found != null || shape.elastic().active() || !shape.roles().isEmpty()
+                    ? found
+                    : lanes.get(new LaneName(shape.queue(), shape.workers()));
         }
 
         private PendingReason reason(Shape.Key shape) {
-            Own found = own.get(shape);
+            Own found = find(shape);
             if (found != null) {
                 return found.reason();
             }
@@ -63,6 +79,16 @@ public final class Reasons {
 
     /// @param byRule whether the shape would wait even with room, and first in line
     record Own(PendingReason reason, boolean byRule) {}
+
+    record LaneName(String queue, int workers) {}
+
+    static Map<Shape.Key, Own> own(Collection<Shape> shapes) {
+        Map<Shape.Key, Own> own = new LinkedHashMap<>();
+        for (Shape shape : shapes) {
+            own.put(shape.key, new Own(shape.reason, shape.rest != Shape.Rest.REFUSED));
+        }
+        return own;
+    }
 
     /// A job that others may not pass.
     ///
@@ -122,7 +148,7 @@ public final class Reasons {
         for (OfDemand demand : demands) {
             if (demand.key().equals(wanted)) {
                 PendingReason own = demand.reason(shape);
-                if (demand.own().get(shape) instanceof Own found && found.byRule()) {
+                if (demand.find(shape) instanceof Own found && found.byRule()) {
                     return Optional.of(own);
                 }
                 return Optional.of(barred.getOrDefault(shape, behind(wanted, shape, jobId, own)));

@@ -241,6 +241,20 @@ public final class Shape extends IndexedHeap.Item<Shape> {
 
     Rest rest = Rest.READY;
 
+    /// A skipped turn lets a shape rest without leaving the heap of ready ones: for as long as this
+    /// is one of its demand's current stamps, and at most until `stampUntil`.
+    long stamp;
+
+    private long stampUntil;
+
+    /// When a skipped turn would have set an alarm for it.
+    private long retryAt;
+
+    /// Of its first job, while it is in a lane.
+    int firstPriority;
+
+    ParkedShapes.@Nullable Watch parked;
+
     /// Tasks of arrays beyond the first of each.
     int moreTasks;
 
@@ -271,7 +285,7 @@ public final class Shape extends IndexedHeap.Item<Shape> {
     /// {@return whether no job of it was ever refused: then it is as good as new once its last job
     /// is gone}
     boolean untouched() {
-        return reason.equals(NOT_EVALUATED) && searched.isEmpty() && sought.isEmpty();
+        return stamp == 0 && reason.equals(NOT_EVALUATED) && searched.isEmpty() && sought.isEmpty();
     }
 
     /// The search for gangs to stop for its head was not finished.
@@ -296,7 +310,7 @@ public final class Shape extends IndexedHeap.Item<Shape> {
     public void notExpired() {
         if (refusal.isPresent() && reason instanceof PendingReason.PreemptionSearchExpired) {
             reason = refusal.get();
-            demand.move(this, rest);
+            demand.move(this, rest());
         }
         refusal = Optional.empty();
     }
@@ -333,7 +347,33 @@ public final class Shape extends IndexedHeap.Item<Shape> {
     }
 
     public Rest rest() {
-        return rest;
+        if (stamp != demand.refusedStamp && stamp != demand.limitedStamp
+                || demand.now >= stampUntil) {
+            return rest;
+        }
+        return stamp == demand.refusedStamp ? Rest.REFUSED : Rest.LIMITED;
+    }
+
+    /// Its turn was skipped, and would have found too little room.
+    public void stampRefused() {
+        stamp(demand.refusedStamp);
+    }
+
+    /// Its turn was skipped, and the quota would have refused it.
+    ///
+    /// @param minPriority from which on its first job is tried again at `at`
+    public void stampLimited(long minPriority, long at) {
+        retryAt = firstPriority >= minPriority ? at : retryAt;
+        stamp(demand.limitedStamp);
+    }
+
+    private void stamp(long current) {
+        stamp = current;
+        stampUntil = retryAt > demand.now ? retryAt : Long.MAX_VALUE;
+    }
+
+    public long retryAt() {
+        return retryAt;
     }
 
     /// {@return whether this walk had not put it in line before; it has now}
@@ -341,6 +381,15 @@ public final class Shape extends IndexedHeap.Item<Shape> {
         boolean first = walk != number;
         walk = number;
         return first;
+    }
+
+    public boolean hasJoined(long number) {
+        return walk == number;
+    }
+
+    /// It left the line before its first turn, and may join again.
+    public void unjoin() {
+        walk = 0;
     }
 
     /// {@return its lane; for walks through [Lanes]}
@@ -387,7 +436,7 @@ public final class Shape extends IndexedHeap.Item<Shape> {
 
     /// A new job may be short enough for a budget, or urgent enough to preempt inside a quota.
     void retryIfLimited() {
-        if (rest == Rest.LIMITED) {
+        if (rest() == Rest.LIMITED) {
             demand.move(this, Rest.READY);
         }
     }

@@ -92,6 +92,7 @@ final class SortedBlocks<T extends SortedBlocks.Item<T>> {
 
     private @Nullable T first;
     private int size;
+    private int end;
 
     int size() {
         return size;
@@ -128,6 +129,7 @@ final class SortedBlocks<T extends SortedBlocks.Item<T>> {
             insert(firstAfter(other -> other.before(item)), item);
         }
         size++;
+        end = blocks.size() << BITS;
         first = at(0);
     }
 
@@ -153,6 +155,7 @@ final class SortedBlocks<T extends SortedBlocks.Item<T>> {
         if (block.items.isEmpty() && size > 0) {
             blocks.remove(block);
         }
+        end = size == 0 ? 0 : blocks.size() << BITS;
         first = size == 0 ? null : at(0);
     }
 
@@ -163,12 +166,13 @@ final class SortedBlocks<T extends SortedBlocks.Item<T>> {
         blocks.add(new Block<>());
         first = null;
         size = 0;
+        end = 0;
         return all;
     }
 
     /// {@return the position after the last item}
     int end() {
-        return size == 0 ? 0 : blocks.size() << BITS;
+        return end;
     }
 
     T at(int position) {

@@ -1,11 +1,10 @@
 package io.stoker.scheduler.quota;
 
-import io.stoker.model.QueueSpec;
+import io.stoker.scheduler.running.QuotaLayout;
+import io.stoker.scheduler.running.QuotaLayout.Node;
 import io.stoker.scheduler.running.Tenants;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /// What each queue may take: its quota, and what its cousins leave idle of theirs.
 ///
@@ -35,181 +34,114 @@ import java.util.TreeMap;
 /// Made for one cycle; a change costs O(depth). Mutable, one writer.
 public final class QuotaTree {
 
-    static final long ANY = Long.MAX_VALUE >> 2;
+    static final long ANY = QuotaLayout.ANY;
 
-    /// A queue with those below it, or the leaf of its own jobs.
-    public static final class Node {
-        final String path;
-        final List<Node> line;
-        private boolean takesPart;
-        private long quota;
-        private long used;
-        private long borrow = ANY;
-        private long lend = ANY;
+    private final QuotaLayout layout;
 
-        private Node(String path, List<Node> above) {
-            this.path = path;
-            List<Node> all = new ArrayList<>(above);
-            all.add(this);
-            this.line = List.copyOf(all);
-        }
+    /// By [Node#index].
+    private long[] used;
 
-        /// {@return what it may count on, in thousandths of GPUs}
-        public long quota() {
-            return quota;
-        }
-
-        /// {@return what those of it that take part hold}
-        public long used() {
-            return used;
-        }
-
-        /// {@return whether this node stands for the same as one at its depth in another tree}
-        boolean isSame(Node other) {
-            return path.equals(other.path);
-        }
-
-        private long kept() {
-            return Math.max(0, quota - lend);
-        }
-
-        private long lent() {
-            return quota - kept();
-        }
-
-        private long taken() {
-            return Math.max(0, used - kept());
-        }
+    /// A tree in which nothing is used.
+    public QuotaTree(QuotaLayout layout) {
+        this(layout, new long[layout.size()]);
     }
 
-    private final Node root = new Node("", List.of());
-    private final Map<String, Node> byPath = new TreeMap<>();
-    private final Map<String, Node> leaves = new TreeMap<>();
+    private QuotaTree(QuotaLayout layout, long[] used) {
+        this.layout = layout;
+        this.used = used;
+    }
 
     /// A tree of these queues, with what they hold.
     public static QuotaTree of(Tenants tenants) {
-        QuotaTree tree = new QuotaTree();
-        for (String queue : tenants.queues()) {
-            tree.define(tenants.spec(queue));
-        }
-        tree.sumUp();
+        QuotaTree tree = new QuotaTree(tenants.quotaLayout());
         for (String queue : tenants.queues()) {
             tree.take(queue, tenants.held(queue).gpuMilli());
         }
         return tree;
     }
 
-    /// Sets a queue's quota and limits; [#sumUp] follows the last one.
-    public void define(QueueSpec queue) {
-        Node node = node(queue.name());
-        Node leaf = leaf(queue.name());
-        leaf.quota = queue.quotaGpuMilli();
-        node.borrow = queue.borrowGpuMilli() < 0 ? ANY : queue.borrowGpuMilli();
-        node.lend = queue.lendGpuMilli() < 0 ? ANY : queue.lendGpuMilli();
-        node.takesPart = queue.hasQuota();
+    public QuotaTree copy() {
+        return new QuotaTree(layout, used.clone());
     }
 
-    /// Adds the quotas up, once, before anything is taken.
-    public void sumUp() {
-        for (Node leaf : leaves.values()) {
-            parent(leaf).quota += leaf.quota;
-        }
-        List<Node> nodes = new ArrayList<>(byPath.values());
-        nodes.sort((a, b) -> b.line.size() - a.line.size());
-        for (Node node : nodes) {
-            parent(node).quota += node.lent();
-        }
+    /// {@return what the queues of a node that take part hold}
+    public long used(Node node) {
+        return used[node.index()];
+    }
+
+    private long taken(Node node) {
+        return Math.max(0, used(node) - node.kept());
     }
 
     /// {@return whether a branch stays within its quota when a queue in it takes more} Quota that
     /// is not lent counts neither for nor against the branches above.
     boolean staysWithin(Node branch, String queue, long gpuMilli) {
         long more = gpuMilli;
-        for (Node node = leaf(queue); node != branch; node = parent(node)) {
-            more = Math.max(0, node.used + more - node.kept()) - node.taken();
+        for (Node node = leaf(queue); node != branch; node = node.parent()) {
+            more = Math.max(0, used(node) + more - node.kept()) - taken(node);
         }
-        return more == 0 || branch.used + more <= branch.quota;
-    }
-
-    private static Node parent(Node node) {
-        return node.line.get(node.line.size() - 2);
+        return more == 0 || used(branch) + more <= branch.quota();
     }
 
     /// A queue's jobs took (or, below zero, gave back) GPUs. Counts nothing for a queue that takes
     /// no part.
     public void take(String queue, long gpuMilli) {
         Node leaf = leaf(queue);
-        if (!takesPart(queue)) {
-            return;
-        }
-        long change = gpuMilli;
-        for (int i = leaf.line.size() - 1; i >= 0 && change != 0; i--) {
-            Node node = leaf.line.get(i);
-            long before = node.taken();
-            node.used += change;
-            change = node.taken() - before;
+        long change = leaf.takesPart() ? gpuMilli : 0;
+        for (int i = leaf.line().size() - 1; i >= 0 && change != 0; i--) {
+            Node node = leaf.line().get(i);
+            long before = taken(node);
+            used[node.index()] += change;
+            change = taken(node) - before;
         }
     }
 
     /// {@return whether quotas say anything about this queue}
     boolean takesPart(String queue) {
-        for (Node node : leaf(queue).line) {
-            if (node.takesPart) {
-                return true;
-            }
-        }
-        return false;
+        return leaf(queue).takesPart();
     }
 
     /// {@return what is left of the quota of a queue, or of the nearest queue above it that has
     /// one; below 0 while it borrows}
     long unused(String queue) {
-        List<Node> line = node(queue).line;
-        return line.subList(1, line.size()).reversed().stream()
-                .filter(node -> node.quota > 0)
-                .mapToLong(node -> node.quota - node.used)
-                .findFirst()
-                .orElse(ANY);
+        for (Node node = node(queue); node.line().size() > 1; node = node.parent()) {
+            if (node.quota() > 0) {
+                return node.quota() - used(node);
+            }
+        }
+        return ANY;
     }
 
     /// {@return how much its jobs may take now, in thousandths of GPUs; 0 or less for nothing}
     public long mayTake(String queue) {
-        if (!takesPart(queue)) {
+        Node leaf = leaf(queue);
+        if (!leaf.takesPart()) {
             return ANY;
         }
-        long above = root.quota - root.used;
-        List<Node> line = leaf(queue).line;
-        for (Node node : line.subList(1, line.size())) {
-            long fromAbove = Math.min(node.lent() - node.taken() + node.borrow, above);
+        List<Node> line = leaf.line();
+        long above = line.getFirst().quota() - used(line.getFirst());
+        for (int i = 1; i < line.size(); i++) {
+            Node node = line.get(i);
+            long fromAbove = Math.min(node.lent() - taken(node) + node.borrow(), above);
             above =
                     Math.max(
-                            node.quota - node.used,
-                            Math.max(0, node.kept() - node.used) + fromAbove);
+                            node.quota() - used(node),
+                            Math.max(0, node.kept() - used(node)) + fromAbove);
         }
         return above;
     }
 
     /// {@return the queue and all below it}
     public Node node(String path) {
-        Node known = byPath.get(path);
-        if (known != null) {
-            return known;
-        }
-        int cut = path.lastIndexOf('/');
-        Node parent = cut < 0 ? root : node(path.substring(0, cut));
-        Node made = new Node(path, parent.line);
-        byPath.put(path, made);
-        return made;
+        return leaf(path).parent();
     }
 
     /// {@return the queue's own jobs alone}
     Node leaf(String path) {
-        Node known = leaves.get(path);
-        if (known != null) {
-            return known;
+        Node leaf = layout.leaf(path);
+        if (leaf.index() >= used.length) {
+            used = Arrays.copyOf(used, layout.size());
         }
-        Node made = new Node(path, node(path).line);
-        leaves.put(path, made);
-        return made;
+        return leaf;
     }
 }

@@ -1,12 +1,18 @@
 package io.stoker.scheduler.quota;
 
 import io.stoker.model.JobSpec;
+import io.stoker.scheduler.job.GangOrder;
 import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.running.QuotaLayout;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Who gives back what is borrowed, to whom. Of two queues, look at the two branches below the
 /// lowest path that both share: a gang yields when
@@ -47,12 +53,22 @@ public final class ReclaimRule {
 
     /// {@return whether a gang of the holder's queue is to be stopped for the wanted job}
     public boolean yields(JobSpec holder, JobSpec wanted) {
-        Optional<Branches> found = branches(holder, wanted);
-        return found.isPresent()
-                && staysWithin(found.get().winner(), wanted)
-                && (!tree.takesPart(holder.queue())
-                        || found.get().holder().stream()
-                                .allMatch(node -> node.used() > node.quota()));
+        return yields(holder.queue(), wanted);
+    }
+
+    public boolean yields(String holdersQueue, JobSpec wanted) {
+        List<QuotaLayout.Node> here = running.leaf(holdersQueue).line();
+        List<QuotaLayout.Node> there = tree.leaf(wanted.queue()).line();
+        int at = 0;
+        while (at < here.size() && here.get(at) == there.get(at)) {
+            at++;
+        }
+        for (int i = at; i < here.size() && here.getLast().takesPart(); i++) {
+            if (running.used(here.get(i)) <= here.get(i).quota()) {
+                return false;
+            }
+        }
+        return at < here.size() && staysWithin(there.get(at), wanted);
     }
 
     /// {@return whether quotas allow that another rule stops a job of that queue for this one}
@@ -68,34 +84,27 @@ public final class ReclaimRule {
 
     /// {@return whether the job could reclaim from anybody at all}
     public boolean mayReclaim(JobSpec wanted) {
-        return wanted.totalGpuMilli() > 0
-                && tree.leaf(wanted.queue()).line.stream()
-                        .skip(1)
-                        .anyMatch(node -> staysWithin(node, wanted));
+        List<QuotaLayout.Node> line = tree.leaf(wanted.queue()).line();
+        for (int i = 1; i < line.size(); i++) {
+            if (staysWithin(line.get(i), wanted)) {
+                return true;
+            }
+        }
+        return false;
     }
 
-    private boolean staysWithin(QuotaTree.Node branch, JobSpec wanted) {
+    /// {@return the same once its queue has given back so much}
+    public boolean mayReclaimWithout(JobSpec wanted, long gpuMilli) {
+        tree.take(wanted.queue(), -gpuMilli);
+        boolean may = mayReclaim(wanted);
+        tree.take(wanted.queue(), gpuMilli);
+        return may;
+    }
+
+    private boolean staysWithin(QuotaLayout.Node branch, JobSpec wanted) {
         return wanted.totalGpuMilli() > 0
                 && tree.takesPart(wanted.queue())
                 && tree.staysWithin(branch, wanted.queue(), wanted.totalGpuMilli());
-    }
-
-    /// Below the lowest path that two queues share.
-    ///
-    /// @param holder from the branch there down to the holder's queue
-    /// @param winner the branch of the wanted job
-    private record Branches(List<QuotaTree.Node> holder, QuotaTree.Node winner) {}
-
-    private Optional<Branches> branches(JobSpec holder, JobSpec wanted) {
-        List<QuotaTree.Node> here = running.leaf(holder.queue()).line;
-        List<QuotaTree.Node> there = tree.leaf(wanted.queue()).line;
-        int at = 0;
-        while (at < here.size() && at < there.size() && here.get(at).isSame(there.get(at))) {
-            at++;
-        }
-        return at == there.size() || at == here.size()
-                ? Optional.empty()
-                : Optional.of(new Branches(here.subList(at, here.size()), there.get(at)));
     }
 
     /// {@return the gangs that may be stopped for the wanted job: any of them, and as many of them
@@ -122,6 +131,39 @@ public final class ReclaimRule {
             }
         }
         stopped.forEach(this::spared);
+        return epochs;
+    }
+
+    /// {@return the same for candidates in [GangOrder#FIRST_TO_GIVE]} Each queue is read only as
+    /// far as it borrows.
+    ///
+    /// @param queues the gangs of each queue, in that order
+    public Set<Long> reclaimable(
+            List<Collection<RunningGang>> queues, Predicate<RunningGang> mayStop, JobSpec wanted) {
+        record Head(RunningGang gang, Iterator<RunningGang> rest) {}
+        var heads =
+                new PriorityQueue<Head>(
+                        (a, b) -> GangOrder.FIRST_TO_GIVE.compare(a.gang(), b.gang()));
+        Consumer<Iterator<RunningGang>> advance =
+                rest -> {
+                    if (rest.hasNext()) {
+                        heads.add(new Head(rest.next(), rest));
+                    }
+                };
+        queues.forEach(gangs -> advance.accept(gangs.iterator()));
+        var trial = new ReclaimRule(tree.copy(), running.copy());
+        Set<Long> epochs = new LinkedHashSet<>();
+        while (!heads.isEmpty()) {
+            Head head = heads.remove();
+            JobSpec holder = head.gang().job().spec();
+            if (trial.yields(holder, wanted)) {
+                if (holder.realm() == wanted.realm() && mayStop.test(head.gang())) {
+                    epochs.add(head.gang().epoch());
+                    trial.stopped(head.gang());
+                }
+                advance.accept(head.rest());
+            }
+        }
         return epochs;
     }
 

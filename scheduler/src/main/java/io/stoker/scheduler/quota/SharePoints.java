@@ -4,8 +4,8 @@ import io.stoker.model.Realm;
 import io.stoker.scheduler.order.Orders;
 import io.stoker.scheduler.running.HalfLife;
 import io.stoker.scheduler.running.Tenants;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.TreeMap;
 
 /// The fair-share factor of the order `multifactor`, as points beside priority and ageing:
 ///
@@ -35,8 +35,8 @@ public final class SharePoints {
     private static final long ONE = 1L << 20;
     private static final long MOST_USAGE = 1L << 42;
 
-    private final Map<String, Long> usage = new TreeMap<>();
-    private final Map<String, Integer> weights = new TreeMap<>();
+    private final Map<String, Long> usage = new LinkedHashMap<>();
+    private final Map<String, Integer> weights = new LinkedHashMap<>();
     private long totalUsage;
     private long countedUsage;
     private long totalWeight;

@@ -33,6 +33,11 @@ final class CostBudgetRule implements Rule {
     }
 
     @Override
+    public boolean mayRefuseSimilar(Run run) {
+        return context.queue(run).limits().hasBudget();
+    }
+
+    @Override
     public Optional<PendingReason> refuses(Run run) {
         QueueLimits limits = context.queue(run).limits();
         if (!limits.hasBudget() || run.gpuMilli() == 0 || run.fromAt() >= limits.windowEnd(now)) {

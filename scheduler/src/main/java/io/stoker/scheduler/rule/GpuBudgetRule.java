@@ -20,6 +20,11 @@ final class GpuBudgetRule implements Rule {
     }
 
     @Override
+    public boolean mayRefuseSimilar(Run run) {
+        return context.queue(run).hasBudget();
+    }
+
+    @Override
     public Optional<PendingReason> refuses(Run run) {
         QueueSpec queue = context.queue(run);
         // Nothing is known about later windows.

@@ -25,6 +25,7 @@ final class JobLimitRule implements Rule {
     private final RuleContext context;
     private final boolean perUser;
     private final Map<Owner, Planned> planned = new LinkedHashMap<>();
+    private final Planned maxPlanned = new Planned();
 
     private JobLimitRule(RuleContext context, boolean perUser) {
         this.context = context;
@@ -65,6 +66,23 @@ final class JobLimitRule implements Rule {
                         : new PendingReason.QueueLimit(name, jobs, maxJobs, gpus, wanted, maxGpus));
     }
 
+    @Override
+    public boolean mayRefuseSimilar(Run run) {
+        QueueSpec queue = context.queue(run);
+        if (!perUser || !queue.limitsUsers()) {
+            return refuses(run).isPresent();
+        }
+        return context.tenants()
+                .anyUserMayExceed(
+                        queue.name(),
+                        left(queue.maxJobsPerUser(), maxPlanned.jobs + run.jobs()),
+                        left(queue.maxGpuMilliPerUser(), maxPlanned.gpuMilli + run.gpuMilli()));
+    }
+
+    private static long left(long max, long taken) {
+        return max == 0 ? Long.MAX_VALUE : max - taken;
+    }
+
     private static boolean over(long held, long wanted, long max) {
         return max > 0 && wanted > 0 && held + wanted > max;
     }
@@ -74,6 +92,8 @@ final class JobLimitRule implements Rule {
         Planned more = planned(run.spec());
         more.jobs += run.jobs();
         more.gpuMilli += run.gpuMilli();
+        maxPlanned.jobs = Math.max(maxPlanned.jobs, more.jobs);
+        maxPlanned.gpuMilli = Math.max(maxPlanned.gpuMilli, more.gpuMilli);
     }
 
     @Override

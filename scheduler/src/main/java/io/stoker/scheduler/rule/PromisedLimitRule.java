@@ -26,6 +26,11 @@ final class PromisedLimitRule implements Rule {
     }
 
     @Override
+    public boolean mayRefuseSimilar(Run run) {
+        return true;
+    }
+
+    @Override
     public Optional<PendingReason> refuses(Run run) {
         String queue = run.spec().queue();
         if (!context.isCurrentLevel() || context.tenants().isUnlimited(queue) || wasCounted(run)) {

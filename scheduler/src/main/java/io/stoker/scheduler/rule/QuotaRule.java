@@ -5,6 +5,7 @@ import io.stoker.model.PendingReason;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.quota.QuotaTree;
 import io.stoker.scheduler.quota.ReclaimRule;
+import io.stoker.scheduler.running.QuotaLayout;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +44,8 @@ public final class QuotaRule implements Rule {
 
     /// {@return who gives back what; call it before anything is counted}
     public ReclaimRule reclaims() {
-        asPlanned = Optional.of(read());
-        return new ReclaimRule(asPlanned.get(), read());
+        asPlanned = Optional.of(worstCase().copy());
+        return new ReclaimRule(asPlanned.get(), worstCase().copy());
     }
 
     @Override
@@ -54,15 +55,20 @@ public final class QuotaRule implements Rule {
         if (run.gpuMilli() == 0 || run.gpuMilli() <= room) {
             return Optional.empty();
         }
-        QuotaTree.Node node = worstCase().node(queue);
+        QuotaLayout.Node node = worstCase().node(queue);
         return Optional.of(
                 new PendingReason.QueueQuota(
                         queue,
-                        node.used(),
+                        worstCase().used(node),
                         node.quota(),
                         context.queue(run).borrowGpuMilli(),
                         Math.max(0, room),
                         run.gpuMilli()));
+    }
+
+    /// {@return what its queue must give back before the run is admitted; 0 or less for nothing}
+    public long missingGpuMilli(Run run) {
+        return run.gpuMilli() - worstCase().mayTake(run.spec().queue());
     }
 
     @Override

@@ -44,6 +44,11 @@ final class ResourceLimitRule implements Rule {
     }
 
     @Override
+    public boolean mayRefuseSimilar(Run run) {
+        return context.queue(run).limits().any();
+    }
+
+    @Override
     public Optional<PendingReason> refuses(Run run) {
         return context.queue(run).limits().any()
                 ? refusals(run).stream().findFirst()

@@ -15,6 +15,12 @@ interface Rule {
         return Optional.empty();
     }
 
+    /// {@return false only if it admits every run of this queue, [Rules#scope] and number of GPUs,
+    /// whatever its user, CPU, memory and run time}
+    default boolean mayRefuseSimilar(Run run) {
+        return refuses(run).isPresent();
+    }
+
     /// {@return all reasons, for a rule that can have several}
     default List<PendingReason> refusals(Run run) {
         return refuses(run).stream().toList();

@@ -105,6 +105,17 @@ public final class Rules {
         return Optional.empty();
     }
 
+    /// {@return whether all runs of this queue, [#scope] and number of GPUs are known to pass every
+    /// rule other than the quota}
+    public boolean admitsSimilarButForQuota(Run run) {
+        for (Rule rule : rules) {
+            if (!(rule instanceof QuotaRule) && rule.mayRefuseSimilar(run)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// {@return the reason of every rule that refuses the run}
     public List<PendingReason> refusals(Run run) {
         return refuses(run).isEmpty()

@@ -12,6 +12,7 @@ import io.stoker.scheduler.job.RunningGang;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -451,10 +452,20 @@ public final class RunningJobs {
 
     /// {@return a queue's gangs, the lowest priority first and then the newest; read only}
     public Collection<RunningGang> ofQueue(String queue) {
-        return groups().ofQueue(queue);
+        return groups().ofQueue(queue).gangs;
     }
 
-    private GangGroups groups() {
+    /// {@return a user's gangs in a queue; read only}
+    public Collection<RunningGang> ofUser(String queue, String user) {
+        return groups().ofQueue(queue).byUser.getOrDefault(user, Collections.emptySet());
+    }
+
+    /// {@return whether a gang of the queue has a minimum run time}
+    public boolean anyMinRun(String queue) {
+        return groups().ofQueue(queue).withMinRun > 0;
+    }
+
+    GangGroups groups() {
         if (groups == null) {
             groups = new GangGroups(byEpoch.all());
         }

@@ -12,8 +12,10 @@ import io.stoker.model.cost.Prices;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -30,6 +32,9 @@ public final class Tenants {
 
     private static final int RESOURCES = 3;
 
+    /// Users that are read for each release, on average, to keep the bounds on them tight.
+    private static final int USERS_PER_RELEASE = 8;
+
     /// The owner of a quota is not made to wait this long for a borrower.
     private static final long PROTECTED_MIN_RUN_MILLIS = 3_600_000;
 
@@ -42,6 +47,30 @@ public final class Tenants {
 
         /// GPUs in thousandths, CPUs in thousandths and MiB, realm after realm.
         private final long[] amounts = new long[RESOURCES * Realm.values().length];
+
+        private @Nullable Set<Runnable> watchers;
+
+        /// Calls back once, when this or its queue's limits next change.
+        public void watch(Runnable onChange) {
+            if (watchers == null) {
+                watchers = new LinkedHashSet<>();
+            }
+            watchers.add(onChange);
+        }
+
+        public void unwatch(Runnable onChange) {
+            if (watchers != null) {
+                watchers.remove(onChange);
+            }
+        }
+
+        private void changed() {
+            Set<Runnable> due = watchers;
+            if (due != null) {
+                watchers = null;
+                due.forEach(Runnable::run);
+            }
+        }
 
         /// {@return jobs that hold something}
         public int jobs() {
@@ -74,6 +103,7 @@ public final class Tenants {
         }
 
         private void add(Realm realm, Allocation worker, int sign) {
+            changed();
             int from = RESOURCES * realm.ordinal();
             amounts[from] += (long) sign * worker.gpuMilli();
             amounts[from + 1] += (long) sign * worker.cpuMilli();
@@ -89,9 +119,13 @@ public final class Tenants {
     private static final class Tenant {
         private QueueSpec spec;
         private final Held held = new Held();
-        private final TreeMap<String, Held> byUser = new TreeMap<>();
-        private String latestUser = "";
-        private Held latestHeld = NOTHING;
+        private final Map<String, Held> byUser = new LinkedHashMap<>();
+
+        /// Upper bounds on what one user holds, and the releases since they were exact.
+        private int maxUserJobs;
+
+        private long maxUserGpuMilli;
+        private int releases;
         private long version;
         private final Usage usage = new Usage();
         private long checkpointBytes;
@@ -100,12 +134,19 @@ public final class Tenants {
         private Tenant(QueueSpec spec) {
             this.spec = spec;
         }
+
+        private void raiseBounds(Held user) {
+            maxUserJobs = Math.max(maxUserJobs, user.jobs);
+            maxUserGpuMilli = Math.max(maxUserGpuMilli, user.gpuMilli());
+        }
     }
 
     private final TreeMap<String, Tenant> queues = new TreeMap<>();
 
-    /// The queue and the user that something was last asked of: mostly the next too.
-    private Optional<Tenant> latest = Optional.empty();
+    /// The same, for look-ups.
+    private final Map<String, Tenant> byName = new LinkedHashMap<>();
+
+    private @Nullable QuotaLayout quotaLayout;
 
     private final TreeMap<Long, Integer> tasksOf = new TreeMap<>();
     private long version;
@@ -188,13 +229,17 @@ public final class Tenants {
             tenant.usage.resetDollars();
         }
         tenant.spec = spec;
+        tenant.held.changed();
+        tenant.byUser.values().forEach(Held::changed);
+        quotaLayout = null;
         eased(tenant);
     }
 
     /// A queue that holds nothing is no more.
     public void forget(String queue) {
         Tenant tenant = queues.remove(queue);
-        latest = Optional.empty();
+        byName.remove(queue);
+        quotaLayout = null;
         if (tenant != null) {
             withLimit -= hasLimit(tenant.spec) ? 1 : 0;
             withQuota -= tenant.spec.hasQuota() ? 1 : 0;
@@ -313,7 +358,9 @@ public final class Tenants {
     void began(JobSpec job) {
         Tenant tenant = tenant(job.queue());
         tenant.held.jobs++;
-        ofUser(tenant, job.user()).jobs++;
+        Held user = ofUser(tenant, job.user());
+        user.jobs++;
+        tenant.raiseBounds(user);
         job.task().ifPresent(task -> tasksOf.merge(task.arrayId(), 1, Integer::sum));
     }
 
@@ -331,7 +378,6 @@ public final class Tenants {
         Held user = ofUser(tenant, job.user());
         if (--user.jobs == 0) {
             tenant.byUser.remove(job.user());
-            tenant.latestUser = "";
         }
         job.task()
                 .ifPresent(task ->
@@ -346,7 +392,9 @@ public final class Tenants {
         settle(tenant);
         tenant.held.add(job.realm(), worker, 1);
         tenant.held.protectedGpuMilli += isProtected(job) ? worker.gpuMilli() : 0;
-        ofUser(tenant, job.user()).add(job.realm(), worker, 1);
+        Held user = ofUser(tenant, job.user());
+        user.add(job.realm(), worker, 1);
+        tenant.raiseBounds(user);
     }
 
     /// One of its workers gave its place back.
@@ -356,6 +404,7 @@ public final class Tenants {
         tenant.held.add(job.realm(), worker, -1);
         tenant.held.protectedGpuMilli -= isProtected(job) ? worker.gpuMilli() : 0;
         ofUser(tenant, job.user()).add(job.realm(), worker, -1);
+        tenant.releases++;
         eased(tenant);
     }
 
@@ -388,6 +437,29 @@ public final class Tenants {
         return tenant == null ? NOTHING : tenant.byUser.getOrDefault(user, NOTHING);
     }
 
+    /// {@return whether some user of the queue may hold more jobs or GPUs than this}
+    public boolean anyUserMayExceed(String queue, long jobs, long gpuMilli) {
+        Tenant tenant = find(queue);
+        if (tenant == null) {
+            return true;
+        }
+        if (tenant.releases > tenant.byUser.size() / USERS_PER_RELEASE) {
+            tenant.releases = 0;
+            tenant.maxUserJobs = 0;
+            tenant.maxUserGpuMilli = 0;
+            tenant.byUser.values().forEach(tenant::raiseBounds);
+        }
+        return tenant.maxUserJobs > jobs || tenant.maxUserGpuMilli > gpuMilli;
+    }
+
+    public QuotaLayout quotaLayout() {
+        if (quotaLayout == null) {
+            quotaLayout =
+                    new QuotaLayout(queues.values().stream().map(tenant -> tenant.spec).toList());
+        }
+        return quotaLayout;
+    }
+
     /// {@return how many tasks of an array hold something}
     public int tasksOf(long arrayId) {
         return tasksOf.getOrDefault(arrayId, 0);
@@ -410,26 +482,20 @@ public final class Tenants {
     }
 
     private @Nullable Tenant find(String queue) {
-        return latest.isPresent() && latest.get().spec.name().equals(queue)
-                ? latest.get()
-                : queues.get(queue);
+        return byName.get(queue);
     }
 
     private Tenant tenant(String queue) {
-        if (latest.isPresent() && latest.get().spec.name().equals(queue)) {
-            return latest.get();
+        Tenant found = find(queue);
+        if (found == null) {
+            found = new Tenant(new QueueSpec(queue, false));
+            queues.put(queue, found);
+            byName.put(queue, found);
         }
-        Tenant found =
-                queues.computeIfAbsent(queue, name -> new Tenant(new QueueSpec(name, false)));
-        latest = Optional.of(found);
         return found;
     }
 
     private static Held ofUser(Tenant tenant, String user) {
-        if (!tenant.latestUser.equals(user)) {
-            tenant.latestHeld = tenant.byUser.computeIfAbsent(user, _ -> new Held());
-            tenant.latestUser = user;
-        }
-        return tenant.latestHeld;
+        return tenant.byUser.computeIfAbsent(user, _ -> new Held());
     }
 }

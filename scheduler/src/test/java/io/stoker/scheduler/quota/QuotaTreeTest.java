@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Draws;
 import io.stoker.model.QueueSpec;
+import io.stoker.scheduler.running.QuotaLayout;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,10 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class QuotaTreeTest {
 
     private static QuotaTree tree(QueueSpec... queues) {
-        QuotaTree tree = new QuotaTree();
-        List.of(queues).forEach(tree::define);
-        tree.sumUp();
-        return tree;
+        return new QuotaTree(new QuotaLayout(List.of(queues)));
     }
 
     private static QueueSpec queue(String name, long quota, long borrow, long lend) {
@@ -59,7 +57,7 @@ class QuotaTreeTest {
         assertThat(tree.mayTake("research/vision")).isEqualTo(6);
         assertThat(tree.mayTake("research")).isEqualTo(16);
         assertThat(tree.mayTake("prod")).isEqualTo(14);
-        assertThat(tree.node("research").used()).isEqualTo(10);
+        assertThat(tree.used(tree.node("research"))).isEqualTo(10);
     }
 
     @Test
@@ -125,21 +123,21 @@ class QuotaTreeTest {
     }
 
     private static void check(QuotaTree tree, List<QueueSpec> queues, String started) {
-        List<QuotaTree.Node> line = tree.leaf(started).line;
+        List<QuotaLayout.Node> line = tree.leaf(started).line();
         for (int i = line.size() - 1; i > 0; i--) {
-            QuotaTree.Node node = line.get(i);
-            if (node.used() <= node.quota()) {
+            QuotaLayout.Node node = line.get(i);
+            if (tree.used(node) <= node.quota()) {
                 return;
             }
             for (QueueSpec queue : queues) {
                 if (tree.node(queue.name()) == node && queue.borrowGpuMilli() >= 0) {
-                    assertThat(node.used())
+                    assertThat(tree.used(node))
                             .as(queue.name())
                             .isLessThanOrEqualTo(node.quota() + queue.borrowGpuMilli());
                 }
             }
         }
-        QuotaTree.Node root = line.getFirst();
-        assertThat(root.used()).as("all together").isLessThanOrEqualTo(root.quota());
+        QuotaLayout.Node root = line.getFirst();
+        assertThat(tree.used(root)).as("all together").isLessThanOrEqualTo(root.quota());
     }
 }

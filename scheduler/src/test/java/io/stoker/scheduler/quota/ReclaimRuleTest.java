@@ -6,6 +6,7 @@ import io.stoker.model.Draws;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.WorkerRequest;
+import io.stoker.scheduler.running.QuotaLayout;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,10 +27,7 @@ class ReclaimRuleTest {
     }
 
     private static QuotaTree tree(List<QueueSpec> queues) {
-        QuotaTree tree = new QuotaTree();
-        queues.forEach(tree::define);
-        tree.sumUp();
-        return tree;
+        return new QuotaTree(new QuotaLayout(queues));
     }
 
     private static QueueSpec quota(String name, int gpus) {
