@@ -8,6 +8,7 @@ import io.stoker.bench.rig.HttpLink;
 import io.stoker.bench.rig.LiveCluster;
 import io.stoker.bench.throughput.ManyAgents;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.QueueSpec;
 import io.stoker.simulator.report.Distribution;
 import java.io.IOException;
 import java.util.Arrays;
@@ -129,12 +130,13 @@ public final class LiveQueueBenchmark implements Benchmark {
                                                     ? "required"
                                                     : "preferred");
             return """
-            {"name":"j%d","user":"%s","priority":%d,"workers":%d,"gpus":%d,"cpus":%d,"memory":"%dGiB",\
+            {"name":"j%d","user":"%s","queue":"%s","priority":%d,"workers":%d,"gpus":%d,"cpus":%d,"memory":"%dGiB",\
             "time":{"expected":"%dms"},"workload":{"executor":"sleep","duration_ms":%d}%s}\
             """
                     .formatted(
                             index,
                             row.user(),
+                            row.queue(),
                             low ? OverloadedTrace.LOW : row.priority(),
                             row.workers(),
                             row.gpus(),
@@ -186,7 +188,7 @@ public final class LiveQueueBenchmark implements Benchmark {
         }
     }
 
-    /// The queue is paused meanwhile, so that the policy fills the cluster in its own order.
+    /// The queues are paused meanwhile, so that the policy fills the cluster in its own order.
     private static void fill(LiveCluster cluster, Load load, PolicySpec policy)
             throws IOException, InterruptedException {
         try (HttpLink link = cluster.connect()) {
@@ -199,11 +201,18 @@ public final class LiveQueueBenchmark implements Benchmark {
                                             policy.backfill(),
                                             policy.preemption(),
                                             policy.backfillDepth())));
-            LiveCluster.json(link.post("/api/v1/queues/default/pause", "{}"));
+            for (QueueSpec queue : load.trace().queues()) {
+                LiveCluster.json(
+                        link.put(
+                                "/api/v1/queues/" + queue.name(),
+                                "{\"quotaGpuMilli\":%d,\"maxJobsPerUser\":%d}"
+                                        .formatted(queue.quotaGpuMilli(), queue.maxJobsPerUser())));
+            }
+            postToQueues(link, load, "pause");
         }
         Submissions.send(cluster, 0, load.loaded(), load::jobFile, _ -> 0);
         try (HttpLink link = cluster.connect()) {
-            LiveCluster.json(link.post("/api/v1/queues/default/resume", "{}"));
+            postToQueues(link, load, "resume");
         }
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(FILL_TIMEOUT_SECONDS);
         for (JsonNode now = summary(cluster); allocatedRatio(now) < FULL; now = summary(cluster)) {
@@ -213,6 +222,13 @@ public final class LiveQueueBenchmark implements Benchmark {
                                 .formatted(FILL_TIMEOUT_SECONDS, now));
             }
             Thread.sleep(250);
+        }
+    }
+
+    private static void postToQueues(HttpLink link, Load load, String action) throws IOException {
+        LiveCluster.json(link.post("/api/v1/queues/default/" + action, "{}"));
+        for (QueueSpec queue : load.trace().queues()) {
+            LiveCluster.json(link.post("/api/v1/queues/" + queue.name() + "/" + action, "{}"));
         }
     }
 

@@ -5,6 +5,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.TimeRules;
 import io.stoker.model.TopologyRules;
@@ -15,13 +16,14 @@ import io.stoker.simulator.shell.World;
 import io.stoker.simulator.workload.Arrivals;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
 /// Seeded jobs that offer 115 % of a cluster of 8-GPU nodes, so the queue grows until the last one
 /// arrives. They have eight sizes, three priorities, 200 users and log-normal run times, and each
-/// declares 1.1 to 4 times its run time. For one seed, the mixes agree in all of that.
+/// declares 1.1 to 4 times its run time. For one seed, the mixes agree in all but the users.
 public final class OverloadedTrace implements Arrivals {
 
     static final int GPUS_PER_NODE = 8;
@@ -33,6 +35,17 @@ public final class OverloadedTrace implements Arrivals {
     private static final int NODES_PER_BLOCK = 512;
     private static final double LOAD = 1.15;
     private static final int USERS = 200;
+    private static final int QUEUES = 20;
+    private static final int USERS_PER_QUEUE = 50;
+    private static final int MAX_JOBS_PER_USER = 16;
+
+    /// Queues get one, two or three shares of the jobs.
+    private static final List<String> QUEUE_SHARES =
+            IntStream.range(0, QUEUES)
+                    .boxed()
+                    .flatMap(i -> Collections.nCopies(1 + i % 3, "q" + i).stream())
+                    .toList();
+
     private static final int MIN_RUN_SECONDS = 30;
     private static final List<Integer> PRIORITIES = List.of(LOW, 500, 500, 900);
     private static final List<Size> SIZES =
@@ -58,6 +71,7 @@ public final class OverloadedTrace implements Arrivals {
             TopologyRules topology,
             int priority,
             String user,
+            String queue,
             long runSeconds,
             long declaredSeconds) {
 
@@ -67,6 +81,7 @@ public final class OverloadedTrace implements Arrivals {
     }
 
     private final int nodes;
+    private final Mix mix;
     private final List<Row> rows = new ArrayList<>();
     private final long[] arrivalSeconds;
 
@@ -82,6 +97,7 @@ public final class OverloadedTrace implements Arrivals {
                     "jobs: expected 1 to %d, found %d".formatted(MAX_JOBS, jobs));
         }
         this.nodes = nodes;
+        this.mix = mix;
         Draws common = Draws.stream(seed, "overloaded/jobs");
         Draws ofMix = Draws.stream(seed, "overloaded/mix");
         long gpuSeconds = 0;
@@ -122,7 +138,8 @@ public final class OverloadedTrace implements Arrivals {
                 (int) memoryGib,
                 topology,
                 PRIORITIES.get(common.below(PRIORITIES.size())),
-                "u" + common.below(USERS),
+                "u" + common.below(USERS) % (mix == Mix.TENANTS ? USERS_PER_QUEUE : USERS),
+                mix == Mix.TENANTS ? QUEUE_SHARES.get(ofMix.below(QUEUE_SHARES.size())) : "default",
                 run,
                 declared);
     }
@@ -147,9 +164,19 @@ public final class OverloadedTrace implements Arrivals {
                 .toList();
     }
 
+    /// {@return the queues that must be created}
+    List<QueueSpec> queues() {
+        return IntStream.range(0, mix == Mix.TENANTS ? QUEUES : 0)
+                .mapToObj(i ->
+                        new QueueSpec("q" + i, false)
+                                .withQuota(1_000L * nodes * GPUS_PER_NODE / QUEUES)
+                                .withUserLimits(0, MAX_JOBS_PER_USER))
+                .toList();
+    }
+
     /// {@return these jobs on their cluster, under a policy}
     public Experiment experiment(PolicySpec policy) {
-        World world = World.of(nodes()).toBuilder().policy(policy).build();
+        World world = World.of(nodes()).toBuilder().policy(policy).queues(queues()).build();
         return new Experiment(
                 "realistic", world, false, (_, _) -> this, 0, Optional.empty(), List.of());
     }
@@ -193,6 +220,7 @@ public final class OverloadedTrace implements Arrivals {
                 .time(new TimeRules(0, 0, 0, 1_000 * row.declaredSeconds()))
                 .priority(row.priority())
                 .user(row.user())
+                .queue(row.queue())
                 .build();
     }
 }

@@ -46,7 +46,7 @@ public final class RealisticBenchmark implements Benchmark {
         defaults.put("growth", "10");
         defaults.put("seed", "1");
         defaults.put("policies", "priority,easy,multifactor,conservative");
-        defaults.put("mixes", "gpus,host,topology");
+        defaults.put("mixes", "gpus,host,topology,tenants");
         defaults.put("limitSeconds", "120");
         return defaults;
     }

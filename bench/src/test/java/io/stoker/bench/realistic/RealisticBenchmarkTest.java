@@ -71,7 +71,7 @@ class RealisticBenchmarkTest {
         var rows = rows(new RealisticBenchmark(), "nodes=64", "jobs=80", "growth=2");
 
         assertThat(rows)
-                .hasSize(12)
+                .hasSize(16)
                 .allMatch(row -> row.containsKey("smallCpuSeconds") && !row.containsKey("cutOff"));
     }
 
@@ -120,7 +120,7 @@ class RealisticBenchmarkTest {
     @CsvSource(
             delimiter = ';',
             value = {
-                "mixes=gpus,; mixes: expected one of gpus|host|topology",
+                "mixes=gpus,; mixes: expected one of gpus|host|topology|tenants",
                 "policies=fast; policies: expected one of priority|easy|multifactor|conservative, found fast",
                 "nodes=8; nodes: expected 32 to 100000, found 8",
                 "nodes=125; growth: expected at most 3",

@@ -65,7 +65,7 @@ class SameDecisionsTest {
     @ParameterizedTest
     @CsvFileSource(resources = "/same-decisions.txt", delimiter = ' ')
     void jobsStartAsRecorded(int seed, String backfill, String preemption, Mix mix, String digest) {
-        boolean easy = backfill.equals("easy");
+        boolean easy = !backfill.equals("conservative");
         Draws draws = Draws.stream(seed, "scenario");
         PolicySpec policy =
                 PolicySpec.DEFAULT
@@ -74,10 +74,20 @@ class SameDecisionsTest {
                         .withBackfill(backfill)
                         .withPreemption(preemption);
         OverloadedTrace trace = new OverloadedTrace(40, easy ? 1_000 : 250, seed, mix);
-        Varied jobs = new Varied(trace, seed, draws.happens(0.5) ? 1 : 3, easy && seed % 3 == 0);
+        Varied jobs =
+                new Varied(
+                        trace,
+                        seed,
+                        draws.happens(0.5) && mix != Mix.TENANTS ? 1 : 3,
+                        easy && seed % 3 == 0);
         List<QueueSpec> queues =
                 IntStream.range(0, jobs.queues())
                         .mapToObj(i -> new QueueSpec("q" + i, false).withWeight(1 + i))
+                        .map(queue ->
+                                mix == Mix.TENANTS
+                                        ? queue.withQuota(1_000L * draws.between(90, 110))
+                                                .withUserLimits(0, 1 + draws.below(4))
+                                        : queue)
                         .toList();
         World world = World.of(trace.nodes()).toBuilder().policy(policy).queues(queues).build();
 
