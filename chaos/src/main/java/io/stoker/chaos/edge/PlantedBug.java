@@ -107,7 +107,7 @@ public enum PlantedBug {
             givesNothing("control.loop.Muster", "recovery", "newest")),
     QUOTA_IGNORED(
             "a queue borrows more than it may",
-            gives("scheduler.quota.QuotaTree", "define", "borrowGpuMilli", -1L)),
+            gives("scheduler.running.QuotaLayout", "define", "borrowGpuMilli", -1L)),
     LIMIT_IGNORED(
             "a queue holds more than its limit",
             gives("scheduler.rule.JobLimitRule", "refuses", "over", 0)),
@@ -175,7 +175,7 @@ public enum PlantedBug {
     QUOTA_NOT_RECLAIMED(
             "a borrower keeps what the quota's owner needs",
             "quota-not-returned",
-            gives("scheduler.quota.ReclaimRule", "mayReclaim", "anyMatch", 0)),
+            gives("scheduler.quota.ReclaimRule", "mayReclaim", "staysWithin", 0)),
     CLAIM_DROPPED(
             "victims are stopped, and the place that they cleared is given up",
             "preempted-in-vain",
