@@ -41,6 +41,9 @@ final class AgentSession implements AgentProtocol.Agent {
     private final List<AgentInput.Heard> starts = new ArrayList<>();
     private boolean ended;
 
+    /// On a real stream no order overtakes the answer to the registration.
+    private boolean registeredArrived;
+
     /// @param agent takes what arrives at the other end
     AgentSession(
             Replica replica,
@@ -222,7 +225,10 @@ final class AgentSession implements AgentProtocol.Agent {
     private void send(AgentInput word) {
         if (!ended) {
             var heard = new AgentInput.Heard(replica.term(), word);
-            toAgent.send(() -> agent.accept(heard));
+            toAgent.send(() -> {
+                registeredArrived |= word instanceof AgentInput.Registered;
+                agent.accept(heard);
+            });
         }
     }
 
@@ -232,7 +238,11 @@ final class AgentSession implements AgentProtocol.Agent {
             if (word instanceof AgentInput.StartOrdered) {
                 starts.add(heard);
             }
-            toAgent.sendLoosely(() -> agent.accept(heard));
+            toAgent.sendLoosely(() -> {
+                if (registeredArrived) {
+                    agent.accept(heard);
+                }
+            });
         }
     }
 
