@@ -31,10 +31,11 @@ export function jobRow(job, { picked, at, pick, act }) {
     <td class="num">${duration(status.startedAt && status.attempt ? status.runSeconds : null)}</td>
     <td class="mono">${status.request}</td>
     <td class="num muted">${spec.priority}</td>
-    <td class="clip wide">${realmMark(spec.realm)} ${status.tasks ? taskCounts(job) : where(status)}</td>
+    <td class="clip wide">${realmMark(spec.realm)} ${where(status)}</td>
     <td class="muted">${dateMark(status.submittedAt)}</td>
     <td class="row-actions">${actions(job, act)}</td></tr>
-    ${reason ? html`<tr class="reason"><td colspan="2"></td><td class="muted" colspan=${COLUMNS.length - 1}>${reason}</td></tr>` : ''}`;
+    ${reason || status.tasks ? html`<tr class="reason"><td colspan="2"></td><td class="muted" colspan=${COLUMNS.length - 1}>${
+      status.tasks ? html`<div>${taskCounts(job)}</div>` : ''}${reason}</td></tr>` : ''}`;
 }
 
 // An array's tasks by state, as a link to the list of them.
@@ -49,7 +50,7 @@ function where(status) {
   if (status.reason) return whyMark(status.reason);
   const more = status.nodeCount - Math.min(3, status.nodes.length);
   return html`<span class="mono muted">${status.nodes.slice(0, 3).join(' ')}${more > 0 ? ` +${more}` : ''}</span>${
-    status.cause && status.cause !== 'SUCCESS' ? html` <span class="faint">${status.cause.toLowerCase().replaceAll('_', ' ')}</span>` : ''}`;
+    !isLive(status.state) && status.cause && status.cause !== 'SUCCESS' ? html` <span class="faint">${status.cause.toLowerCase().replaceAll('_', ' ')}</span>` : ''}`;
 }
 
 function actions(job, act) {

@@ -125,7 +125,7 @@ class LogView extends Part {
   render() {
     const file = query({ attempt: this.earlier || this.attempt, rank: this.rank });
     return html`<div class=${this.large ? 'log-large' : ''} @keydown=${(e) => { if (e.key === 'Escape') this.large = false; }}><div class="row log-bar">
-        <input class="grow" type="search" maxlength="200" placeholder="Search the log" aria-label="Search the log"
+        <input class="grow" type="search" maxlength="200" placeholder="Search" aria-label="Search the log"
           @change=${(e) => { this.search = e.target.value; }} @input=${(e) => { if (!e.target.value) this.search = ''; }}>
         ${this.attempts.length > 1 ? html`<select aria-label="Attempt" @change=${(e) => { this.earlier = e.target.value; }}>
           <option value="">Last attempt</option>${this.attempts.map(({ number }) => html`<option value=${number} .selected=${this.earlier === String(number)}>Attempt ${number}</option>`)}</select>` : ''}

@@ -25,4 +25,4 @@ export const dropdown = (label, filter, choices, chosen = '') => html`<select ar
   ${choices.map(([value, text]) => html`<option value=${value} .selected=${value === chosen}>${text}</option>`)}</select>`;
 
 export const realmFilter = (chosen = '') => (simulates() || chosen
-  ? dropdown('Realm', 'realm', [['', 'Real and simulated'], ['real', 'Real only'], ['simulated', 'Simulated only']], chosen) : '');
+  ? dropdown('Realm', 'realm', [['', 'All nodes'], ['real', 'Real'], ['simulated', 'Simulated']], chosen) : '');

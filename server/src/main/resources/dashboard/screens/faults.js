@@ -26,7 +26,7 @@ class FaultsScreen extends Part {
     new Watch(this, live, 'faults', 'cluster', 'events');
     new Watch(this, router, 'route');
     this.past = new Fresh(this, async (signal) => {
-      for (const fault of (await get('/api/v1/faults?limit=500', signal)).items) {
+      for (const fault of (await get('/api/v1/faults?limit=500&since=30d', signal)).items) {
         if (!live.faults.get(fault.metadata.id)?.status.closedAt) live.faults.set(fault.metadata.id, fault);
       }
     }, 15_000);

@@ -123,6 +123,8 @@ class JobScreen extends Part {
       ${fact('Nodes', html`<span class="mono">${status.nodes.length ? status.nodes.map((n) => html`<a href=${link('nodes', '', { q: n })}>${n}</a> `) : '–'}</span>`)}
       ${labels.length ? fact('Labels', labels.map(([k, v]) => `${k}=${v}`).join(', ')) : ''}
       ${status.tasks ? html`<div class="whole"><dt>Array</dt><dd>${taskCounts(job)}</dd></div>` : ''}
+      ${spec.env.STOKER_GIT_COMMIT && mayReadLog(spec) ? html`<div class="whole"><dt>Git commit</dt><dd><span class="mono">${spec.env.STOKER_GIT_COMMIT}</span>
+        ${spec.env.STOKER_GIT_DIRTY === '1' ? html`<span class="badge why">with uncommitted changes</span>` : ''}</dd></div>` : ''}
       ${spec.image ? fact('Image', spec.image) : ''}
       ${mayReadLog(spec) ? html`<div class="whole"><dt>Runs</dt><dd class="mono">${workloadText(spec.workload)}</dd></div>` : ''}
       ${status.state === 'RUNNING' && spec.realm === 'real' && !status.tasks && mayReadFiles(spec) ? html`<div class="whole"><dt>Connect</dt>

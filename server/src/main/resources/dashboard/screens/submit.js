@@ -1,6 +1,6 @@
 import { html, nothing } from 'lit';
 import { live as bound } from 'lit/directives/live.js';
-import { call, query } from '../core/api.js';
+import { call, get, query } from '../core/api.js';
 import { dollars, duration, mib, plural } from '../core/format.js';
 import { live } from '../core/live.js';
 import { Fresh, Part, Watch } from '../core/part.js';
@@ -60,6 +60,7 @@ class SubmitScreen extends Part {
     this.sending = false;
     this.timer = 0;
     this.queues = new Fresh(this, (/** @type {AbortSignal} */ signal) => queueChoices(myName(), signal));
+    this.secrets = new Fresh(this, (/** @type {AbortSignal} */ signal) => get(`/api/v1/secrets${query({ user: anonymous() ? myName() : '' })}`, signal));
     this.estimate = new Fresh(this, (/** @type {AbortSignal} */ signal) => this.send('/api/v1/estimates', signal), 30_000);
   }
 
@@ -156,6 +157,7 @@ class SubmitScreen extends Part {
 
   form() {
     const { values } = this;
+    const secrets = this.secrets.value?.items.map((/** @type {{name: string}} */ one) => one.name).join(', ');
     const { defaultTimeSeconds = 0, maxTimeSeconds = 0, cpuMilliPerGpu = 0, memoryMibPerGpu = 0 } = this.rules() ?? {};
     const seconds = defaultTimeSeconds || maxTimeSeconds;
     /** @type {(name: string, label: string, hint?: string) => unknown} */
@@ -177,7 +179,8 @@ class SubmitScreen extends Part {
         ${choiceField('priority', 'Priority', ['', ...priorities(this.rules())], values.priority, 'default')}${number('retries', 'Retries', 0, 1000, '1', 'default')}
         ${text('array', 'Array', 'such as 0-9')}${text('reservation', 'Reservation', 'none')}${text('schedule', 'Schedule', 'such as 0 6 * * *')}
         ${simulates() ? choiceField('realm', 'Nodes', ['real', 'simulated'], values.realm) : nothing}</div>
-      <div class="curves">${lines('env', 'Environment', 'NAME=value')}${lines('secrets', 'Secrets', 'VARIABLE=name of the secret')}</div>`;
+      <div class="curves">${lines('env', 'Environment', 'NAME=value')}${lines('secrets', 'Secrets', 'VARIABLE=name of the secret')}</div>
+      <p class="hint muted" data-secrets>${secrets ? `Your secrets: ${secrets}.` : nothing} <code>stoker secret set NAME</code> adds a secret.</p>`;
   }
 
   outlook() {

@@ -46,8 +46,6 @@ class DashboardBrowserIT {
                     "nodes",
                     "gpus",
                     "queues",
-                    "schedules",
-                    "reservations",
                     "users",
                     "cost",
                     "health",

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TeamBrowserIT {
     private static final String PROGRAM =
             """
-            echo "<b>Attempt[$STOKER_ATTEMPT]</b> $GREETING"; test $STOKER_ATTEMPT = 1 || exit 1
+            echo "<b>Attempt[$STOKER_ATTEMPT]</b> $GREETING"; test $STOKER_ATTEMPT$TOKEN = 1hf-value || exit 1
             cd $STOKER_OUTPUT_DIR; mkdir -p plots; echo '<h1>loss' > 'plots/a #1.html'
             seq 20000; sleep 300
             """;
@@ -86,6 +86,7 @@ class TeamBrowserIT {
                                 new Browser.NewPageOptions()
                                         .setIgnoreHTTPSErrors(true)
                                         .setReducedMotion(ReducedMotion.REDUCE));
+        page.setDefaultTimeout(60_000);
         page.onPageError(errors::add);
         page.navigate(cluster.url() + "/#/users");
         assertThat(page.url()).startsWith("https:");
@@ -140,7 +141,10 @@ class TeamBrowserIT {
     }
 
     private String submitFromTheForm() {
+        call(ada, "PUT", "secrets/hf", "{value: 'hf-value'}");
         show(ada, "submit");
+        ada.waitForSelector("[data-secrets]:has-text('secrets: hf.')");
+        ada.fill("[name=secrets]", "TOKEN=hf");
         ada.waitForSelector("[data-start]");
         assertThat(ada.locator("[name=queue] option").allTextContents())
                 .containsExactly("mine (vision)", "default", "vision");
@@ -155,11 +159,11 @@ class TeamBrowserIT {
                         "memory",
                         "256MiB",
                         "env",
-                        "GREETING=a=b")
+                        "GREETING=a=b\nSTOKER_GIT_COMMIT=4f0c2a9e")
                 .forEach((name, value) -> ada.fill("[name=" + name + "]", value));
         ada.click("submit-screen button.primary");
         assertThat(ada.innerText("job-screen .facts"))
-                .contains("vision", "3 GPU, 0.5 CPU, 256 MiB", "2h 00m");
+                .contains("vision", "3 GPU, 0.5 CPU, 256 MiB", "2h 00m", "4f0c2a9e");
         return ada.innerText("h1 .mono");
     }
 

@@ -93,9 +93,7 @@ record LogDownload(Controller controller) {
             if (end <= offset) {
                 throw new IOException("the node stopped sending the log");
             }
-            if (piece.offset() > offset) {
-                note(out, (piece.offset() - offset) + " bytes were dropped");
-            }
+
             out.write(piece.data());
             offset = end;
         }
