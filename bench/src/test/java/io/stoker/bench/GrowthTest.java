@@ -52,10 +52,12 @@ class GrowthTest {
         "CONSERVATIVE, HOST, 40, 17.5",
         "MULTIFACTOR, TOPOLOGY, 40, 31",
         "EASY, TOPOLOGY, 40, 15.5",
+        "MULTIFACTOR, TENANTS, 400, 18.5",
     })
     void policyCostsABoundedMultipleOfPriorityOrderOnUnlikeJobs(
             String policy, String mix, int nodes, double max) {
-        assertThat(stepsPerJob(policy, mix, nodes) / stepsPerJob("PRIORITY", mix, nodes))
+        String open = mix.equals("TENANTS") ? "GPUS" : mix;
+        assertThat(stepsPerJob(policy, mix, nodes) / stepsPerJob("PRIORITY", open, nodes))
                 .isLessThanOrEqualTo(max);
     }
 
@@ -65,6 +67,7 @@ class GrowthTest {
         "EASY, GPUS, 1.2",
         "MULTIFACTOR, GPUS, 1.2",
         "MULTIFACTOR, HOST, 1.2",
+        "MULTIFACTOR, TENANTS, 1.2",
         "CONSERVATIVE, GPUS, 1.5"
     })
     void anUnlikeJobCostsLittleMoreWithTenTimesTheNodesAndJobs(

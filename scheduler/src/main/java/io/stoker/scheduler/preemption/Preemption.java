@@ -266,8 +266,17 @@ public final class Preemption {
             againAt = own.isEmpty() ? againAt : Math.min(againAt, now + GO_ON_MILLIS);
             return Optional.empty();
         }
+        var search =
+                new VainSearches.InQuota(
+                        gangOf(wanted), own, wanted.progress().endedAt() == 0, free.allocatedSum());
+        if (vain.covers(search, wanted)) {
+            return Optional.empty();
+        }
         Optional<EvictionSearch.Result.Found> found =
                 claimed.later(() -> view.search(run, () -> searchInQuota(wanted, run, own)));
+        if (found.isEmpty() && view.isPlain()) {
+            vain.add(search, wanted);
+        }
         found.ifPresent(result -> {
             take(wanted, wanted.jobId(), result);
             // Their share now belongs to the job, so they cannot move with it.

@@ -20,13 +20,9 @@ import java.util.Set;
 /// it borrows, and its gangs of the lowest priority may be scattered, or on nodes that the waiting
 /// job may not use.
 final class ReclaimByNode {
-    /// @param gangs those that leave a node for so many `workers`
+    /// @param gangs those that leave a node for some workers
     /// @param gain how many more that are than the node's yield before
-    private record Yield(int workers, int gain, List<RunningGang> gangs) {
-        long gpuMilliEach() {
-            return gangs.stream().mapToLong(RunningGang::heldGpuMilli).sum() / workers;
-        }
-    }
+    private record Yield(int gain, List<RunningGang> gangs, long gpuMilliEach) {}
 
     private ReclaimByNode() {}
 
@@ -75,17 +71,23 @@ final class ReclaimByNode {
             RoomTable rooms, int node, Set<RunningGang> gangs, List<Yield> yields) {
         var room = new NodeRoom(rooms.request());
         rooms.read(node, room);
+        long gpuMilli = 0;
         var leaving = new ArrayList<RunningGang>();
         for (RunningGang gang : gangs) {
             int before = room.fitting();
-            gang.held().stream().filter(held -> held.nodeId() == node).forEach(room::vacate);
+            for (Allocation held : gang.held()) {
+                if (held.nodeId() == node) {
+                    room.vacate(held);
+                }
+            }
+            gpuMilli += gang.heldGpuMilli();
             leaving.add(gang);
             if (room.fitting() > before) {
                 yields.add(
                         new Yield(
-                                room.fitting() - rooms.on(node),
                                 room.fitting() - before,
-                                List.copyOf(leaving)));
+                                List.copyOf(leaving),
+                                gpuMilli / (room.fitting() - rooms.on(node))));
             }
         }
     }

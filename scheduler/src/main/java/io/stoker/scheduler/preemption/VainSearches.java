@@ -3,10 +3,13 @@ package io.stoker.scheduler.preemption;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.rule.Exclusions;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Searches for gangs to stop that found no room, for as long as nobody was stopped since. A job
@@ -23,7 +26,13 @@ final class VainSearches {
     /// @param againAt when it could end otherwise, epoch ms
     record Vain(PendingJob wanted, Shape.Key gang, Exclusions excluded, long againAt) {}
 
+    /// What a search inside a quota depends on, beside the rank of its job.
+    ///
+    /// @param own the victims that the quota needs
+    record InQuota(Shape.Key gang, List<RunningGang> own, boolean firstRun, long allocatedSum) {}
+
     private final List<Vain> all = new ArrayList<>();
+    private final Map<InQuota, PendingJob> inQuota = new LinkedHashMap<>();
     private final Rivalry rivalry;
 
     VainSearches(Rivalry rivalry) {
@@ -33,6 +42,16 @@ final class VainSearches {
     /// Something was stopped: there may be room beside those it was stopped for.
     void clear() {
         all.clear();
+        inQuota.clear();
+    }
+
+    boolean covers(InQuota search, PendingJob wanted) {
+        PendingJob failed = inQuota.get(search);
+        return failed != null && rivalry.stopsAll(failed, wanted);
+    }
+
+    void add(InQuota search, PendingJob wanted) {
+        inQuota.put(search, wanted);
     }
 
     void add(PendingJob wanted, Shape.Key gang, Exclusions excluded, long againAt) {
