@@ -7,6 +7,7 @@
 # needs: busybox busybox-static
 # needs: ip iproute2
 # needs: sudo sudo
+# needs: git git
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 2
 system/test-host --check || exit

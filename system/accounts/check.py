@@ -17,6 +17,7 @@ from pathlib import Path
 import cluster
 import lab
 import machines
+import researcher
 from cluster import TOP, api, output, refused, stoker, until
 
 SECRET = "ada-private-data"
@@ -50,7 +51,7 @@ def identity() -> None:
 
 
 def container() -> None:
-    doctor = stoker("root", "doctor").stdout
+    doctor = cluster.doctor()
     assert "every submitter's jobs run as root" in doctor, doctor
     if "runs jobs with `image`" not in doctor:
         print("skipped: the container: `stoker doctor` finds no engine")
@@ -271,6 +272,7 @@ def main() -> None:
         uploads_and_outputs,
         lab.queues_bind_inside_jobs,
     )
+    together(*researcher.CHECKS)
     job, port = start_private_job()
     together(
         partial(other_job_gets_nothing, job),

@@ -1,5 +1,6 @@
 """Runs commands on the lab's head, as its users. `root` has the administrator's token."""
 
+import functools
 import json
 import os
 import socket
@@ -63,6 +64,11 @@ def output(user: str, *words: str, **variables: str) -> str:
     done = stoker(user, *words, **variables)
     assert done.returncode == 0, done
     return done.stdout.strip()
+
+
+@functools.cache
+def doctor() -> str:
+    return stoker("root", "doctor").stdout
 
 
 def refused(reason: str, user: str, *words: str, **variables: str) -> None:
