@@ -158,13 +158,25 @@ public final class TimerLoop implements Loop {
             } else if (job != null && !job.state().terminal()) {
                 switch (next.kind()) {
                     case PAUSE -> actions.propose(new Command.EndPause(now, job.id()));
-                    case LIMIT ->
+                    case LIMIT -> {
+                        if (isOverLimit(now, job, next.epoch())) {
                             actions.propose(new Command.ExpireAttempt(now, job.id(), next.epoch()));
+                        }
+                    }
                     case DEADLINE -> actions.propose(new Command.MissDeadline(now, job.id()));
                 }
             }
         }
         askForNext(actions);
+    }
+
+    /// The attempt may have ended, or its limit changed, since the timer was set.
+    private static boolean isOverLimit(long now, Job job, long epoch) {
+        long limit = job.spec().time().limitMillis();
+        return job.liveAttempt() instanceof Attempt live
+                && live.epoch() == epoch
+                && limit != 0
+                && now - live.startedAt() >= limit;
     }
 
     /// The job may have finished in time during an outage. A node with witnesses enforces limits

@@ -31,7 +31,9 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
                 && active.stream()
                         .allMatch(one ->
                                 one.phase() == Phase.READY
-                                        && step.reached(one.sinceAt() + SETTLED_MILLIS))) {
+                                        && step.reached(one.sinceAt() + SETTLED_MILLIS))
+                // A refused replacement leaves every replica ready, and must still back off.
+                && step.reached(step.status().retryAt() + SETTLED_MILLIS)) {
             step.clearFailures();
             step.note("its replicas stay up again");
         }
