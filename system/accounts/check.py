@@ -235,6 +235,7 @@ def uploads_and_outputs() -> None:
     assert owner == "ada", owner
     output("ada", "cp", f"{job}:secret", "fetched")
     assert (TOP / "ada/fetched").read_text() == SECRET
+    assert [one["name"] for one in api(f"jobs/{job}/outputs/list")["items"]] == ["secret"]
     refused("only ada", "bob", "cp", f"{job}:secret", ".")
     assert upload not in output("bob", "job", job, "-o", "json")
     guessed = job_file("bob", "guessed", upload=upload, retries=0, run="cat secret")

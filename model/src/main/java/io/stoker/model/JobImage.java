@@ -126,6 +126,12 @@ public record JobImage(
         return attempts.isEmpty() ? 0 : attempts.getLast().number();
     }
 
+    /// {@return 1 for a waiting job; for an array, its waiting tasks that have no record}
+    public int waitingCount() {
+        return tasks.map(array -> spec.array().orElseThrow().count() - array.left().size())
+                .orElse(state == JobState.PENDING ? 1 : 0);
+    }
+
     /// {@return the same job with another specification}
     public JobImage withSpec(JobSpec other) {
         return new JobImage(

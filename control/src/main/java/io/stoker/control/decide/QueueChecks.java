@@ -113,6 +113,15 @@ final class QueueChecks {
                     "the job needs more GPUs than queue %s allows, and waits until an operator raises that limit"
                             .formatted(job.queue()));
         }
+        long runMillis = rules.withDefaults(job).time().estimateMillis();
+        if (state.queues().get(job.queue()) instanceof QueueSpec queue
+                && queue.hasBudget()
+                && gpuMilli / 1_000.0 * Math.min(runMillis, queue.budgetWindowMillis())
+                        > queue.budgetGpuMillis()) {
+            warnings.add(
+                    "a run of %s needs more than the whole budget of queue %s, so it starts only near the end of a window; shorten time.limit"
+                            .formatted(TimeRules.limitText(runMillis), job.queue()));
+        }
         return warnings;
     }
 

@@ -94,11 +94,20 @@ public final class ChunkSender {
 
     public static Frames.Frame require(Frames.Frame frame, Frames.Type type) throws IOException {
         if (frame.type() != type) {
-            throw new IOException(
-                    frame.type() == Frames.Type.FAILED
-                            ? frame.text()
-                            : "expected a frame %s, found %s".formatted(type, frame.type()));
+            throw frame.type() == Frames.Type.FAILED
+                    ? new RefusedException(frame.text())
+                    : new IOException(
+                            "expected a frame %s, found %s".formatted(type, frame.type()));
         }
         return frame;
+    }
+
+    /// The other side answered with a failure.
+    public static final class RefusedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        RefusedException(String message) {
+            super(message);
+        }
     }
 }

@@ -157,6 +157,7 @@ public enum ProblemCode {
     UPDATE_REFUSED(409, "The change is not possible", "Nothing was changed."),
     UNKNOWN_SECRET(404, "No such secret", "`stoker secret list` lists your secrets."),
     NO_ENCRYPTION_KEY(409, "Secrets cannot be encrypted", "Ask an administrator."),
+    UNKNOWN_FILE(404, "The node has no such readable file", "Check the path, rank and attempt."),
     UNKNOWN_USER(404, "No such user", "`stoker users` lists the users."),
     TOKEN_REFUSED(
             422, "Such a token cannot be made", "`stoker token create --help` shows the limits."),

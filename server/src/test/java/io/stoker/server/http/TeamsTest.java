@@ -110,6 +110,19 @@ class TeamsTest {
     }
 
     @Test
+    void countsTasksAndWarnsOfLimitsThatKeepThemWaiting() {
+        door.send(
+                admin,
+                "PUT",
+                "/api/v1/queues/vision",
+                "{\"maxGpuMilliPerUser\":1000,\"budgetGpuSeconds\":60,\"budgetWindowSeconds\":86400}");
+        assertThat(post(ada, "jobs", "{'run':'x','gpus':2,'array':'1-3'}").body())
+                .contains("more GPUs than queue vision allows", "a run of 1h needs more");
+        assertThat(door.get(ada, "/api/v1/queues/vision").body()).contains("\"pending\":3,");
+        assertThat(door.get(ada, "/api/v1/users").body()).contains("\"pending\":3,");
+    }
+
+    @Test
     void aUnixGroupAdmitsItsAccounts() {
         String root = door.let("root", AccessRole.SUBMITTER);
         rules("vision", "'members':['@root']");

@@ -1,7 +1,10 @@
 package io.stoker.cli.verb.job;
 
+import static io.stoker.cli.output.UseText.plain;
+import static io.stoker.cli.output.UseText.recommended;
+import static io.stoker.cli.output.UseText.span;
+
 import io.stoker.api.job.Efficiency;
-import io.stoker.api.job.SizeRecommendation;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
@@ -9,14 +12,11 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
-import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
 import io.stoker.spec.json.JsonWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker eff`: what a job used of what it held.
@@ -65,27 +65,6 @@ public final class EffVerb extends NamedVerb {
 
     private static void line(Session session, String name, String text) {
         session.out().println("  %-7s %s".formatted(name, text));
-    }
-
-    /// {@return a recommendation as keys of the job file}
-    static String recommended(SizeRecommendation size) {
-        var keys = new ArrayList<String>();
-        if (size.cpus() != null) {
-            keys.add("cpus: " + plain(size.cpus()));
-        }
-        if (size.memoryMib() != null) {
-            keys.add("memory: " + size.memoryMib() + "Mi");
-        }
-        if (size.gpus() != null) {
-            keys.add("gpus: " + plain(size.gpus()));
-        }
-        return "recommended %s (measured for %s; %s)"
-                .formatted(
-                        String.join(", ", keys),
-                        span(size.measuredSeconds()),
-                        size.applies().isEmpty()
-                                ? "`rightSize: true` applies it"
-                                : "rightSize is on for " + String.join(", ", size.applies()));
     }
 
     private static String gpu(Efficiency.GpuUse gpu) {
@@ -143,20 +122,7 @@ public final class EffVerb extends NamedVerb {
                         span(time.lostSeconds()));
     }
 
-    private static String span(@Nullable Double seconds) {
-        double value = seconds == null ? 0 : seconds;
-        return value < 10
-                ? String.format(Locale.ROOT, "%.1fs", value)
-                : Spans.age(Math.round(value));
-    }
-
     private static String percent(double ratio) {
         return Math.round(100 * ratio) + " %";
-    }
-
-    private static String plain(double number) {
-        return number == Math.rint(number)
-                ? Long.toString((long) number)
-                : String.format(Locale.ROOT, "%.2f", number);
     }
 }

@@ -22,6 +22,7 @@ import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.AllClusters;
 import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Destination;
+import io.stoker.cli.verb.service.ServiceVerb;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
 import io.stoker.client.clusters.Choice;

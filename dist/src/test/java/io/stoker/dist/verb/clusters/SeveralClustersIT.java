@@ -446,6 +446,8 @@ class SeveralClustersIT {
 
     @Test
     void aBackupGivesItsSecretsAndSigningKeyOnlyWithTheKeyFolder() throws Exception {
+        ok("backup before --cluster east");
+        assertThat(Backup.read(folder.resolve("before")).access().signingKey()).isPresent();
         shell.typing("c4n4ry");
         ok("secret set hf --cluster east");
         ok("backup plain --cluster east");

@@ -7,7 +7,6 @@ import io.stoker.model.AccessToken;
 import io.stoker.model.IssuerUser;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
-import io.stoker.model.JobState;
 import io.stoker.model.User;
 import io.stoker.model.WorkerImage;
 import io.stoker.server.port.Controller;
@@ -53,12 +52,8 @@ final class UserList {
 
     private void count(JobImage job) {
         Use use = use(job.spec().user());
-        if (job.tasks().isPresent()) {
-            use.pending +=
-                    job.spec().array().orElseThrow().count() - job.tasks().get().left().size();
-        } else if (job.state() == JobState.PENDING) {
-            use.pending++;
-        } else if (!job.state().terminal()) {
+        use.pending += job.waitingCount();
+        if (job.liveAttempt().isPresent()) {
             use.running++;
         }
         use.gpuMilli +=

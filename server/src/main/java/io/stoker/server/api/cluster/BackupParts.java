@@ -2,11 +2,13 @@ package io.stoker.server.api.cluster;
 
 import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
+import io.stoker.model.UserSecret;
 import io.stoker.model.edge.SmallFile;
 import io.stoker.protocol.files.UploadStore;
 import io.stoker.raft.Backup;
 import io.stoker.raft.BackupFiles;
 import io.stoker.server.upload.NeededUploads;
+import io.stoker.trust.Authority;
 import io.stoker.trust.EncryptionKeys;
 import java.io.IOException;
 import java.nio.file.FileVisitOption;
@@ -53,14 +55,19 @@ public final class BackupParts {
             files.addAll(store(data).filesOf(key));
         }
         // With the signing key, a reader of the backup could make tokens of any local user or
-        // running job.
-        Optional<SigningKey> key = image.access().signingKey().filter(_ -> !authority);
+        // running job. A cluster with neither TLS nor secrets restores whole without its folder
+        // `ca`.
+        boolean hidesKey =
+                !authority
+                        && (Authority.isIn(data.resolve(AUTHORITY))
+                                || !image.resources(UserSecret.class).isEmpty());
+        Optional<SigningKey> key = image.access().signingKey().filter(_ -> hidesKey);
         Optional<String> encrypted =
                 key.isPresent()
                         ? new EncryptionKeys(data).encrypt(SIGNING_KEY, key.get().hex())
                         : Optional.empty();
         return new Saved(
-                authority ? image : image.withoutSigningKey(),
+                hidesKey ? image.withoutSigningKey() : image,
                 new BackupFiles(
                         data,
                         files,
@@ -129,7 +136,7 @@ public final class BackupParts {
                 "  authority  "
                         + (bytes(contents, AUTHORITY) > 0
                                 ? "included, with its private key"
-                                : "not included; TLS, users' secrets and running jobs' tokens need the folder ca, which `backup --authority` adds"));
+                                : "not included; a cluster with TLS or secrets also needs its folder ca, which `backup --authority` adds"));
     }
 
     private static long bytes(Backup.Contents contents, String folder) {

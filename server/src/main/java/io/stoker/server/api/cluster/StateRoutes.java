@@ -81,8 +81,7 @@ public final class StateRoutes implements ResourceApi {
                     try {
                         BackupParts.Saved saved =
                                 data.isEmpty()
-                                        ? new BackupParts.Saved(
-                                                image.withoutSigningKey(), BackupFiles.NONE)
+                                        ? new BackupParts.Saved(image, BackupFiles.NONE)
                                         : BackupParts.of(data.get(), image, authority);
                         Backup.write(
                                 saved.image(),

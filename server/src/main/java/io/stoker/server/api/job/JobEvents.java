@@ -50,18 +50,9 @@ final class JobEvents {
             case Event.JobHeld e -> of("%s is held by %s", job, e.by()).by(e.by());
             case Event.JobReleased e -> of("%s was released by %s", job, e.by()).by(e.by());
             case Event.JobResumed _ -> of("%s may start again", job);
-            case Event.PriorityChanged e ->
-                    of("%s has priority %d, set by %s", job, e.priority(), e.by())
-                            .with("priority", e.priority())
-                            .by(e.by());
-            case Event.TimeLimitChanged e ->
-                    EventText.of(
-                                    "%s has the time limit %s, set by %s",
-                                    job, TimeRules.limitText(e.limitMillis()), e.by())
-                            .by(e.by());
-            case Event.QueueOfJobChanged e ->
-                    EventText.of("%s was moved to queue %s by %s", job, e.queue(), e.by())
-                            .by(e.by());
+            case Event.PriorityChanged e -> priorityChanged(job, e);
+            case Event.TimeLimitChanged e -> limitChanged(job, e);
+            case Event.QueueOfJobChanged e -> queueChanged(job, e);
             case Event.NodeSelectorChanged e -> selectorChanged(job, e);
             case Event.JobRightSized e ->
                     EventText.of(
@@ -107,6 +98,23 @@ final class JobEvents {
             case Event.JobForgotten e ->
                     of("job %d was dropped from the list of recently finished jobs", e.jobId());
         };
+    }
+
+    private static EventText limitChanged(String job, Event.TimeLimitChanged e) {
+        return EventText.of(
+                        "%s has the time limit %s, set by %s",
+                        job, TimeRules.limitText(e.limitMillis()), e.by())
+                .by(e.by());
+    }
+
+    private static EventText queueChanged(String job, Event.QueueOfJobChanged e) {
+        return EventText.of("%s was moved to queue %s by %s", job, e.queue(), e.by()).by(e.by());
+    }
+
+    private static EventText priorityChanged(String job, Event.PriorityChanged e) {
+        return of("%s has priority %d, set by %s", job, e.priority(), e.by())
+                .with("priority", e.priority())
+                .by(e.by());
     }
 
     private static EventText selectorChanged(String job, Event.NodeSelectorChanged e) {

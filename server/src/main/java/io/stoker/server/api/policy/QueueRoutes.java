@@ -370,11 +370,14 @@ public final class QueueRoutes implements ResourceApi {
         }
 
         private void add(JobImage job) {
-            if (job.state() == JobState.PENDING) {
-                pending++;
-                held += job.heldBy().isEmpty() ? 0 : 1;
-                pendingGpuMilli += job.spec().totalGpuMilli();
+            int waiting = job.waitingCount();
+            if (waiting > 0) {
+                pending += waiting;
+                held += job.heldBy().isEmpty() ? 0 : waiting;
+                pendingGpuMilli += waiting * job.spec().totalGpuMilli();
                 oldestQueuedAt = Math.min(oldestQueuedAt, job.queuedAt());
+            } else if (job.tasks().isPresent() && !job.state().terminal()) {
+                return; // Its tasks count themselves.
             } else if (job.state() == JobState.SCHEDULED) {
                 scheduled++;
             } else if (job.state() == JobState.RUNNING) {

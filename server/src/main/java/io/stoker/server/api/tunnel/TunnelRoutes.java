@@ -305,9 +305,12 @@ public final class TunnelRoutes implements ResourceApi {
                 cause instanceof IOException known
                         ? known.getMessage()
                         : "its agent did not answer";
+        boolean noFile =
+                cause instanceof ChunkSender.RefusedException
+                        && List.of(FILES, LIST).contains(target.kind());
         return new ProblemException(
                 Problem.of(
-                        ProblemCode.WORKER_UNREACHABLE,
+                        noFile ? ProblemCode.UNKNOWN_FILE : ProblemCode.WORKER_UNREACHABLE,
                         "job %d, rank %d: %s".formatted(target.jobId(), target.rank(), why)));
     }
 

@@ -1,9 +1,10 @@
-package io.stoker.cli.verb.job;
+package io.stoker.cli.verb.service;
 
 import io.stoker.api.service.InferenceService;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.output.UseText;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.client.StokerClient;
 import java.math.BigDecimal;
@@ -65,7 +66,7 @@ final class ServiceText {
                         .map(one -> one.number() + (one.stable() ? " (stable)" : ""))
                         .collect(Collectors.joining(", ")));
         if (status.recommendation() != null) {
-            out.printf("Request    %s%n", EffVerb.recommended(status.recommendation()));
+            out.printf("Request    %s%n", UseText.recommended(status.recommendation()));
         }
         if (!status.replicas().isEmpty()) {
             out.printf("%nReplicas%n");

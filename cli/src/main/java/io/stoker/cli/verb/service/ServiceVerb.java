@@ -1,4 +1,4 @@
-package io.stoker.cli.verb.job;
+package io.stoker.cli.verb.service;
 
 import static io.stoker.cli.output.Listing.Column.left;
 import static io.stoker.cli.output.Listing.Column.right;
@@ -233,7 +233,7 @@ public final class ServiceVerb {
     }
 
     /// Reports a submitted service, and waits for its rollout if asked to.
-    static int submitted(
+    public static int submitted(
             Arguments arguments, Session session, InferenceService service, Reply<?> reply) {
         String name = service.metadata().name();
         boolean dry = arguments.has("--dry-run");
