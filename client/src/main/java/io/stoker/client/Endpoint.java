@@ -10,6 +10,11 @@ record Endpoint(ServerClient server, String path) {
     private static final String JSON = "application/json";
 
     Endpoint at(String segment) {
+        // An unset shell variable would otherwise address the whole collection.
+        if (segment.isEmpty()) {
+            throw new ClientException(
+                    ClientException.Kind.INVALID, "expected a name or id, found an empty one");
+        }
         return new Endpoint(server, path + "/" + ServerClient.encode(segment));
     }
 

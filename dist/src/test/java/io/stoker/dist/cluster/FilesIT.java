@@ -354,6 +354,7 @@ class FilesIT {
         assertThat(shell().run("wait", held, "999999").code()).isEqualTo(3);
         assertThat(shell().run("wait", held, "--timeout", "soon").code()).isEqualTo(2);
         assertThat(shell().run("wait", held, "--timeout", "50ms").code()).isEqualTo(124);
+        assertThat(shell().run("wait", "").err()).contains("found an empty one");
         shell().run("cancel", held);
         assertThat(shell().run("wait", held, "--timeout", "0s").code()).isEqualTo(8);
         assertThat(shell().run("wait", array + "_0", array + "_1", held).code()).isEqualTo(9);

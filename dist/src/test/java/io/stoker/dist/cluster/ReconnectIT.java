@@ -54,11 +54,7 @@ class ReconnectIT {
                             .start("run", "--cpus", "0.1", "--", "sh", "-c", script);
             await(piped, piped.out(), "before");
 
-            String ended =
-                    up.shell().run("submit", "--parsable", "--hold", "--", "true").out().strip();
-            up.shell().run("cancel", ended);
-            Shell.Running wait = up.shell().start("wait", ended, "1");
-            await(wait, wait.err(), "CANCELLED");
+            Shell.Running wait = startWait(up);
             up.kill();
             for (Shell.Running command : List.of(run, logs, submit, wait)) {
                 await(command, command.err(), "retrying");
@@ -85,6 +81,19 @@ class ReconnectIT {
             assertThat(logs.end().get().out()).isEqualTo("before\nafter\n");
             assertThat(submit.end().get().code()).isEqualTo(7);
         }
+    }
+
+    /// The line about the cancelled job shows that the command has connected.
+    private static Shell.Running startWait(LiveProcess up) {
+        String ended =
+                up.shell()
+                        .run("submit", "--parsable", "--begin", "+1h", "--", "true")
+                        .out()
+                        .strip();
+        up.shell().run("cancel", ended);
+        Shell.Running wait = up.shell().start("wait", ended, "1");
+        await(wait, wait.err(), "CANCELLED");
+        return wait;
     }
 
     private static void await(Shell.Running command, ByteArrayOutputStream stream, String text) {
