@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
 
@@ -36,7 +37,7 @@ public record Secrets(Path folder) {
                             .formatted(user));
         }
         for (String key : named) {
-            String name = variables.remove(key);
+            String name = Objects.requireNonNull(variables.remove(key));
             if (name.contains(" ")) {
                 // The controller sends a reason in place of a secret that it cannot deliver.
                 throw new Program.NotRunnable(126, "secrets: " + name);
