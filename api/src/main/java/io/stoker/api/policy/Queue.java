@@ -2,6 +2,7 @@ package io.stoker.api.policy;
 
 import io.stoker.api.NamedMetadata;
 import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.Timestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ public record Queue(
             @Doc("0 for no limit, as for the next two") long maxMemoryMib,
             long maxNetworkMbps,
             long maxStorageMib,
-            @Doc("set on this queue") @Nullable AdmissionRules admission) {
+            @Doc("set on this queue, if any") @Omitted @Nullable AdmissionRules admission) {
 
         /// Without admission rules.
         public Spec(

@@ -2,6 +2,7 @@ package io.stoker.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
@@ -120,6 +121,16 @@ class TeamsTest {
                 .contains("more GPUs than queue vision allows", "a run of 1h needs more");
         assertThat(door.get(ada, "/api/v1/queues/vision").body()).contains("\"pending\":3,");
         assertThat(door.get(ada, "/api/v1/users").body()).contains("\"pending\":3,");
+    }
+
+    @Test
+    void takesBackTheRulesThatItShows() {
+        JsonNode spec = rules("vision", "'maxPriority':'none'").json().get("spec");
+        assertThat(
+                        door.send(admin, "PUT", "/api/v1/queues/copy", spec.toString())
+                                .json()
+                                .get("spec"))
+                .isEqualTo(spec);
     }
 
     @Test

@@ -293,7 +293,9 @@ public final class QueueRoutes implements ResourceApi {
                         queue.limits().maxMemoryMib(),
                         queue.limits().maxNetworkMbps(),
                         queue.limits().maxStorageMib(),
-                        AdmissionFields.shown(queue.admission())),
+                        queue.admission().isOpen()
+                                ? null
+                                : AdmissionFields.shown(queue.admission())),
                 status(queue, loads));
     }
 
