@@ -272,6 +272,7 @@ def main() -> None:
         folders_of_others_are_refused,
         uploads_and_outputs,
         lab.queues_bind_inside_jobs,
+        lab.packaged_policies_apply,
     )
     together(*researcher.CHECKS)
     job, port = start_private_job()

@@ -48,6 +48,10 @@ def follow(steps: list[tuple[str, str, str]], node: str) -> None:
             invitation = next(iter(re.findall(r"stoker-join-\S+", done.stdout)), invitation)
 
 
+def packaged_policies_apply() -> None:
+    assert re.search(r"backfill +easy.*preemption +priority", output("bob", "policy"), re.DOTALL)
+
+
 def queues_bind_inside_jobs() -> None:
     refused("at most high", "bob", "submit", "-p", "critical", "--", "true")
     script = "sbatch -p vision --wrap true; sbatch -t 4-00 --wrap true; scontrol update job=$SLURM_JOB_ID time=2:00:00"

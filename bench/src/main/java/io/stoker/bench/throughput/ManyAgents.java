@@ -3,6 +3,7 @@ package io.stoker.bench.throughput;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.health.Finding;
 import io.stoker.protocol.Seal;
@@ -123,6 +124,7 @@ public final class ManyAgents implements AutoCloseable {
                             FromAgent.newBuilder()
                                     .setRegister(
                                             Register.newBuilder()
+                                                    .setFeatureLevel(FeatureLevel.NEWEST)
                                                     .setNode(WordsCodec.encode(node))
                                                     .setIncarnation("bench-" + i))
                                     .build());

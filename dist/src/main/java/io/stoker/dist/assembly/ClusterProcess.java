@@ -71,6 +71,8 @@ public final class ClusterProcess implements AutoCloseable {
         ControllerProcess controller =
                 parts.keep(controller(guard, member(raft, wanted, agents), agents));
         this.shell = controller.shell();
+        // First: it knows a new cluster by its empty journal.
+        choosePolicies(settings);
         AdminToken.ensureKeys(plan, shell);
         this.agentsPort = controller.agentsPort();
         Uploads uploads =
@@ -82,7 +84,7 @@ public final class ClusterProcess implements AutoCloseable {
         controller.endpoint().serve(uploads);
         Optional<DemoFleet> fleet =
                 plan.demo().map(demo -> parts.keep(DemoFleet.attach(shell, demo)));
-        choosePolicies(settings);
+
         if (!settings.text(Setting.KUBECONFIG).isEmpty()) {
             KubernetesFleet.attach(
                     shell,
