@@ -154,8 +154,10 @@ class SignInBrowserIT {
                         .isEqualTo(!role.equals("viewer"));
                 for (String screen : List.of("nodes", "queues", "faults", "simulator")) {
                     page.navigate(controller.url() + "/#/" + screen);
+                    // The table of controllers has rows before that of nodes.
+                    String rows = screen.equals("nodes") ? "tr[data-node]" : "tbody tr";
                     page.waitForSelector(
-                            screen + "-screen " + (screen.endsWith("es") ? "tbody tr" : ".panel"));
+                            screen + "-screen " + (screen.endsWith("es") ? rows : ".panel"));
                     // The forms wait for the cluster's size.
                     page.waitForSelector("side-nav [href='#/simulator']");
                     assertThat(page.locator("fault-form, .row-actions button").count() > 0)
