@@ -11,6 +11,9 @@ import io.stoker.model.FaultReport;
 import io.stoker.model.NodeImage;
 import io.stoker.model.SaveReason;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
@@ -58,6 +61,7 @@ final class Faults {
                     forJob(who, job -> at -> new Command.ScaleJob(at, job, it.other(), "chaos"));
             case PRIORITY ->
                     forJob(who, job -> at -> new Command.SetPriority(at, job, it.other(), "chaos"));
+            case EXTEND -> forJob(who, job -> at -> extension(at, job, millis));
             case DRAIN -> {
                 people.ask(at -> new Command.DrainNode(at, who, "chaos", ""), _ -> {});
                 time.after(millis, () -> undrain(who));
@@ -145,6 +149,11 @@ final class Faults {
                 time.after(millis, () -> network.weather(3, 0));
             }
         }
+    }
+
+    private static Command extension(long at, long job, long millis) {
+        return new Command.UpdateJob(
+                at, job, OptionalLong.of(millis), OptionalInt.empty(), Optional.empty(), "chaos");
     }
 
     private void forJob(int which, LongFunction<LongFunction<Command>> wish) {

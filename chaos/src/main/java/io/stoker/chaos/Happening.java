@@ -40,7 +40,8 @@ public record Happening(long at, Kind kind, int who, int other, long millis) {
         FLAPPING("the way between hosts %1$d and %2$d comes and goes for %3$d ms"),
         WEATHER("messages take up to %2$d ms, and some are lost, for %3$d ms"),
         AGENT_STOPPED("the agent of node %1$d gets TERM, back after %3$d ms"),
-        CONTROLLERS_AWAY("all controllers are away for %3$d ms: killed, frozen or cut off (%2$d)");
+        CONTROLLERS_AWAY("all controllers are away for %3$d ms: killed, frozen or cut off (%2$d)"),
+        EXTEND("somebody gives job %1$d a time limit of %3$d ms");
 
         private final String text;
 

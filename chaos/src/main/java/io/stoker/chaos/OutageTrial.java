@@ -5,6 +5,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.Draws;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
 import io.stoker.model.NodeState;
 import io.stoker.model.StateImage;
 import io.stoker.model.TimeRules;
@@ -28,6 +29,9 @@ final class OutageTrial {
     private static final long HOUR_MILLIS = 3_600_000;
     private static final int AGENT_STOP_MILLIS = 890_000;
 
+    /// Ends during the outages, so a node that misses the extension stops its jobs.
+    private static final long FIRST_LIMIT_MILLIS = 40_000;
+
     private OutageTrial() {}
 
     static boolean is(long seed) {
@@ -37,7 +41,7 @@ final class OutageTrial {
     static JobSpec job(int number) {
         return JobSpec.named("job" + number)
                 .withWorkload(new Workload.Exec(List.of("train")))
-                .withTime(new TimeRules(0, 0, 0, 24 * HOUR_MILLIS));
+                .withTime(new TimeRules(FIRST_LIMIT_MILLIS, 0, 0, 24 * HOUR_MILLIS));
     }
 
     static Trial of(long seed) {
@@ -48,6 +52,11 @@ final class OutageTrial {
         List<Happening> steps = new ArrayList<>();
         for (int job = 0; job < jobs; job++) {
             steps.add(new Happening(10_000, Kind.SUBMIT, job, 0, 0));
+        }
+        // Node 0 can learn of the extensions only when it reconnects.
+        steps.add(new Happening(19_000, Kind.AGENT_STOPPED, 0, 0, 5_000));
+        for (int job = 0; job < jobs; job++) {
+            steps.add(new Happening(20_000, Kind.EXTEND, job, 0, 48 * HOUR_MILLIS));
         }
         long at = CALM_MILLIS;
         for (int outage = 0; outage < OUTAGES; outage++) {
@@ -119,6 +128,10 @@ final class OutageTrial {
             if (job.attempts().stream()
                     .anyMatch(one -> one.cause().equals(Optional.of(Cause.NODE)))) {
                 throw new Violation("outages: job %d was restarted".formatted(job.id()));
+            }
+            if (job.state() == JobState.TIMED_OUT
+                    && job.spec().time().limitMillis() > FIRST_LIMIT_MILLIS) {
+                throw new Violation("outages: job %d ended at its old limit".formatted(job.id()));
             }
         }
     }

@@ -102,6 +102,7 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
         int small = draws.below(8);
         return switch (kind) {
             case SUBMIT, READ, CANCEL, REQUEUE, SAVE -> new Happening(at, kind, job, 0, 0);
+            case EXTEND -> new Happening(at, kind, job, 0, millis);
             case SCALE -> new Happening(at, kind, job, small, 0);
             case PRIORITY -> new Happening(at, kind, job, 125 * small, 0);
             case GPU_FAULT -> new Happening(at, kind, node, small % 4, millis);

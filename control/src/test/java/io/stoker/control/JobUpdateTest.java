@@ -58,9 +58,13 @@ class JobUpdateTest {
     }
 
     private Command limit(long minutes) {
+        return limit(running, minutes);
+    }
+
+    private Command limit(long job, long minutes) {
         return new Command.UpdateJob(
                 t.now,
-                running,
+                job,
                 OptionalLong.of(minutes * MINUTE),
                 OptionalInt.empty(),
                 Optional.empty(),
@@ -94,6 +98,21 @@ class JobUpdateTest {
         t.step(new Input.Connected(node));
         assertThat(t.ordersOf(Order.SetStopTime.class).getLast().leftMillis())
                 .isEqualTo(19 * MINUTE);
+    }
+
+    @Test
+    void aJobThatStartsUnderANewLeaderGetsTheLimitThatTheOldOneSet() {
+        int other = t.joinReal("n1", 1, 0);
+        long starting = t.submit(JOB);
+        t.pass(1_000);
+        t.ask(limit(starting, 20));
+        var next = new Theatre(t.state(), t.now);
+        next.step(new Input.Connected(other));
+        next.startAll(starting);
+        assertThat(next.ordersOf(Order.SetStopTime.class))
+                .singleElement()
+                .returns(starting, Order.SetStopTime::jobId)
+                .returns(20 * MINUTE, Order.SetStopTime::leftMillis);
     }
 
     @Test

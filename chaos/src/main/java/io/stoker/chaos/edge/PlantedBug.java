@@ -145,6 +145,9 @@ public enum PlantedBug {
     NO_EXTENSIONS(
             "a node does not ask its witnesses during an outage",
             skips("agent.core.Witnesses", "passTime", "ask")),
+    NEW_LIMIT_NOT_RESENT(
+            "a node that reconnects keeps a job's old time limit",
+            skips("control.loop.DispatchLoop", "connected", "resendStopTime")),
     PLANNED_STOP_IGNORED(
             "a leader does not wait for an agent that announced its stop",
             gives("control.loop.LeaseLoop", "wake", "stopMillis", 0L)),

@@ -43,7 +43,7 @@ public final class DispatchLoop implements Loop {
     /// feature level 3 register without stopping their [Strays] first.
     private final TreeMap<Integer, List<Order>> strayStops = new TreeMap<>();
 
-    /// Soft: jobs whose time limit changed while they were starting.
+    /// Soft: jobs whose time limit may have changed while they were starting.
     private final Set<Long> retimed = new TreeSet<>();
 
     private record Sent(Worker worker, WorkerState asked, long at) {
@@ -92,6 +92,7 @@ public final class DispatchLoop implements Loop {
         on.event(
                 Event.AttemptEnded.class,
                 (at, e, state, actions) -> {
+                    retimed.remove(e.jobId());
                     Job job = state.jobs().get(e.jobId());
                     Attempt attempt = job == null ? null : job.attemptOf(e.epoch());
                     if (attempt != null) {
@@ -252,12 +253,23 @@ public final class DispatchLoop implements Loop {
                 sent.removeIf(order -> order.worker().allocation().nodeId() == nodeId);
             }
             resend(now, node, state, actions);
-            // The node may have missed a change of a time limit.
             if (state.featureLevel() >= FeatureLevel.TEAMS) {
-                node.holders().stream()
-                        .filter(one -> one.state() == WorkerState.RUNNING)
-                        .forEach(one -> sendStopTime(now, one, actions));
+                for (Worker worker : node.holders()) {
+                    resendStopTime(now, worker, actions);
+                }
             }
+        }
+    }
+
+    /// The node may have missed a change of a time limit, also one under an earlier leader.
+    private void resendStopTime(long now, Worker worker, Actions actions) {
+        boolean started = worker.attempt().startedAt() != 0;
+        if (!started && worker.attempt().live()) {
+            retimed.add(worker.job().id());
+        }
+        if (worker.state() == WorkerState.RUNNING
+                || started && worker.state() == WorkerState.ORDERED) {
+            sendStopTime(now, worker, actions);
         }
     }
 
