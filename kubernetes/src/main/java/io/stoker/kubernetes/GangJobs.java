@@ -11,6 +11,7 @@ import io.stoker.model.FailureRules;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
+import io.stoker.model.QueueAdmission;
 import io.stoker.model.Realm;
 import io.stoker.model.RetryRules;
 import io.stoker.model.Role;
@@ -178,11 +179,7 @@ final class GangJobs {
                 .toBuilder()
                 .queue(queue)
                 .user(user(gang.namespace))
-                .priority(
-                        Math.clamp(
-                                (long) JobSpec.NORMAL_PRIORITY + first.priority(),
-                                -1_000_000,
-                                1_000_000))
+                .priority(priority(state, queue, first))
                 .workers(members.size())
                 .worker(roles.getFirst().worker())
                 .roles(roles.size() > 1 ? roles : List.of())
@@ -197,6 +194,14 @@ final class GangJobs {
                 .failures(FailureRules.USUAL)
                 .labels(labels)
                 .build();
+    }
+
+    /// A pod without a PriorityClass has the value 0, and its queue caps that default.
+    private static int priority(ClusterState state, String queue, Needs pod) {
+        return pod.priority() == 0
+                ? QueueAdmission.of(queue, state.queues()::get).capped(JobSpec.NORMAL_PRIORITY)
+                : Math.clamp(
+                        (long) JobSpec.NORMAL_PRIORITY + pod.priority(), -1_000_000, 1_000_000);
     }
 
     /// {@return the nodes that suit every one of these pods}

@@ -24,11 +24,14 @@ final class GangStep {
     /// The apiserver forgets an event after an hour.
     private static final long REPEATED_MILLIS = 1_800_000;
 
+    /// A user's share frees up with any job's start, so such a refusal is always tried again.
+    private static final long NO_VERSION = Long.MAX_VALUE;
+
     private final Cache cache;
     private final GangJobs jobs;
     private final PodCalls calls;
 
-    /// Grows with each change of nodes or queues.
+    /// Grows with each change of nodes, queues or users.
     long version;
 
     GangStep(Cache cache, GangJobs jobs, PodCalls calls) {
@@ -109,7 +112,9 @@ final class GangStep {
         LongFunction<Command> submit = at -> new Command.SubmitJob(at, spec, Optional.empty());
         Optional<Rejection> refusal = Decider.decide(state, submit.apply(cache.now)).rejection();
         gang.problem = refusal.map(Rejection::message).map(StoredText::plain).orElse("");
-        gang.refusedVersion = refusal.isPresent() ? version : -1;
+        gang.refusedVersion =
+                refusal.map(why -> why instanceof Rejection.ShareExceeded ? NO_VERSION : version)
+                        .orElse(-1L);
         if (refusal.isEmpty()) {
             cache.propose(gang, submit, () -> cache.dirtyGangs.add(gang));
         }

@@ -14,6 +14,7 @@ import io.stoker.model.Event;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
+import io.stoker.model.UserEvent;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -95,7 +96,7 @@ public final class Reconciler {
                 markNode(state, e.nodeId());
             }
             case Event.FeatureLevelRaised _ -> cache.dirtyNodes.addAll(cache.nodes.keySet());
-            case Event.QueueEvent _ -> gangStep.version++;
+            case Event.QueueEvent _, UserEvent _ -> gangStep.version++;
             case Event.PolicyChanged _ -> cache.dirtyGangs.addAll(cache.gangs.values());
             default -> {}
         }

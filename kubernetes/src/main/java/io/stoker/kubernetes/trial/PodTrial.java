@@ -42,6 +42,7 @@ public final class PodTrial {
     final ApiModel api = new ApiModel(this::changed);
     final Map<String, KubeNode> nodes = new TreeMap<>();
     final Set<String> knownNodes = new TreeSet<>();
+    final Map<String, String> explained = new TreeMap<>();
     long now = START;
 
     private final TreeMap<Long, ArrayDeque<Runnable>> agenda = new TreeMap<>();
@@ -80,8 +81,7 @@ public final class PodTrial {
         try {
             trial.begin(gangs);
             while (trial.violation.isEmpty() && !trial.ended && trial.now < END) {
-                trial.now = trial.agenda.firstKey();
-                trial.agenda.pollFirstEntry().getValue().forEach(Runnable::run);
+                trial.step();
             }
         } catch (RuntimeException bug) {
             trial.violate(bug.toString());
@@ -115,7 +115,28 @@ public final class PodTrial {
         return new Result(trial.violation, trial.binds, trial.leader.state().digest());
     }
 
-    private void setUp(Command command) {
+    /// {@return a cluster of one node, to which the caller adds pods}
+    static PodTrial withoutFaults() {
+        var trial = new PodTrial(1);
+        trial.setUp(new Command.RaiseFeatureLevel(START, FeatureLevel.NEWEST));
+        trial.addNode("n1");
+        trial.advance(FAULTS_UNTIL - START);
+        return trial;
+    }
+
+    void advance(long millis) {
+        long until = now + millis;
+        while (now < until) {
+            step();
+        }
+    }
+
+    private void step() {
+        now = agenda.firstKey();
+        agenda.pollFirstEntry().getValue().forEach(Runnable::run);
+    }
+
+    void setUp(Command command) {
         leader.propose(
                 _ -> command,
                 outcome -> {
@@ -255,6 +276,9 @@ public final class PodTrial {
 
     int apply(Call call) {
         int status = api.apply(call);
+        if (call instanceof Call.Explain(Pod pod, String message)) {
+            explained.put(pod.key(), message);
+        }
         if (call instanceof Call.Bind && status == 201) {
             binds++;
             if (used(call.pod().node(), false) > GPUS) {
