@@ -22,9 +22,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The token that opens a new cluster to the user who started it: in a file that only he can read.
 final class AdminToken {
+    private static final Logger LOG = LoggerFactory.getLogger(AdminToken.class);
     private static final long PATIENCE_SECONDS = 30;
 
     private AdminToken() {}
@@ -72,15 +75,40 @@ final class AdminToken {
 
     /// Makes the token where there is none yet. A file whose token opens nothing, because it was
     /// revoked, is over, or is another journal's, gets a new one. Only a controller that leads can
-    /// do so; others leave things as they are.
+    /// do so. One of several starts as a follower, so each election checks for a lockout again.
     static void ensure(Path data, LiveShell shell) throws IOException {
+        shell.tellOfLead(leads -> {
+            if (leads && lockedOut(shell)) {
+                // The listener's thread is the one that answers proposals.
+                Thread.startVirtualThread(() -> recover(data, shell));
+            }
+        });
+        ensureNow(data, shell);
+    }
+
+    private static boolean lockedOut(LiveShell shell) {
+        return shell.views().administratorTokens(shell.now()).findAny().isEmpty();
+    }
+
+    private static void recover(Path data, LiveShell shell) {
+        try {
+            ensureNow(data, shell);
+        } catch (IOException failed) {
+            LOG.warn(
+                    "no administrator can sign in, and {} was not renewed: {}",
+                    file(data),
+                    failed.getMessage());
+        }
+    }
+
+    private static synchronized void ensureNow(Path data, LiveShell shell) throws IOException {
         String user = System.getProperty("user.name", "admin");
         // The way back in after the tokens of all other administrators have expired.
-        if (shell.views().isDisabled(user)
-                && shell.views().administratorTokens(shell.now()).findAny().isEmpty()) {
+        if (shell.views().isDisabled(user) && lockedOut(shell)) {
             ask(shell, at -> new UserCommand.SetUserDisabled(at, user, false, "controller start"));
         }
-        if (SecretFile.read(file(data)).filter(text -> known(text, shell)).isPresent()) {
+        if (!lockedOut(shell)
+                && SecretFile.read(file(data)).filter(text -> known(text, shell)).isPresent()) {
             return;
         }
 
