@@ -39,9 +39,13 @@ public final class UserGroups {
 
     /// Keeps the groups of the users of schedules and services current, until it is interrupted.
     public void watchOwners() {
+        watchOwners(OWNERS_MILLIS);
+    }
+
+    void watchOwners(long periodMillis) {
         try {
             while (true) {
-                Thread.sleep(OWNERS_MILLIS);
+                Thread.sleep(periodMillis);
                 owners().forEach(this::refresh);
             }
         } catch (InterruptedException stopping) {

@@ -1,0 +1,56 @@
+package io.stoker.server.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.UserCommand;
+import io.stoker.server.TestWaits;
+import io.stoker.server.http.TestCluster;
+import io.stoker.server.http.TestServer;
+import io.stoker.server.view.Views;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class UserGroupsTest {
+
+    /// The state gets groups that are out of date: `root` is in its group, and `daemon` is not.
+    @ParameterizedTest
+    @ValueSource(strings = {"schedule: '0 0 1 1 *'", "kind: Service"})
+    void ownersGainAndLoseMembershipWithoutARequest(String kind) throws InterruptedException {
+        try (TestServer server = new TestServer()) {
+            TestCluster cluster = server.cluster;
+            Views views = cluster.controller().views();
+            cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+            for (String user : List.of("root", "daemon")) {
+                String file = "name: %s\nuser: %s\nrun: x\n%s".formatted(user, user, kind);
+                TestServer.Got got =
+                        server.post("/api/v1/jobs", file, "Content-Type", "application/yaml");
+                assertThat(got.status()).as(got.body()).isEqualTo(201);
+            }
+            server.send(
+                    "PUT", "/api/v1/queues/default", "{\"admission\":{\"members\":[\"@root\"]}}");
+            cluster.ask(at -> new UserCommand.SetUserGroups(at, "root", false, List.of()));
+            cluster.ask(at -> new UserCommand.SetUserGroups(at, "daemon", false, List.of("root")));
+            assertThat(members(views)).containsExactly("daemon");
+
+            Thread watch =
+                    Thread.startVirtualThread(
+                            () -> new UserGroups(cluster.controller()).watchOwners(10));
+            try {
+                TestWaits.await().until(() -> members(views), List.of("root")::equals);
+            } finally {
+                watch.interrupt();
+                watch.join();
+            }
+        }
+    }
+
+    private static List<String> members(Views views) {
+        return Stream.of("root", "daemon")
+                .filter(user -> views.admission("default").hasMember(user, views::user))
+                .toList();
+    }
+}
