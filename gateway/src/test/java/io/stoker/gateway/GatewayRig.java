@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// A real gateway whose routing table the test writes. `GatewayClusterTest` in `dist` has the real
+/// A real gateway whose routing table the test writes. `GatewayIT` in `dist` has the real
 /// controller.
 final class GatewayRig implements ControlPlane, AutoCloseable {
     static final long MEMORY_BYTES = 8 << 20;

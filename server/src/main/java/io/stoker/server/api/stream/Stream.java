@@ -233,6 +233,7 @@ public final class Stream implements ResourceApi, AutoCloseable {
                 clients.forEach(StreamClient::wake);
                 continue;
             }
+            clients.stream().filter(one -> !welcome.test(one.who())).forEach(StreamClient::wake);
             Map<StreamClient.Sight, List<StreamClient>> groups =
                     clients.stream().collect(Collectors.groupingBy(StreamClient::sight));
             ticks.keySet().retainAll(groups.keySet());

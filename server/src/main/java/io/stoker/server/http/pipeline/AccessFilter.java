@@ -42,7 +42,7 @@ final class AccessFilter implements Filter {
         request.identified(who);
         needed.get().require(who);
         requireAllowance(who, request);
-        Reply reply = caller.as(who, () -> next.handle(request));
+        Reply reply = gate.whileSignedIn(who, caller.as(who, () -> next.handle(request)));
         return reply instanceof Reply.Live live ? live.within(caller, who) : reply;
     }
 

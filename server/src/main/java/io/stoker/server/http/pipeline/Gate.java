@@ -6,6 +6,7 @@ import io.stoker.server.access.Tokens;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
+import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import java.util.Optional;
 
@@ -41,6 +42,11 @@ public final class Gate {
             requirePage(request, session ? token : "");
         }
         return who;
+    }
+
+    /// {@return the reply, which ends when this caller's sign-in does}
+    Reply whileSignedIn(Identity who, Reply reply) {
+        return new RevocationCheck(() -> tokens.stillLetsIn(who)).guard(reply);
     }
 
     private static String bearer(Request request) {
