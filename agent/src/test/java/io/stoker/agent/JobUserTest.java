@@ -2,6 +2,7 @@ package io.stoker.agent;
 
 import static io.stoker.agent.AgentProcessTest.script;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.ManagedChannel;
@@ -11,6 +12,7 @@ import io.stoker.agent.notify.Places;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.agent.workdir.Directories;
+import io.stoker.agent.workdir.OutputSpace;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
 import java.io.IOException;
@@ -134,6 +136,36 @@ class JobUserTest {
 
         assertThat(top.resolve("made")).doesNotExist();
         assertThat(top.resolve("own/a/b/step")).hasContent("saved");
+    }
+
+    @Test
+    void foldersThatPrivateTmpHidesAreRefused() throws Exception {
+        assertRefusedUnderTmp(script("echo ran"));
+        AgentConfig config =
+                AgentConfig.of("node-2", top).withConfinement(Confinement.asUser("nobody"));
+        assertThatThrownBy(() -> config.withOutputs(new OutputSpace("/tmp/outputs", 1, 0)))
+                .hasMessageContaining("nodeOutputs");
+    }
+
+    @Test
+    @Tag("system")
+    void foldersThatAContainersTmpHidesAreRefused() throws Exception {
+        assertRefusedUnderTmp(inside("small", "echo ran"));
+    }
+
+    private void assertRefusedUnderTmp(JobSpec spec) throws Exception {
+        Path hidden = Files.createTempDirectory(Path.of("/tmp"), "stoker-hidden");
+        try {
+            asRoot("chown nobody %1$s; ln -sfn %1$s to-tmp".formatted(hidden));
+            for (String path : List.of(hidden.toString(), top + "/to-tmp", "/tmp")) {
+                assertThat(run(spec.withCheckpoint(spec.checkpoint().withPath(path))))
+                        .contains("checkpoint.path: expected a folder outside /tmp");
+            }
+            assertThat(run(in("to-tmp", spec))).contains("workdir: expected a folder outside /tmp");
+            assertThat(run(spec.withWorkingDirectory("/tmp"))).isEqualTo("ran\n");
+        } finally {
+            Trees.delete(hidden);
+        }
     }
 
     @Test

@@ -155,6 +155,11 @@ record WorkerLaunch(
         }
         List<String> argv = program;
         if (!contained) {
+            enclosure.requireVisible("checkpoint.path", checkpoints, user);
+            // Without a user it is entered before the mount, and stays usable.
+            if (user.isPresent()) {
+                enclosure.requireVisible("workdir", work, user);
+            }
             String searchPath = variables.getOrDefault("PATH", "");
             argv = Program.resolve(user, program, work, searchPath);
         }

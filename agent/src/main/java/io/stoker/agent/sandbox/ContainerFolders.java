@@ -39,18 +39,12 @@ public final class ContainerFolders {
             SortedMap<String, String> variables)
             throws IOException, Program.NotRunnable {
         boolean there = image.hasFolder(work) || work.startsWith(directory.path());
-        Path start = there ? work : addChosen(work, true);
-        if (!there && chosen.isPresent() && start.startsWith("/tmp") && start.getNameCount() > 1) {
-            throw new Program.NotRunnable(
-                    126,
-                    "workdir: expected a folder outside /tmp, because the container has its own /tmp; found "
-                            + start);
-        }
+        Path start = there ? work : addChosen("workdir", work, true);
         Path saves = checkpoints;
         if (order.spec().checkpoint().path().isEmpty()) {
             last.add(Mount.shared(checkpoints));
         } else {
-            saves = addChosen(checkpoints, true);
+            saves = addChosen("checkpoint.path", checkpoints, true);
             variables.put("STOKER_CHECKPOINT_DIR", saves.toString());
         }
         last.add(Mount.shared(directories.outputs(order.jobId(), order.spec())));
@@ -62,18 +56,21 @@ public final class ContainerFolders {
                 .forEach(last::add);
         Path from = Path.of(variables.getOrDefault("STOKER_RESUME_FROM", ""));
         if (from.isAbsolute() && !from.startsWith(saves) && directory.files().exists(from)) {
-            variables.put("STOKER_RESUME_FROM", addChosen(from, false).toString());
+            variables.put(
+                    "STOKER_RESUME_FROM", addChosen("STOKER_RESUME_FROM", from, false).toString());
         }
         return start;
     }
 
-    private Path addChosen(Path path, boolean writable) throws IOException, Program.NotRunnable {
+    private Path addChosen(String field, Path path, boolean writable)
+            throws IOException, Program.NotRunnable {
         if (chosen.isEmpty()) {
             last.add(new Mount(path, path, writable));
             return path;
         }
         try {
             Path real = chosen.get().user().access(path::toRealPath);
+            OwnTmp.requireOutside(field, real);
             // In front, so that what may only be read does not cover what may be written.
             first.addFirst(chosen.get().mount(real, writable));
             return real;

@@ -12,6 +12,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Order;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -95,6 +96,26 @@ public final class Enclosure {
         user(directory).map(JobUser::become).ifPresent(command::addAll);
         command.addAll(argv);
         return command;
+    }
+
+    /// Refuses a folder that [#confine] would hide, by its name or by where its links lead.
+    public void requireVisible(String field, Path folder, Optional<JobUser> user)
+            throws IOException, Program.NotRunnable {
+        if (!confinement.privateTmp()) {
+            return;
+        }
+        OwnTmp.requireOutside(field, folder.normalize());
+        try {
+            OwnTmp.requireOutside(
+                    field,
+                    user.isPresent() ? user.get().access(folder::toRealPath) : folder.toRealPath());
+        } catch (FileSystemException moved) {
+            // A job can bring this about, and must not make its node look broken.
+            throw new Program.NotRunnable(
+                    126,
+                    "%s: expected '%s' to stay in reach; name another folder"
+                            .formatted(field, folder));
+        }
     }
 
     /// Without control groups, a limit of the user's is what there is. It counts the agent too,
