@@ -128,8 +128,16 @@ public record JobImage(
 
     /// {@return 1 for a waiting job; for an array, its waiting tasks that have no record}
     public int waitingCount() {
-        return tasks.map(array -> spec.array().orElseThrow().count() - array.left().size())
-                .orElse(state == JobState.PENDING ? 1 : 0);
+        return waitingCount(
+                state,
+                tasks.map(array -> spec.array().orElseThrow().count() - array.left().size()));
+    }
+
+    /// {@return the same for a job of which no image is at hand}
+    ///
+    /// @param tasksWithoutRecord present for an array
+    public static int waitingCount(JobState state, Optional<Integer> tasksWithoutRecord) {
+        return tasksWithoutRecord.orElse(state == JobState.PENDING ? 1 : 0);
     }
 
     /// {@return the same job with another specification}

@@ -12,9 +12,9 @@ import io.stoker.model.Event;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.SaveReason;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Asks running jobs to save where they may soon be cut off: before their time limit, when a node
 /// of theirs is drained, and before maintenance. Gives up on those that do not answer. A time that
@@ -52,10 +52,7 @@ public final class CheckpointLoop implements Loop {
         state.jobs()
                 .forEach(job -> {
                     job.checkpoints().asked().ifPresent(asked -> awaitAnswer(job.id(), asked));
-                    Attempt live = job.liveAttempt();
-                    if (live != null && live.startedAt() != 0) {
-                        awaitLimit(job, live, state);
-                    }
+                    awaitLimit(job, state);
                 });
         state.reservations().values().forEach(this::awaitMaintenance);
         askForNext(actions);
@@ -63,18 +60,7 @@ public final class CheckpointLoop implements Loop {
 
     @Override
     public void subscribe(Subscriptions on) {
-        for (Class<? extends Event.JobEvent> type :
-                List.of(Event.JobStarted.class, Event.TimeLimitChanged.class)) {
-            on.event(
-                    type,
-                    rearming((_, e, state, _) -> {
-                        Job job = state.jobs().get(e.jobId());
-                        Attempt live = job == null ? null : job.liveAttempt();
-                        if (job != null && live != null && live.startedAt() != 0) {
-                            awaitLimit(job, live, state);
-                        }
-                    }));
-        }
+        on.timeLimit(rearming((_, e, state, _) -> awaitLimit(state.jobs().get(e.jobId()), state)));
         on.event(
                 Event.AttemptEnded.class,
                 rearming((_, e, state, _) -> {
@@ -126,7 +112,10 @@ public final class CheckpointLoop implements Loop {
         dues.add(new Due(asked.untilAt(), Kind.ANSWER, jobId, asked.epoch()));
     }
 
-    private void awaitLimit(Job job, Attempt attempt, ClusterState state) {
+    private void awaitLimit(@Nullable Job job, ClusterState state) {
+        if (job == null || !(job.startedAttempt() instanceof Attempt attempt)) {
+            return;
+        }
         long at = saveAt(job, attempt);
         if (at != Long.MAX_VALUE && job.savesOnRequest(state.featureLevel())) {
             dues.add(new Due(at, Kind.LIMIT, job.id(), attempt.epoch()));

@@ -25,6 +25,12 @@ public final class Subscriptions {
         resolved.clear();
     }
 
+    /// Subscribes to the events that set or move the time at which a job reaches its limit.
+    void timeLimit(Handler<Event.JobEvent> handler) {
+        event(Event.JobStarted.class, handler);
+        event(Event.TimeLimitChanged.class, handler);
+    }
+
     public void deliver(long at, Event event, ClusterState state, Actions actions) {
         List<Handler<Event>> handlers = handlersOf(event.getClass());
         for (int i = 0; i < handlers.size(); i++) {

@@ -8,8 +8,8 @@ import io.stoker.model.Command;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.Event;
 import io.stoker.model.WorkerState;
-import java.util.List;
 import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps the times of jobs: ends of pauses (backoff, begin, delay after another start), time limits
 /// and deadlines. A timer is data; one that no longer applies is dropped when it comes due.
@@ -62,10 +62,7 @@ public final class TimerLoop implements Loop {
             timers.add(new Timer(job.spec().time().deadlineAt(), Timer.Kind.DEADLINE, job.id(), 0));
         }
         addDelays(job.id(), job.spec().dependencies());
-        Attempt live = job.liveAttempt();
-        if (live != null && live.startedAt() != 0) {
-            addLimit(job, live);
-        }
+        addLimit(job);
     }
 
     private void addDelays(long jobId, DependencyRules dependencies) {
@@ -76,7 +73,10 @@ public final class TimerLoop implements Loop {
         }
     }
 
-    private void addLimit(Job job, Attempt attempt) {
+    private void addLimit(@Nullable Job job) {
+        if (job == null || !(job.startedAttempt() instanceof Attempt attempt)) {
+            return;
+        }
         long limit = job.spec().time().limitMillis();
         if (limit != 0) {
             timers.add(
@@ -123,18 +123,7 @@ public final class TimerLoop implements Loop {
         on.event(
                 Event.DependenciesChanged.class,
                 rearming((_, e, _, _) -> addDelays(e.jobId(), e.dependencies())));
-        for (Class<? extends Event.JobEvent> type :
-                List.of(Event.JobStarted.class, Event.TimeLimitChanged.class)) {
-            on.event(
-                    type,
-                    rearming((_, e, state, _) -> {
-                        Job job = state.jobs().get(e.jobId());
-                        Attempt live = job == null ? null : job.liveAttempt();
-                        if (job != null && live != null && live.startedAt() != 0) {
-                            addLimit(job, live);
-                        }
-                    }));
-        }
+        on.timeLimit(rearming((_, e, state, _) -> addLimit(state.jobs().get(e.jobId()))));
     }
 
     /// Asks for a wake-up when the handler has added a time.

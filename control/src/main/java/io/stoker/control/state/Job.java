@@ -85,6 +85,11 @@ public final class Job {
         return live;
     }
 
+    /// {@return the live attempt, once its time limit counts}
+    public @Nullable Attempt startedAttempt() {
+        return liveAttempt() instanceof Attempt live && live.startedAt() != 0 ? live : null;
+    }
+
     /// Its live attempt ended.
     void attemptEnded() {
         live = null;

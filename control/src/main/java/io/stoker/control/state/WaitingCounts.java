@@ -1,8 +1,9 @@
 package io.stoker.control.state;
 
+import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
-import io.stoker.model.JobState;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// How many jobs each user has waiting in each queue. Counted only while a queue limits that.
@@ -16,12 +17,10 @@ public final class WaitingCounts {
         return counts.getOrDefault(key(job), 0L);
     }
 
-    /// {@return 1 for a waiting job; for an array, its waiting tasks that have no record}
+    /// {@return [JobImage#waitingCount()], without the cost of an image}
     public static int of(Job job) {
-        if (job.tasks != null) {
-            return job.tasks.count();
-        }
-        return job.state == JobState.PENDING ? 1 : 0;
+        return JobImage.waitingCount(
+                job.state, Optional.ofNullable(job.tasks).map(ArrayProgress::count));
     }
 
     void queuesChanged(ClusterState state) {
