@@ -403,6 +403,12 @@ final class JournalMachine extends BaseStateMachine {
         boolean snapshotDue;
         CompletableFuture<Void> applied;
         Proposals.Proposal proposal = proposals.take(entry.getStateMachineLogEntry(), batch.size());
+        // Before the listener hears of it, and proposes a command of the new level.
+        for (Command command : batch) {
+            if (command instanceof Command.RaiseFeatureLevel raised) {
+                featureLevel = Math.max(featureLevel, raised.level());
+            }
+        }
         synchronized (handOver) {
             first = commands + 1;
             applied = listener.committed(first, batch, proposal.requestIds());
@@ -415,11 +421,6 @@ final class JournalMachine extends BaseStateMachine {
             snapshotDue =
                     commandsSinceSnapshot >= limits.snapshotCommands()
                             || bytesSinceSnapshot >= limits.snapshotBytes();
-        }
-        for (Command command : batch) {
-            if (command instanceof Command.RaiseFeatureLevel raised) {
-                featureLevel = Math.max(featureLevel, raised.level());
-            }
         }
         proposal.committed().complete(first);
         if (snapshotDue) {

@@ -153,12 +153,12 @@ final class AdminToken {
         }
     }
 
-    private static Outcome ask(LiveShell shell, LongFunction<Command> commandAt)
-            throws IOException {
+    static Outcome ask(LiveShell shell, LongFunction<Command> commandAt) throws IOException {
         try {
             return shell.propose(commandAt).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException refused) {
-            throw new IOException("the first key or token cannot be made: " + refused, refused);
+            throw new IOException(
+                    "the first policy, key or token cannot be stored: " + refused, refused);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", stopped);

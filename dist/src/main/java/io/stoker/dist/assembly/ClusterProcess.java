@@ -12,14 +12,11 @@ import io.stoker.dist.recovery.RealWork;
 import io.stoker.gateway.Gateway;
 import io.stoker.kubernetes.edge.KubernetesFleet;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.GeneratorSpec;
-import io.stoker.model.PolicySpec;
 import io.stoker.model.WorkerImage;
 import io.stoker.raft.api.JournalConfig;
 import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
-import io.stoker.scheduler.state.Policies;
 import io.stoker.server.ControllerProcess;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.access.LocalTokens;
@@ -39,7 +36,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -68,11 +64,11 @@ public final class ClusterProcess implements AutoCloseable {
         Address agents = Ports.chosen(settings.address(Setting.AGENTS));
         PortGuard guard =
                 parts.keep(PortGuard.open(settings, plan.data(), LocalNode.name(settings)));
+        FirstPolicy.markIfNew(plan);
         ControllerProcess controller =
                 parts.keep(controller(guard, member(raft, wanted, agents), agents));
         this.shell = controller.shell();
-        // First: it knows a new cluster by its empty journal.
-        choosePolicies(settings);
+        FirstPolicy.apply(plan, shell);
         AdminToken.ensureKeys(plan, shell);
         this.agentsPort = controller.agentsPort();
         Uploads uploads =
@@ -200,7 +196,7 @@ public final class ClusterProcess implements AutoCloseable {
     /// @throws CliFailure when a part cannot start; the message says what to do
     public static ClusterProcess start(ClusterPlan plan) {
         plan.requireGuarded();
-        requirePriorities(plan.settings());
+        FirstPolicy.requirePriorities(plan.settings());
         DataDirectory.require(plan.data());
         Parts parts = new Parts();
         try {
@@ -330,62 +326,6 @@ public final class ClusterProcess implements AutoCloseable {
 
     private static BrainConfig brain(Settings settings) {
         return BrainConfig.DEFAULT.withSuspectAfterMillis(settings.millis(Setting.SUSPECT));
-    }
-
-    /// The controller would refuse this policy, and the cluster would run on the built-in one.
-    private static void requirePriorities(Settings settings) {
-        String order = settings.text(Setting.POLICY_ORDER);
-        if (settings.text(Setting.POLICY_PREEMPTION).equals("priority")
-                && !Policies.knowsPriorities(order)) {
-            throw CliFailure.usage(
-                    "policy.preemption (%s): expected off or order, because the order %s has no priorities, found priority"
-                            .formatted(settings.value(Setting.POLICY_PREEMPTION).origin(), order));
-        }
-    }
-
-    /// A new cluster takes the policies of the settings; later they are changed over the API.
-    private void choosePolicies(Settings settings) {
-        boolean asked =
-                !Stream.of(
-                                Setting.POLICY_ORDER,
-                                Setting.POLICY_PLACE,
-                                Setting.POLICY_BACKFILL,
-                                Setting.POLICY_BACKFILL_DEPTH,
-                                Setting.POLICY_PREEMPTION)
-                        .allMatch(settings::builtIn);
-        if (!asked || plan.join().isPresent() || shell.journalStats().appliedIndex() > 0) {
-            return;
-        }
-        PolicySpec policy =
-                PolicySpec.DEFAULT
-                        .withOrder(settings.text(Setting.POLICY_ORDER))
-                        .withPlace(settings.text(Setting.POLICY_PLACE))
-                        .withBackfill(settings.text(Setting.POLICY_BACKFILL))
-                        .withBackfillDepth(
-                                Integer.parseInt(settings.text(Setting.POLICY_BACKFILL_DEPTH)))
-                        .withPreemption(settings.text(Setting.POLICY_PREEMPTION));
-        int level = FeatureLevel.of(List.of(new Command.SetPolicy(0, policy, "")));
-        Runnable propose = () -> shell.propose(at -> new Command.SetPolicy(at, policy, "settings"));
-        if (level <= shell.views().featureLevel()) {
-            propose.run();
-            return;
-        }
-        // A new cluster starts at the first level, and the journal refuses commands of a higher
-        // one.
-        Thread waiter =
-                Thread.ofVirtual().name("first-policy").start(() -> atLevel(level, propose));
-        parts.keep((AutoCloseable) waiter::interrupt);
-    }
-
-    private void atLevel(int level, Runnable action) {
-        try {
-            while (shell.views().featureLevel() < level) {
-                Thread.sleep(10);
-            }
-            action.run();
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     private void generateJobs(ClusterPlan.DemoPlan demo) {
