@@ -4,28 +4,47 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.stub.StreamObserver;
 import io.stoker.control.Fleet;
+import io.stoker.control.Outcome;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
+import io.stoker.model.SecretCommand;
+import io.stoker.model.UserSecret;
+import io.stoker.model.Workload;
 import io.stoker.model.feature.Capability;
 import io.stoker.protocol.WordsCodec;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.Register;
 import io.stoker.protocol.proto.ToAgent;
+import io.stoker.raft.api.JournalConfig;
+import io.stoker.server.ControllerProcess;
 import io.stoker.server.http.TestCluster;
 import io.stoker.server.shell.LiveShell;
+import io.stoker.server.shell.ShellConfig;
 import io.stoker.server.slurm.SlurmCommands;
 import io.stoker.server.trust.Refusals;
+import io.stoker.trust.EncryptionKeys;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// An agent of 0.1.0 that is connected while the controllers raise the feature level.
+/// An agent of 0.1.0 under controllers of a later feature level.
 @Timeout(60)
 class AgentSessionTest implements StreamObserver<ToAgent> {
     private final BlockingQueue<ToAgent> heard = new LinkedBlockingQueue<>();
@@ -48,6 +67,42 @@ class AgentSessionTest implements StreamObserver<ToAgent> {
 
             register(endpoint);
             assertThat(lacked(shell)).contains(Capability.UPLOADS);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, KEY, value", "false, " + JobSpec.SECRET + "KEY, lacks the key of hf"})
+    void itGetsAUsersSecretOrAReasonToFail(
+            boolean hasKey, String variable, String text, @TempDir Path data) throws Exception {
+        var keys = new EncryptionKeys(hasKey ? data : Files.createDirectory(data.resolve("lost")));
+        keys.ensureFile();
+        String sealed = keys.encrypt(UserSecret.id("ada", "hf"), "value").orElseThrow();
+        JobSpec job =
+                JobSpec.builder("train")
+                        .user("ada")
+                        .realm(Realm.REAL)
+                        .workload(new Workload.Exec(List.of("env")))
+                        .environment(new TreeMap<>(Map.of(JobSpec.SECRET + "KEY", "hf")))
+                        .build();
+        var config =
+                new ControllerProcess.Config(
+                        JournalConfig.single(
+                                data.resolve("journal"), "127.0.0.1", FreePorts.next()),
+                        new InetSocketAddress("127.0.0.1", 0),
+                        ShellConfig.DEFAULT,
+                        1_000);
+        try (var controller = ControllerProcess.start(config)) {
+            LiveShell shell = controller.shell();
+            shell.propose(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST)).get();
+            var secret = new UserSecret("ada", "hf", sealed, 1);
+            shell.propose(at -> new SecretCommand.PutSecret(at, secret)).get();
+            register(controller.endpoint());
+            assertThat(shell.propose(at -> new Command.SubmitJob(at, job, Optional.empty())).get())
+                    .isInstanceOf(Outcome.Done.class);
+
+            JobSpec sent = WordsCodec.decode(await(ToAgent::hasStart).getStart().getSpec());
+            assertThat(sent.environment()).containsOnlyKeys(variable);
+            assertThat(sent.environment().get(variable)).contains(text);
         }
     }
 
