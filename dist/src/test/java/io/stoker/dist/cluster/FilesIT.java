@@ -304,6 +304,16 @@ class FilesIT {
     }
 
     @Test
+    void aSecretOfOneLineEndsWithThatLine() throws IOException {
+        List<String> saved = List.of("a \r", "b\r\n\r\n", "c\n  \n", "d\ne\n\n");
+        for (int i = 0; i < saved.size(); i++) {
+            shell().typing(saved.get(i)).run("secret", "set", "s" + i);
+        }
+        String job = "{secrets: {A: s0, B: s1, C: s2, D: s3}, run: 'echo \"<$A|$B|$C|$D>\"'}";
+        assertThat(submit(job, "-f").out()).contains("<a |b|c|d\ne\n>");
+    }
+
+    @Test
     void aJobThatNamesALargeSecretTooOftenFails() throws IOException {
         shell().typing("x".repeat(64 << 10)).run("secret", "set", "large");
         String names =

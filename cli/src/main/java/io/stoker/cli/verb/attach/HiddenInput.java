@@ -20,7 +20,7 @@ public final class HiddenInput {
     private HiddenInput() {}
 
     /// {@return all of standard input, or one line without echo from a terminal; without its last
-    /// line break}
+    /// line break, and without blank lines after a single line}
     public static String read(String field, Session session) throws IOException {
         byte[] bytes =
                 LocalTerminal.isInput(session)
@@ -37,7 +37,10 @@ public final class HiddenInput {
                                     .newDecoder()
                                     .decode(ByteBuffer.wrap(bytes))
                                     .toString();
-            return text.replaceFirst("\\r?\\n\\z", "");
+            boolean oneLine = text.lines().skip(1).allMatch(String::isBlank);
+            return oneLine
+                    ? text.lines().findFirst().orElse("")
+                    : text.replaceFirst("\\r?\\n\\z", "");
         } catch (CharacterCodingException binary) {
             throw CliFailure.usage(field + ": expected UTF-8 text; encode other data with base64");
         }
