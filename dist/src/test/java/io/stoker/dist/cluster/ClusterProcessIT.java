@@ -79,7 +79,7 @@ class ClusterProcessIT {
         var config =
                 new ControllerProcess.Config(
                         JournalConfig.of(folder.resolve("c1/journal"), self),
-                        new InetSocketAddress(loopback, 0),
+                        new InetSocketAddress(loopback, FreePorts.next()),
                         ShellConfig.DEFAULT,
                         1_000);
         try (ControllerProcess early = ControllerProcess.start(config)) {

@@ -88,7 +88,7 @@ class AgentSessionTest implements StreamObserver<ToAgent> {
                 new ControllerProcess.Config(
                         JournalConfig.single(
                                 data.resolve("journal"), "127.0.0.1", FreePorts.next()),
-                        new InetSocketAddress("127.0.0.1", 0),
+                        new InetSocketAddress("127.0.0.1", FreePorts.next()),
                         ShellConfig.DEFAULT,
                         1_000);
         try (var controller = ControllerProcess.start(config)) {
