@@ -24,5 +24,14 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
-
+  <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource>
+        <directory>../python</directory>
+        <targetPath>io/stoker/agent/workdir/python</targetPath>
+        <includes><include>job_import.py</include><include>stoker/*.py</include></includes>
+      </resource>
+    </resources>
+  </build>
 </project>

@@ -7,8 +7,8 @@
 # Whether something to be built is newer than the last build.
 stale() {
     [ -f "$builds/current/lib.list" ] || return 0
-    [ -n "$(find "$home"/pom.xml "$home"/*/pom.xml "$home"/*/src/main -newer "$builds/current/started" \
-        ! -name '.*' -print -quit 2>/dev/null)" ]
+    [ -n "$(find "$home"/pom.xml "$home"/*/pom.xml "$home"/*/src/main "$home"/python/{,stoker/}*.py \
+        -newer "$builds/current/started" ! -name '.*' -print -quit 2>/dev/null)" ]
 }
 
 # Runs Maven with its output in a log, and prints a line as each module starts: maven LOG [OPTION...]

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Packs a build and a Java runtime into an archive and, where dpkg-deb exists, a Debian package. Prints their paths.
+# Packs a build and a Java runtime into an archive and, where dpkg-deb exists, a Debian package.
+# Also writes the Python wheel. Prints their paths.
 # usage: deploy/package.sh BUILD JDK      (`./stoker package` builds first, and calls this)
 set -euo pipefail
 umask 022
@@ -46,6 +47,7 @@ archive="$top-linux-$(uname -m).tar.gz"
 tar -czf "$work/$archive" --sort=name --owner=0 --group=0 --numeric-owner --mtime='2026-01-01 00:00Z' -C "$work" "$top"
 mv "$work/$archive" "$dist/"
 echo "$dist/$archive"
+python/wheel.sh "$version" "$jdk" "$dist"
 
 if ! command -v dpkg-deb >/dev/null; then
     echo "stoker: no Debian package, because there is no dpkg-deb" >&2

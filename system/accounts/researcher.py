@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import shutil
 import ssl
 import subprocess
 import urllib.request
@@ -79,6 +80,19 @@ def stoker_inside_a_job() -> None:
     assert run(TOP / "ada", script).splitlines()[-1] == "ada"
 
 
+def python_package() -> None:
+    files = {"submit.py": block("python.md", "Client()"), "train.py": block("python.md", "should_save")}
+    folder = project("python", files)
+    shutil.copytree(PAGES.parents[1] / "python/stoker", TOP / "site/stoker")
+    python = f"PYTHONPATH={TOP}/site python3"
+    job = run(folder, f"echo 'print(job.id)' >> submit.py; {python} submit.py").split()[-1]
+    assert (folder / "model.txt").read_text() == "200" and api(f"jobs/{job}")["spec"]["user"] == "ada"
+    refused("ApiError", "bob", "run", "--", "python3", "-c", f"import stoker; stoker.Client().job({job}).download()")
+    if "runs jobs with `image`" in cluster.doctor():
+        boxed = "{image: small, run: 'cat $PYTHONPATH/.bundled/stoker/worker.py'}"
+        assert "def should_save" in run(folder, "stoker submit - --follow", boxed)
+
+
 def workflow() -> None:
     flow = block("arrays-and-workflows.md", "afterany}").replace("gpus: 8", "gpus: 1").replace("0-9", "0-1")
     steps = {f"{name}.sh": f"#!/bin/sh\necho {name} >> order\n" for name in ("prep", "train", "eval")}
@@ -137,6 +151,7 @@ CHECKS = (
     code_in_results_out,
     notebooks_outlive_an_attempt,
     login_at_a_terminal,
+    python_package,
     workflow,
     dashboard_link,
 )

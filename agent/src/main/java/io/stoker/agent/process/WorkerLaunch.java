@@ -30,6 +30,7 @@ import io.stoker.agent.workdir.GangFile;
 import io.stoker.agent.workdir.MapProgram;
 import io.stoker.agent.workdir.NoticeFile;
 import io.stoker.agent.workdir.OutputPromise;
+import io.stoker.agent.workdir.PythonPackage;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Allocation;
 import io.stoker.model.ArrayTask;
@@ -160,6 +161,7 @@ record WorkerLaunch(
             if (user.isPresent()) {
                 enclosure.requireVisible("workdir", work, user);
             }
+            PythonPackage.addTo(variables, directories.tools());
             String searchPath = variables.getOrDefault("PATH", "");
             argv = Program.resolve(user, program, work, searchPath);
         }

@@ -8,6 +8,7 @@ import io.stoker.agent.container.Engine;
 import io.stoker.agent.container.Image;
 import io.stoker.agent.device.ContainerDevices;
 import io.stoker.agent.device.DriverFiles;
+import io.stoker.agent.workdir.PythonPackage;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Order;
 import java.io.IOException;
@@ -166,6 +167,7 @@ public record ContainerLaunch(
                         variables.put(name, value);
                     }
                 });
+        PythonPackage.addTo(variables, Path.of(tools));
         appendIfMounted(DriverFiles.LIBRARIES, "LD_LIBRARY_PATH", variables, edits);
         appendIfMounted(DriverFiles.PROGRAMS, "PATH", variables, edits);
     }

@@ -2,6 +2,7 @@ package io.stoker.agent.slurm;
 
 import io.stoker.agent.launch.FilePattern;
 import io.stoker.agent.launch.SlurmVariables;
+import io.stoker.agent.workdir.PythonPackage;
 import io.stoker.model.HostList;
 import io.stoker.protocol.proto.StepStart;
 import io.stoker.spec.sbatch.ExportList;
@@ -127,6 +128,7 @@ final class StepVariables {
         if (!List.of(path.split(":")).contains(tools)) {
             all.put("PATH", tools + ":" + path);
         }
+        PythonPackage.addTo(all, Path.of(tools));
         return all;
     }
 

@@ -77,6 +77,7 @@ public record Directories(
         Files.createDirectories(all.outputs());
         Files.createDirectories(all.tools());
         Notifier.install(all.tools());
+        PythonPackage.install(all.tools());
         return all;
     }
 

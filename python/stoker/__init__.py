@@ -1,0 +1,8 @@
+"""Stoker from Python: `Client` runs jobs on a cluster, and `worker` reports from inside one."""
+
+from . import worker
+from ._client import Client
+from ._errors import ApiError, JobFailed, StokerError, Unavailable
+from ._job import Job
+
+__all__ = ["ApiError", "Client", "Job", "JobFailed", "StokerError", "Unavailable", "worker"]

@@ -1,0 +1,170 @@
+"""Sends and receives folders in the format of `ArchiveWriter` and `ChunkSender` in io.stoker.protocol.files."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import stat
+import struct
+import warnings
+import zlib
+from collections.abc import Iterator
+from contextlib import contextmanager
+from itertools import islice
+from pathlib import Path
+
+from ._errors import StokerError
+from ._git import is_folder, select
+from ._transport import DATA, END, EXIT, MAX_FRAME_BYTES, READY, START, Tunnel
+
+_FOLDER, _FILE, _LINK = 1, 2, 3
+_MAX_ENTRIES = 500_000
+_MAX_DEPTH = 100
+_MIN_CHUNK_BYTES = 384 << 10
+_BATCH = 16
+
+
+@contextmanager
+def _local(path: Path) -> Iterator[None]:
+    """Keeps the transport from retrying an error of the local disk."""
+    try:
+        yield
+    except OSError as failed:
+        raise StokerError(f"{failed.filename or path}: {failed.strerror}") from failed
+
+
+def list_folder(folder: Path) -> list[Path]:
+    if not os.path.isdir(folder):
+        raise StokerError(f"upload: expected a folder, found none at {folder}")
+    paths: list[Path] = []
+    with _local(folder):
+        for path in select(folder):
+            if len(paths) == _MAX_ENTRIES or len(path.parts) - len(folder.parts) > _MAX_DEPTH:
+                raise StokerError(f"upload: expected at most 500,000 files and 100 levels, found more at {path}")
+            paths.append(path)
+    return paths
+
+
+def send(tunnel: Tunnel, paths: list[Path]) -> str:
+    chunks = _chunks(paths)
+    while batch := list(islice(chunks, _BATCH)):
+        tunnel.send(START, b"".join(hashlib.sha256(chunk).digest() for chunk in batch))
+        for index, wanted in enumerate(tunnel.expect(READY)):
+            if wanted:
+                tunnel.send(DATA, batch[index])
+    tunnel.send(END)
+    return "sha256:" + tunnel.expect(EXIT).decode()
+
+
+def _chunks(paths: list[Path]) -> Iterator[bytes]:
+    """Cuts between files, so that an edit changes few chunks. A rolling hash would be too slow in Python."""
+    buffer = bytearray()
+    for path in paths:
+        name = "/".join(path.relative_to(paths[0]).parts)
+        with _local(path):
+            found = path.lstat()
+            due = len(buffer) >= _MIN_CHUNK_BYTES and zlib.crc32(os.fsencode(name)) % 16 == 0
+            if buffer and (due or found.st_size >= MAX_FRAME_BYTES):
+                yield bytes(buffer)
+                buffer.clear()
+            for piece in _entry(path, name, found):
+                buffer += piece
+                while len(buffer) >= MAX_FRAME_BYTES:
+                    yield bytes(buffer[:MAX_FRAME_BYTES])
+                    del buffer[:MAX_FRAME_BYTES]
+    yield bytes(buffer) + b"\0"
+
+
+def _entry(path: Path, name: str, found: os.stat_result) -> Iterator[bytes]:
+    kind = {stat.S_IFDIR: _FOLDER, stat.S_IFREG: _FILE, stat.S_IFLNK: _LINK}.get(stat.S_IFMT(found.st_mode))
+    if not kind:
+        warnings.warn(f"upload: left out {path}, which is a pipe, socket or device", stacklevel=1)
+        return
+    yield bytes([kind]) + _java_text(name) + struct.pack(">H", found.st_mode & 0o777)
+    if kind == _LINK:
+        yield _java_text(os.readlink(path))
+    elif kind == _FILE:
+        with path.open("rb") as file:
+            left = os.fstat(file.fileno()).st_size
+            yield struct.pack(">Q", left)
+            while piece := file.read(min(left, MAX_FRAME_BYTES)):
+                left -= len(piece)
+                yield piece
+        if left:
+            raise StokerError(f"upload: {path} became shorter while it was read; try again")
+
+
+def _java_text(text: str) -> bytes:
+    """Java's `writeUTF` encodes each half of a surrogate pair by itself."""
+    try:
+        units = struct.iter_unpack(">H", text.encode("utf-16-be"))
+    except UnicodeEncodeError:
+        raise StokerError(f"upload: expected a name in UTF-8, found {text!r}; rename or ignore it") from None
+    data = "".join(chr(unit) for (unit,) in units).encode(errors="surrogatepass")
+    return struct.pack(">H", len(data)) + data
+
+
+class Receiver:
+    """Does not trust the node: an entry needs a folder from the same stream, and links are made last."""
+
+    def __init__(self, tunnel: Tunnel) -> None:
+        self._tunnel = tunnel
+        self._buffer = bytearray()
+
+    def unpack(self, target: Path) -> None:
+        folders: set[Path] = set()
+        links: dict[Path, str] = {}
+        entries = 0
+        while kind := self._number(1):
+            name, mode = self._text(), self._number(2) & 0o777
+            path = target / name
+            inside = path.parent in folders and path.name != ".." if entries else not name and kind != _LINK
+            entries += 1
+            if not inside or kind > _LINK or entries > _MAX_ENTRIES:
+                raise StokerError(f"download: expected at most 500,000 entries inside the folder, found {name!r}")
+            if kind == _FILE:
+                self._file(path, mode)
+            elif kind == _LINK:
+                links[path] = self._text()
+            else:
+                with _local(path):
+                    if not is_folder(path):
+                        path.mkdir(mode | 0o700)
+                folders.add(path)
+        for path, to in links.items():
+            with _local(path):
+                path.unlink(missing_ok=True)
+                path.symlink_to(to)
+        for name in filter(None, self._tunnel.expect(EXIT).decode().split("\0")):
+            warnings.warn(f"download: left out {name!r}, which is a pipe, socket or device", stacklevel=1)
+
+    def _file(self, path: Path, mode: int) -> None:
+        size = self._number(8)
+        part = path.parent / f".stoker-{os.urandom(8).hex()}"
+        with _local(path):
+            file = open(part, "xb", buffering=0, opener=lambda name, flags: os.open(name, flags, mode))
+        try:
+            with file:
+                for done in range(0, size, MAX_FRAME_BYTES):
+                    piece = self._read(min(size - done, MAX_FRAME_BYTES))
+                    with _local(path):
+                        while piece:
+                            piece = piece[file.write(piece) :]
+            with _local(path):
+                part.replace(path)
+        finally:
+            part.unlink(missing_ok=True)
+
+    def _text(self) -> str:
+        halves = self._read(self._number(2)).decode(errors="surrogatepass")
+        return halves.encode("utf-16-be", "surrogatepass").decode("utf-16-be")
+
+    def _number(self, size: int) -> int:
+        return int.from_bytes(self._read(size), "big")
+
+    def _read(self, count: int) -> bytearray:
+        while len(self._buffer) < count:
+            self._buffer += self._tunnel.expect(DATA)
+        data = self._buffer[:count]
+        del self._buffer[:count]
+        return data

@@ -1,0 +1,143 @@
+"""One job of a cluster."""
+
+from __future__ import annotations
+
+import math
+import os
+import posixpath
+import time
+import warnings
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from ._archive import Receiver
+from ._errors import JobFailed, Unavailable
+from ._transport import Transport, with_query
+
+_ACTIVE = ("PENDING", "SCHEDULED", "RUNNING")
+_POLL_SECONDS = 0.5
+_RECONNECT_SECONDS = 20
+_MAX_LINE_CHARS = 1 << 20
+
+
+class Job:
+    """A handle from `Client`. Each call asks the cluster."""
+
+    def __init__(self, transport: Transport, metadata: dict[str, Any]) -> None:
+        self.id: int = metadata["id"]
+        self.name: str = metadata["name"]
+        self._transport = transport
+        self._path = f"/api/v1/jobs/{self.id}"
+
+    def __repr__(self) -> str:
+        return f"Job({self.id}, {self.name!r})"
+
+    @property
+    def state(self) -> str:
+        return str(self.status()["state"])
+
+    def status(self) -> dict[str, Any]:
+        """Returns the job's `status` in the HTTP API, with `exitCode`, `progress` and `checkpoint`."""
+        return dict(self._transport.request("GET", self._path)["status"])
+
+    def why(self) -> str:
+        """Returns why the job waits, or else its status in words."""
+        return str(self._transport.request("GET", self._path + "/why")["summary"])
+
+    def cancel(self, reason: str | None = None) -> None:
+        self._transport.request("POST", self._path + "/cancel", {"reason": reason} if reason else {})
+
+    def wait(self, timeout: float | None = None, *, check: bool = False) -> str:
+        """Returns the final state. With `check`, any but COMPLETED raises `JobFailed`.
+
+        After `timeout` seconds it raises `TimeoutError`, and the job keeps running.
+        """
+        deadline = time.monotonic() + (math.inf if timeout is None else timeout)
+        path = with_query(self._path, {"fields": "status.state,status.message"})
+        while True:
+            try:
+                status = self._transport.request("GET", path, deadline=deadline)["status"]
+            except Unavailable as failed:
+                if time.monotonic() < deadline:
+                    raise
+                raise TimeoutError(f"the state of job {self.id} is unknown after {timeout} s: {failed}") from failed
+            state: str = status["state"]
+            if state not in _ACTIVE:
+                if check and state != "COMPLETED":
+                    raise JobFailed(f"job {self.id} is {state}: {status['message']}")
+                return state
+            if (left := deadline - time.monotonic()) <= 0:
+                raise TimeoutError(f"job {self.id} is still {state} after {timeout} s")
+            time.sleep(min(_POLL_SECONDS, left))
+
+    def logs(self, follow: bool = False, *, rank: int | str | None = None, attempt: int | None = None) -> Iterator[str]:
+        """Yields the lines of the newest attempt, without line ends. `rank` is a number, or a list such as "0-7,12".
+
+        `follow` waits for more until the job ends, through later attempts unless `attempt` names one.
+        """
+        if attempt is not None:
+            yield from self._lines(attempt, rank, follow)
+            return
+        last = 0
+        while True:
+            status = self.status()
+            later = [one["number"] for one in status.get("attempts") or [] if one["number"] > last]
+            if later:
+                last = min(later) if last else max(later)
+                yield from self._lines(last, rank, follow)
+            elif status["tasks"]:
+                raise ValueError(f"job {self.id} is an array; name a task, as in client.job('{self.id}_0')")
+            if not follow or not later and status["state"] not in _ACTIVE:
+                return
+            if not later:
+                time.sleep(_POLL_SECONDS)
+
+    def _lines(self, attempt: int, rank: int | str | None, follow: bool) -> Iterator[str]:
+        query: dict[str, object] = {"attempt": attempt, "rank": rank}
+        unfinished: dict[int, str] = {}
+        deadline = math.inf
+        while True:
+            # Asked before the read, so that the last read has the last line.
+            running = follow and self._runs(attempt)
+            page = self._transport.request("GET", with_query(self._path + "/lines", query))
+            query["cursor"] = page["cursor"]
+            for line in page["items"]:
+                text = unfinished.pop(line["rank"], "") + line["text"]
+                if line["open"] and len(text) < _MAX_LINE_CHARS:
+                    unfinished[line["rank"]] = text
+                else:
+                    yield text
+            if page["more"]:
+                continue
+            if not running:
+                # Nodes need a moment to reconnect to a restarted controller.
+                deadline = min(deadline, time.monotonic() + _RECONNECT_SECONDS)
+                final = ("its node has no log", "at most")
+                if time.monotonic() > deadline or all(one["message"].startswith(final) for one in page["missing"]):
+                    break
+            time.sleep(_POLL_SECONDS)
+        yield from unfinished.values()
+        for one in page["missing"]:
+            warnings.warn(f"log of job {self.id}, rank {one['rank']}: {one['message']}", stacklevel=3)
+
+    def _runs(self, attempt: int) -> bool:
+        status = self.status()
+        newest = max((one["number"] for one in status.get("attempts") or []), default=0)
+        return newest == attempt and any(one["holding"] for one in status["workers"])
+
+    def download(
+        self, path: str = "", to: str | os.PathLike[str] = ".", *, rank: int | None = None, attempt: int | None = None
+    ) -> Path:
+        """Copies a file or folder of the job's outputs, by default all, and returns the local path.
+
+        As with `cp`, an existing folder `to` gets it under its own name. A file is replaced only once it is whole.
+        """
+        path = "/".join(part for part in path.split("/") if part not in ("", "."))
+        target = Path(to)
+        if target.is_dir() or os.fspath(to).endswith("/"):
+            target = target.resolve() / posixpath.basename(path)
+        target.parent.mkdir(parents=True, exist_ok=True)
+        source = with_query(self._path + "/files", {"path": path, "rank": rank, "attempt": attempt})
+        self._transport.tunnel(source, lambda tunnel: Receiver(tunnel).unpack(target))
+        return target

@@ -1,0 +1,191 @@
+"""HTTP requests and tunnels, repeated while controllers restart or change their leader."""
+
+from __future__ import annotations
+
+import http.client
+import json
+import math
+import os
+import re
+import socket
+import ssl
+import struct
+import time
+from collections.abc import Callable, Mapping
+from contextlib import closing
+from typing import Any, TypeVar
+from urllib.parse import urlencode, urlsplit
+
+from ._config import read_text
+from ._discovery import Server
+from ._errors import ApiError, StokerError, Unavailable
+
+T = TypeVar("T")
+MAX_FRAME_BYTES = 1 << 20
+PING, DATA, END, START, READY, EXIT, FAILED = 0, 1, 3, 4, 5, 7, 8  # See io.stoker.model.edge.Frames.
+_MAX_REPLY_BYTES = 256 << 20
+_READ_SECONDS = 30
+_FIRST_CONTACT_SECONDS = 10
+_NOT_DONE = ("no_leader", "not_leader", "not_ready", "too_many_requests", "overloaded")
+
+
+class Tunnel:
+    def __init__(self, connection: socket.socket, response: http.client.HTTPResponse) -> None:
+        self._socket = connection
+        self._input = response.fp
+        self._sent_at = time.monotonic()
+
+    def send(self, kind: int, data: bytes = b"") -> None:
+        self._socket.sendall(struct.pack(">BI", kind, len(data)) + data)
+        self._sent_at = time.monotonic()
+
+    def expect(self, wanted: int) -> bytes:
+        while True:
+            if time.monotonic() - self._sent_at > 5:
+                self.send(PING)
+            kind, length = struct.unpack(">BI", self._read(5))
+            if length > MAX_FRAME_BYTES or kind not in (wanted, PING, FAILED):
+                raise StokerError(f"expected a frame of type {wanted}, found type {kind} with {length} bytes")
+            data = self._read(length)
+            if kind == FAILED:
+                raise StokerError(data.decode(errors="replace"))
+            if kind == wanted:
+                return data
+
+    def _read(self, count: int) -> bytes:
+        data = self._input.read(count)
+        if len(data) < count:
+            raise ConnectionError("the connection was closed")
+        return data
+
+
+class Transport:
+    """Each request has its own connection, so threads may share an instance."""
+
+    def __init__(self, find: Callable[[], list[Server]], retry_for: float) -> None:
+        self._find = find
+        self._servers = find()
+        self._retry_for = retry_for
+        self._connected = False
+
+    def request(self, method: str, path: str, body: object = None, deadline: float = math.inf, key: str = "") -> Any:
+        headers = {"Accept": "application/json"}
+        if method == "GET":
+            headers["Stoker-Consistent"] = "true"
+        if method == "POST":
+            headers["Idempotency-Key"] = key or os.urandom(16).hex()
+        if body is not None:
+            headers["Content-Type"] = "application/json"
+        data = None if body is None else json.dumps(body, default=os.fspath, allow_nan=False).encode()
+        return self._call(method, path, headers, data, lambda _, response: _body(response), deadline)
+
+    def tunnel(self, path: str, use: Callable[[Tunnel], T]) -> T:
+        """Calls `use` again from its start if the tunnel breaks."""
+
+        def upgraded(connection: socket.socket, response: http.client.HTTPResponse) -> T:
+            if response.status != 101:
+                raise StokerError(f"expected HTTP status 101, found {response.status}; a proxy must pass Upgrade on")
+            return use(Tunnel(connection, response))
+
+        return self._call("GET", path, {"Connection": "Upgrade", "Upgrade": "stoker-tunnel"}, None, upgraded, math.inf)
+
+    def _call(
+        self,
+        method: str,
+        path: str,
+        headers: dict[str, str],
+        body: bytes | None,
+        read: Callable[[socket.socket, http.client.HTTPResponse], T],
+        deadline: float,
+    ) -> T:
+        # The journal keeps the idempotency keys of these POSTs; other keys end with their leader.
+        repeatable = method in ("GET", "PUT") or re.fullmatch(r"/api/v1/(jobs|workflows|estimates)(\?.*)?", path)
+        failed_at, tries = math.inf, 0
+        while True:
+            server, sent = self._servers[0], False
+            try:
+                with closing(_connect(server, deadline)) as connection:
+                    sent = True
+                    token = {"Authorization": f"Bearer {server.token}"} if server.token else {}
+                    connection.request(method, path, body, {**headers, **token})
+                    raw = connection.sock
+                    with connection.getresponse() as response:
+                        if response.status >= 300:
+                            problem = _body(response)
+                            raise ApiError(response.status, problem if isinstance(problem, dict) else {})
+                        self._connected = True
+                        return read(raw, response)
+            except ApiError as refused:
+                renewed = refused.status == 401 and self._refresh()
+                if not (renewed or refused.code in _NOT_DONE or repeatable and refused.status in (502, 503, 504)):
+                    raise
+                failure: Exception = refused
+            except (OSError, http.client.HTTPException) as broken:
+                if sent and not repeatable:
+                    raise Unavailable(f"{server.url}: {broken}; the request may have succeeded") from broken
+                failure = broken
+            tries += 1
+            now = time.monotonic()
+            failed_at = min(failed_at, now)
+            seconds = self._retry_for if self._connected else min(self._retry_for, _FIRST_CONTACT_SECONDS)
+            if now >= deadline or tries >= len(self._servers) and now >= failed_at + seconds:
+                raise Unavailable(f"{method} {server.url}{path}: {failure}") from failure
+            self._servers = sorted(self._servers, key=lambda one: one.url == server.url)
+            if tries >= len(self._servers):
+                time.sleep(min(0.1 * tries, 2, deadline - now))
+
+    def _refresh(self) -> bool:
+        """Looks for a newer token of the same controllers, since a local sign-in expires."""
+        found = {one.url: one for one in self._find() if one.token}
+        before = self._servers
+        self._servers = [found.get(one.url, one) for one in before]
+        return self._servers != before
+
+
+def with_query(path: str, query: Mapping[str, object]) -> str:
+    given = {name: str(one).lower() if isinstance(one, bool) else one for name, one in query.items() if one is not None}
+    return path + ("&" if "?" in path else "?") + urlencode(given) if given else path
+
+
+def _connect(server: Server, deadline: float) -> http.client.HTTPConnection:
+    address = urlsplit(server.url).netloc
+    timeout = max(1, min(_READ_SECONDS, deadline - time.monotonic()))
+    if server.url.startswith("https:"):
+        context = _tls_context(server)
+        connection: http.client.HTTPConnection = http.client.HTTPSConnection(address, timeout=timeout, context=context)
+    else:
+        connection = http.client.HTTPConnection(address, timeout=timeout)
+    try:
+        connection.connect()
+    except ssl.SSLCertVerificationError as failed:
+        raise StokerError(f"{server.url}: {failed.verify_message}; set STOKER_CA to the cluster's ca.pem") from None
+    # Another user may have taken the port while the controller was down.
+    if not server.may_get_token():
+        connection.close()
+        raise StokerError(f"{server.url}: another user's process listens there, so the token was not sent")
+    return connection
+
+
+def _tls_context(server: Server) -> ssl.SSLContext:
+    if not server.ca:
+        return ssl.create_default_context()
+    # Unlike the default context, this trusts nothing else when the file is empty.
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    try:
+        context.load_verify_locations(cadata=read_text(server.ca).encode("ascii", "ignore").decode())
+    except (ssl.SSLError, ValueError):
+        raise StokerError(f"ca: expected a PEM certificate in {server.ca}, found none") from None
+    return context
+
+
+def _body(response: http.client.HTTPResponse) -> Any:
+    data = bytearray()
+    while piece := response.read(1 << 16):
+        data += piece
+        if len(data) > _MAX_REPLY_BYTES:
+            raise StokerError("expected a reply of at most 256 MiB, found more")
+    if response.length:
+        raise ConnectionError("the reply was cut off")
+    if data and "json" in response.getheader("Content-Type", ""):
+        return json.loads(data)
+    return bytes(data) or None

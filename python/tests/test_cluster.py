@@ -1,0 +1,184 @@
+"""The package against a real controller and agent under TLS. STOKER names the launcher."""
+
+import os
+import re
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
+from pathlib import Path
+from typing import Any
+from unittest.mock import patch
+
+import stoker
+
+LAUNCHER = os.environ["STOKER"]
+PAGE = (Path(__file__).resolve().parents[2] / "docs/jobs/python.md").read_text()
+PYTHON = os.path.realpath(sys.executable)
+daemons: dict[str, "subprocess.Popen[bytes]"] = {}
+
+
+def until(condition: Callable[[], object]) -> None:
+    deadline = time.monotonic() + 120
+    while not condition():
+        assert time.monotonic() < deadline, "timed out"
+        time.sleep(0.1)
+
+
+def cli(*words: str) -> str:
+    return subprocess.run([LAUNCHER, *words], capture_output=True, text=True, check=True).stdout
+
+
+def start(ready: str, *words: str) -> None:
+    log = Path.home() / f"{words[0]}.out"
+    with log.open("w") as out:
+        daemons[words[0]] = subprocess.Popen([LAUNCHER, *words], stdout=out, stderr=out, cwd=Path.home())
+    until(lambda: ready in log.read_text() or daemons[words[0]].poll() is not None)
+    assert ready in log.read_text(), log.read_text()
+
+
+def stop() -> None:
+    for daemon in reversed(daemons.values()):
+        daemon.terminate()
+        daemon.wait()
+
+
+def setUpModule() -> None:
+    stack = ExitStack()
+    unittest.addModuleCleanup(stack.close)
+    home = stack.enter_context(tempfile.TemporaryDirectory())
+    variables = {"HOME": home, "PATH": f"{os.path.dirname(PYTHON)}:{os.environ['PATH']}", "LANG": "C.UTF-8"}
+    stack.enter_context(patch.dict(os.environ, variables, clear=True))
+    stack.callback(os.chdir, os.getcwd())
+    stack.callback(stop)
+    # Below the ports of outgoing connections, one of which could take a port during the restart.
+    http, raft, agents = [f"127.0.0.1:{port}" for port in range(5900, 6000) if is_free(port)][:3]
+    config = Path(home, ".config/stoker/config.yaml")
+    config.parent.mkdir(parents=True)
+    config.write_text(f'http: {http}\nraft: {raft}\nagents: {agents}\ntls: "on"\n')
+    start("Stoker is up", "controller")
+    join = cli("certs", "join", "--name", "n1", "--address", agents).split()[1:]
+    start("node n1", *join, "--gpus", "4", "--data-dir", f"{home}/n1")
+
+
+def is_free(port: int) -> bool:
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) != 0
+
+
+def block(containing: str) -> str:
+    return str(next(text for text in re.findall(r"```python\n(.*?)```", PAGE, re.S) if containing in text))
+
+
+class ClusterTest(unittest.TestCase):
+    def setUp(self) -> None:
+        os.chdir(tempfile.mkdtemp(dir=Path.home()))
+        self.client = stoker.Client()
+
+    def tearDown(self) -> None:
+        for job in self.client.jobs(state="active"):
+            job.cancel()
+            job.wait(60)
+
+    def output(self, **keys: Any) -> list[str]:
+        job = self.client.submit(retries=0, **keys)
+        lines = list(job.logs(follow=True))
+        self.assertEqual(job.state, "COMPLETED", lines)
+        return lines
+
+    def test_the_manual(self) -> None:
+        Path("train.py").write_text(block("should_save"))
+        subprocess.run([sys.executable, "-c", block("stoker.Client()")], check=True, stdout=subprocess.DEVNULL)
+        self.assertEqual(Path("model.txt").read_text(), "200")
+
+    def test_a_stopped_job_saves_and_its_log_continues(self) -> None:
+        script = block("should_save").replace("STEPS = 200", "STEPS = 10**6 if not worker.resume_from() else 0")
+        script = script.replace("step % 100 == 0", "False")
+        job = self.client.submit(run=[PYTHON, "-c", script], checkpoint={"grace": "60s"})
+        lines = job.logs(follow=True)
+        self.assertEqual(next(lines), "starting after step 0")
+        until(lambda: "loss" in (job.status().get("progress") or {}).get("scalars", ()))
+        cli("checkpoint", str(job.id))
+        self.client.request("POST", f"/api/v1/jobs/{job.id}/requeue", {})
+        last = list(lines)[-1]
+        status = job.status()
+        self.assertEqual([one["why"] for one in status["checkpoints"]], ["request", "stop"])
+        self.assertEqual(last, f"starting after step {status['checkpoints'][-1]['step']}")
+        self.assertEqual((status["state"], status["retries"]), ("COMPLETED", 0))
+
+    def test_a_folder_returns_as_it_was_sent(self) -> None:
+        Path("in/empty").mkdir(parents=True)
+        Path("in/größe 🔥").write_bytes(os.urandom(20 << 20))
+        Path("in/.gitignore").write_text(".env\n")
+        Path("in/.env").touch()
+        Path("in/run").touch(0o755)
+        Path("in/link").symlink_to("nowhere")
+        job = self.client.submit(run='cp -a . "$STOKER_OUTPUT_DIR/copy"', upload=Path("in"))
+        job.wait(60, check=True)
+        Path("in/.env").unlink()
+        for copy in (job.download("copy"), job.download(to="all") / "copy"):
+            subprocess.run(["diff", "-r", "--no-dereference", "in", copy], check=True)
+            self.assertTrue(os.access(copy / "run", os.X_OK))
+        self.assertRaisesRegex(stoker.StokerError, "there is no", job.download, "missing")
+
+    def test_calls_outlive_a_killed_controller(self) -> None:
+        script = "echo one; printf t; until [ -e go ]; do sleep 0.1; done; echo wo; printf three"
+        job = self.client.submit(run=script, workdir=".", idempotency_key="once")
+        lines = job.logs(follow=True)
+        self.assertEqual(next(lines), "one")
+        daemons["controller"].kill()
+        daemons["controller"].wait()
+        Path("go").touch()
+        with ThreadPoolExecutor() as pool:
+            rest, state = pool.submit(lambda: list(lines)), pool.submit(job.wait)
+            again = pool.submit(self.client.submit, run=script, workdir=".", idempotency_key="once")
+            new = pool.submit(self.output, run="ls", upload=".")
+            try:
+                self.assertRaises(TimeoutError, job.wait, 0.1)
+            finally:
+                start("Stoker is up", "controller")
+        self.assertEqual((rest.result(), state.result()), (["two", "three"], "COMPLETED"))
+        self.assertEqual((again.result().id, new.result()), (job.id, ["go"]))
+
+    def test_jobs_import_it_and_call_the_cluster(self) -> None:
+        script = "import os, stoker; print(stoker.worker.gang().rank, stoker.Client().job(os.getenv('STOKER_JOB_ID')))"
+        lines = self.output(name="pair", workers=2, gpus=1, run=[PYTHON, "-c", script], env={"HOME": os.getcwd()})
+        self.assertRegex(" ".join(sorted(lines)), r"^0 Job\(\d+, 'pair'\) 1 Job")
+
+    def test_a_users_own_modules_come_first(self) -> None:
+        subprocess.run([PYTHON, "-m", "venv", "--without-pip", "venv"], check=True)
+        (next(Path().glob("venv/lib/*/site-packages")) / "stoker.py").write_text("print('installed')")
+        Path("lib/stoker").mkdir(parents=True)
+        Path("lib/stoker/own.py").write_text("print('on the path')")
+        script = "venv/bin/python -c 'import stoker'; python3 -c 'import stoker.own, stoker.worker'"
+        self.assertEqual(self.output(run=script, workdir=".", env={"PYTHONPATH": "lib"}), ["installed", "on the path"])
+
+    def test_workflows_arrays_and_estimates(self) -> None:
+        Path("word").write_text("sent")
+        step = {"run": "cat word", "upload": "."}
+        self.assertEqual(self.client.estimate(step)["kind"], "Estimate")
+        self.assertRaisesRegex(ValueError, "apply", self.client.submit, jobs={"first": step})
+        self.client.apply(name="flow", jobs={"first": step})
+        self.assertEqual(list(next(self.client.jobs()).logs(follow=True)), ["sent"])
+        array = self.client.submit(run="echo $STOKER_ARRAY_TASK_ID", array="0-1", begin="1s")
+        self.assertEqual(list(self.client.job(f"{array.id}_1").logs(follow=True)), ["1"])
+        self.assertEqual(array.wait(60), "COMPLETED")
+
+    def test_errors_name_their_cause(self) -> None:
+        self.assertRaisesRegex(stoker.ApiError, "gpus", self.client.submit, run="true", gpsu=1)
+        self.assertRaisesRegex(stoker.StokerError, "upload: expected a folder", self.client.submit, upload="none")
+        self.assertRaisesRegex(stoker.ApiError, "token", stoker.Client(token="wrong").job, 1)
+        with patch.dict(os.environ, STOKER_DATA_DIR="none"):
+            self.assertRaisesRegex(stoker.StokerError, "STOKER_CA", stoker.Client().job, 1)
+        failing = self.client.submit(run="exit 3", retries=0)
+        self.assertRaisesRegex(stoker.JobFailed, "FAILED.* 3", failing.wait, 60, check=True)
+        later = self.client.submit(run="true", begin="1h")
+        self.assertRaisesRegex(TimeoutError, "PENDING", later.wait, 0)
+        self.assertRegex(later.why(), "begin|start")
+        later.cancel("not needed")
+        self.assertEqual((later.wait(), list(later.logs(follow=True))), ("CANCELLED", []))

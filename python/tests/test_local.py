@@ -1,0 +1,106 @@
+"""What needs no cluster."""
+
+import io
+import os
+import random
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+from typing import Any
+from unittest.mock import patch
+
+from stoker import StokerError, _archive, _git, worker
+from stoker._discovery import find_servers
+
+
+class LocalTest(unittest.TestCase):
+    def setUp(self) -> None:
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.home = Path(folder.name)
+        own = {"HOME": folder.name, "PATH": os.environ["PATH"], "STOKER_SIGN_IN_SOCKET": f"{self.home}/none"}
+        variables = patch.dict(os.environ, own, clear=True)
+        variables.start()
+        self.addCleanup(variables.stop)
+
+    def write(self, name: str, text: str, encoding: str = "utf-8") -> Path:
+        path = self.home / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(text.encode(encoding))
+        return path
+
+    def found(self) -> list[tuple[str, str]]:
+        return [(one.url, one.token) for one in find_servers("", "", None, "")]
+
+    def test_a_named_cluster_reads_the_same_however_it_was_saved(self) -> None:
+        os.environ["STOKER_TOKEN"] = "of-another-cluster"
+        for text in (
+            "---\n# café\ndefault: b # mine\nclusters:\n  a:\n    url: x\n  b:\n    url: https://b:1\n    tokenFile: t",
+            "default: >-\n  b\nclusters:\n  b: {url: https://b:1, tokenFile: 't'}\n  a: {url: x}\n",
+            '{"clusters":{"b":{"url":"https://b:1","ca":null,\n"tokenFile":"t"}},"default":"b"}',
+        ):
+            for encoding in ("utf-8", "utf-8-sig", "utf-16", "cp1252"):
+                for end in ("\n", "\r\n", "\r"):
+                    self.write(".config/stoker/clusters.yaml", text.replace("\n", end), encoding)
+                    self.write(".config/stoker/t", "secret" + end, encoding)
+                    self.assertEqual(self.found(), [("https://b:1", "secret")], (text, encoding, end))
+
+    def test_settings_that_cannot_be_read_are_refused(self) -> None:
+        for text in ("server: *head", "server: [a", "just words", "server: 'a", "server: ftp://a", "#" * (2 << 20)):
+            self.write(".config/stoker/config.yaml", text)
+            self.assertRaisesRegex(StokerError, "expected", self.found)
+
+    def test_a_token_goes_only_where_it_belongs(self) -> None:
+        os.environ["STOKER_SERVER"] = "https://a:1, b:1, localhost:1"
+        self.write(".local/share/stoker/token", "admin")
+        self.write(".config/stoker/token", "own")
+        self.assertEqual(self.found(), [("https://a:1", "own"), ("http://b:1", ""), ("http://localhost:1", "admin")])
+        self.assertRaisesRegex(StokerError, "expected https", find_servers, "http://b:1", "own", None, "")
+
+    def test_ignore_files_select_what_git_selects(self) -> None:
+        for name in ("a.py", "b1", "a/b1", "a/a.py", "a/c/a", "c/a/b1", "c/x y"):
+            self.write(name, "")
+        subprocess.run(["git", "init", "-q"], cwd=self.home, check=True)
+        draw = random.Random(1)
+        parts = ["a", "c", "*", "**", "*.py", "b?", "[!a]*", "b[[:digit:]]", "x\\ y", "["]
+        for _ in range(200):
+            rules = [
+                draw.choice(["", "", "/", "!"]) + "/".join(draw.sample(parts, draw.randint(1, 2))) + draw.choice(" /")
+                for _ in range(5)
+            ]
+            self.write(".gitignore", "\n".join(rules[:3]))
+            self.write("a/.gitignore", "\n".join(rules[3:]))
+            expected = list(filter(Path.is_file, _git.select(self.home)))
+            with patch.dict(os.environ, PATH=""):
+                self.assertEqual(list(filter(Path.is_file, _git.select(self.home))), expected, rules)
+
+    def test_an_edit_changes_few_chunks(self) -> None:
+        self.write("weights", random.Random(1).randbytes(3 << 20).hex())
+        before = set(_archive._chunks(_archive.list_folder(self.home)))
+        self.write("train.py", "pass")
+        self.assertLess(sum(map(len, set(_archive._chunks(_archive.list_folder(self.home))) - before)), 100)
+
+    def test_a_download_stays_in_its_folder_and_keeps_old_files(self) -> None:
+        class Stream(io.BytesIO):
+            def expect(self, _: int) -> bytes:
+                if data := self.read():
+                    return data
+                raise StokerError("cut off")
+
+        def entry(kind: int, name: str) -> bytes:
+            return bytes([kind, 0, len(name)]) + name.encode() + b"\x01\xff"
+
+        old = self.write("out/old", "old")
+        start = entry(1, "") + entry(3, "link") + _archive._java_text("..")
+        for name in ("../x", "..", f"{self.home}/x", "link/x", "old"):
+            stream: Any = Stream(start + entry(2, name) + (9).to_bytes(8, "big") + b"new")
+            reason = "cut off" if name == "old" else "inside the folder"
+            self.assertRaisesRegex(StokerError, reason, _archive.Receiver(stream).unpack, old.parent)
+        self.assertEqual((sorted(self.home.rglob("*")), old.read_text()), ([old.parent, old], "old"))
+
+    def test_worker_outside_a_job(self) -> None:
+        worker.progress(1, loss=0.5)
+        worker.saved(1, "x")
+        self.assertEqual((worker.should_save(), worker.resume_from(), worker.gang().world_size), (False, None, 1))
+        self.assertRaises(ValueError, worker.saved, 1, "x\nprogress --step 9")

@@ -1,0 +1,13 @@
+#!/bin/bash
+# The Python package, from its wheel, against a controller and an agent under TLS. PYTHON names the interpreter.
+# needs: python3 python3
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+python=${PYTHON:-python3}
+command -v "$python" >/dev/null || { echo "skipped: no $python"; exit 77; }
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+export STOKER=${STOKER:-$PWD/stoker}
+"$python" -m venv --without-pip "$work/venv"
+"$python" -m zipfile -e "$(python/wheel.sh 0 "$JAVA_HOME" "$work")" "$work"/venv/lib/*/site-packages
+timeout 600 "$work/venv/bin/python" -B -m unittest discover -v -s python/tests "$@"
