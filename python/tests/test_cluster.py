@@ -107,7 +107,7 @@ class ClusterTest(unittest.TestCase):
         self.client.request("POST", f"/api/v1/jobs/{job.id}/requeue", {})
         last = list(lines)[-1]
         status = job.status()
-        self.assertEqual([one["why"] for one in status["checkpoints"]], ["request", "stop"])
+        self.assertEqual([one["why"] for one in status["checkpoints"]], ["request", "stop"], status["checkpoints"])
         self.assertEqual(last, f"starting after step {status['checkpoints'][-1]['step']}")
         self.assertEqual((status["state"], status["retries"]), ("COMPLETED", 0))
 

@@ -139,11 +139,6 @@ public record AgentConfig(
                     "privateTmp: expected a data directory outside of /tmp, where workers would not find it, found "
                             + dataDirectory);
         }
-        if (confinement.privateTmp() && Path.of(outputs.folder()).normalize().startsWith("/tmp")) {
-            throw new IllegalArgumentException(
-                    "privateTmp: expected nodeOutputs outside of /tmp, where workers would not find it, found "
-                            + outputs.folder());
-        }
         if (heartbeatMillis < 1 || leaseMillis < 0) {
             throw new IllegalArgumentException(
                     "agent: expected a heartbeat of 1 ms or more and no negative lease, found %d and %d"

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 
 /// This machine, made ready for workers.
 record PreparedHost(Cgroups cgroups, ContainerDevices devices, WorkerEnvironment environment) {
@@ -28,6 +29,13 @@ record PreparedHost(Cgroups cgroups, ContainerDevices devices, WorkerEnvironment
         boolean real = specs.stream().anyMatch(gpu -> !gpu.virtual());
         DriverFiles files = new DriverFiles(Path.of("/"));
         LockedMemory.raise();
+        if (config.confinement().privateTmp()
+                && Path.of(config.outputs().folder()).normalize().startsWith("/tmp")) {
+            LoggerFactory.getLogger(PreparedHost.class)
+                    .warn(
+                            "nodeOutputs: privateTmp hides {} from workers; choose a folder outside /tmp",
+                            config.outputs().folder());
+        }
         if (real) {
             files.loadUnifiedMemory();
         }

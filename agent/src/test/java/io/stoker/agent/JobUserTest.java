@@ -2,7 +2,6 @@ package io.stoker.agent;
 
 import static io.stoker.agent.AgentProcessTest.script;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.ManagedChannel;
@@ -12,7 +11,6 @@ import io.stoker.agent.notify.Places;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.agent.workdir.Directories;
-import io.stoker.agent.workdir.OutputSpace;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
 import java.io.IOException;
@@ -141,10 +139,6 @@ class JobUserTest {
     @Test
     void foldersThatPrivateTmpHidesAreRefused() throws Exception {
         assertRefusedUnderTmp(script("echo ran"));
-        AgentConfig config =
-                AgentConfig.of("node-2", top).withConfinement(Confinement.asUser("nobody"));
-        assertThatThrownBy(() -> config.withOutputs(new OutputSpace("/tmp/outputs", 1, 0)))
-                .hasMessageContaining("nodeOutputs");
     }
 
     @Test
