@@ -208,8 +208,8 @@ final class StopSignals {
             new StackRequest(signals).send(worker);
             return true;
         }
-        NoticeFile.saveAndExit(worker.directory(), cause, leftMillis);
-        return signalRanks(worker);
+        return signalRanks(
+                worker, () -> NoticeFile.saveAndExit(worker.directory(), cause, leftMillis));
     }
 
     /// A batch script that waits for its steps gets TERM only if it has a trap for it. Otherwise it
@@ -293,8 +293,7 @@ final class StopSignals {
     ///
     /// @return whether there was somebody to hear it
     boolean askToSave(LiveWorker worker, SaveReason why, long leftMillis) {
-        NoticeFile.save(worker.directory(), why, leftMillis);
-        return signalRanks(worker);
+        return signalRanks(worker, () -> NoticeFile.save(worker.directory(), why, leftMillis));
     }
 
     /// A shim that has not made its own group yet is told alone.
@@ -306,15 +305,18 @@ final class StopSignals {
     }
 
     /// {@return whether a rank handles the signal, or needs none}
-    private boolean signalRanks(LiveWorker worker) {
+    private boolean signalRanks(LiveWorker worker, Runnable writeNotice) {
         String name = worker.spec().checkpointSignal();
         Optional<Integer> signal = Signals.number(name);
         if (signal.isEmpty()) {
+            writeNotice.run();
             return true;
         }
         List<ProcessStat> ranks =
                 BatchTargets.ofWarning(worker, signal.get())
                         .orElseGet(() -> WorkerProcesses.of(worker).ranks(signal.get()));
+        // After the search: a rank that polls the notice may save and exit at once.
+        writeNotice.run();
         send(ranks, signal.get());
         if (ranks.isEmpty() && !BatchTargets.onlyHoldsPlace(worker)) {
             worker.directory()
