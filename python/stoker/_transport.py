@@ -12,7 +12,8 @@ import ssl
 import struct
 import time
 from collections.abc import Callable, Mapping
-from contextlib import closing
+from contextlib import closing, suppress
+from pathlib import Path
 from typing import Any, TypeVar
 from urllib.parse import urlencode, urlsplit
 
@@ -151,14 +152,13 @@ def _connect(server: Server, deadline: float) -> http.client.HTTPConnection:
     address = urlsplit(server.url).netloc
     timeout = max(1, min(_READ_SECONDS, deadline - time.monotonic()))
     if server.url.startswith("https:"):
-        context = _tls_context(server)
-        connection: http.client.HTTPConnection = http.client.HTTPSConnection(address, timeout=timeout, context=context)
+        try:
+            connection = _connect_tls(address, timeout, server.ca)
+        except ssl.SSLCertVerificationError as failed:
+            raise StokerError(f"{server.url}: {failed.verify_message}; set STOKER_CA to its ca.pem") from None
     else:
         connection = http.client.HTTPConnection(address, timeout=timeout)
-    try:
         connection.connect()
-    except ssl.SSLCertVerificationError as failed:
-        raise StokerError(f"{server.url}: {failed.verify_message}; set STOKER_CA to the cluster's ca.pem") from None
     # Another user may have taken the port while the controller was down.
     if not server.may_get_token():
         connection.close()
@@ -166,15 +166,41 @@ def _connect(server: Server, deadline: float) -> http.client.HTTPConnection:
     return connection
 
 
-def _tls_context(server: Server) -> ssl.SSLContext:
-    if not server.ca:
+def _connect_tls(address: str, timeout: float, ca: Path | None) -> http.client.HTTPConnection:
+    """As in `ServerTrust`: a controller is verified by its role under any name, and a proxy by its host name."""
+
+    def handshake(authority: Path | None, by_name: bool) -> tuple[http.client.HTTPConnection, bool]:
+        context = _tls_context(authority)
+        context.check_hostname = by_name
+        connection = http.client.HTTPSConnection(address, timeout=timeout, context=context)
+        connection.connect()
+        certificate: Any = connection.sock.getpeercert()
+        uris = (name for kind, name in certificate.get("subjectAltName", ()) if kind == "URI")
+        member = next((uri for uri in uris if uri.startswith("stoker://")), "")
+        if member and not member.startswith("stoker://controller/"):
+            connection.close()
+            raise StokerError(f"{address}: expected the certificate of a controller, found {member}")
+        return connection, bool(member)
+
+    if ca:
+        with suppress(ssl.SSLCertVerificationError):
+            connection, is_controller = handshake(ca, by_name=False)
+            if is_controller:
+                return connection
+            connection.close()
+    # A job gets the cluster's authority even where its URL names a proxy with a public certificate.
+    return handshake(None if str(ca) == os.environ.get("STOKER_API_CA") else ca, by_name=True)[0]
+
+
+def _tls_context(ca: Path | None) -> ssl.SSLContext:
+    if not ca:
         return ssl.create_default_context()
     # Unlike the default context, this trusts nothing else when the file is empty.
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     try:
-        context.load_verify_locations(cadata=read_text(server.ca).encode("ascii", "ignore").decode())
+        context.load_verify_locations(cadata=read_text(ca).encode("ascii", "ignore").decode())
     except (ssl.SSLError, ValueError):
-        raise StokerError(f"ca: expected a PEM certificate in {server.ca}, found none") from None
+        raise StokerError(f"ca: expected a PEM certificate in {ca}, found none") from None
     return context
 
 

@@ -3,6 +3,7 @@
 import os
 import re
 import socket
+import ssl
 import subprocess
 import sys
 import tempfile
@@ -11,7 +12,9 @@ import unittest
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
+from http.server import BaseHTTPRequestHandler
 from pathlib import Path
+from socketserver import TCPServer
 from typing import Any
 from unittest.mock import patch
 
@@ -168,6 +171,19 @@ class ClusterTest(unittest.TestCase):
         array = self.client.submit(run="echo $STOKER_ARRAY_TASK_ID", array="0-1", begin="1s")
         self.assertEqual(list(self.client.job(f"{array.id}_1").logs(follow=True)), ["1"])
         self.assertEqual(array.wait(60), "COMPLETED")
+
+    def test_a_certificate_counts_by_its_role(self) -> None:
+        for keys, trusted in ((".local/share/stoker/keys/controller", True), ("n1/keys/node", False)):
+            texts = [file.read_text() for file in (Path.home() / keys).glob("*.pem") if file.name != "ca.pem"]
+            Path("own.pem").write_text("\n".join(texts))
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain("own.pem")
+            # No certificate names this address.
+            with TCPServer(("127.0.0.9", 0), BaseHTTPRequestHandler) as server, ThreadPoolExecutor() as pool:
+                server.socket = context.wrap_socket(server.socket, server_side=True)
+                pool.submit(server.handle_request)
+                client = stoker.Client(f"https://127.0.0.9:{server.server_address[1]}")
+                self.assertRaisesRegex(stoker.StokerError, "status 501" if trusted else "found .*node", client.job, 1)
 
     def test_errors_name_their_cause(self) -> None:
         self.assertRaisesRegex(stoker.ApiError, "gpus", self.client.submit, run="true", gpsu=1)

@@ -29,13 +29,7 @@ record PreparedHost(Cgroups cgroups, ContainerDevices devices, WorkerEnvironment
         boolean real = specs.stream().anyMatch(gpu -> !gpu.virtual());
         DriverFiles files = new DriverFiles(Path.of("/"));
         LockedMemory.raise();
-        if (config.confinement().privateTmp()
-                && Path.of(config.outputs().folder()).normalize().startsWith("/tmp")) {
-            LoggerFactory.getLogger(PreparedHost.class)
-                    .warn(
-                            "nodeOutputs: privateTmp hides {} from workers; choose a folder outside /tmp",
-                            config.outputs().folder());
-        }
+        warnOfHiddenOutputs(config);
         if (real) {
             files.loadUnifiedMemory();
         }
@@ -83,6 +77,16 @@ record PreparedHost(Cgroups cgroups, ContainerDevices devices, WorkerEnvironment
                         inherited,
                         gpus::indexedLikeCuda,
                         variables));
+    }
+
+    private static void warnOfHiddenOutputs(AgentConfig config) {
+        Path outputs = Path.of(config.outputs().folder()).normalize();
+        if (config.confinement().privateTmp() && outputs.startsWith("/tmp")) {
+            LoggerFactory.getLogger(PreparedHost.class)
+                    .warn(
+                            "nodeOutputs: privateTmp hides {} from workers; choose a folder outside /tmp",
+                            outputs);
+        }
     }
 
     ImagePulls pulls(AgentConfig config, Directories directories) {
