@@ -57,12 +57,12 @@ class PodAdmissionTest {
     void onlyPodsOfMembersAreBound() {
         rules(500, 0, "k8s:ml");
         pod("ml", "member", 0);
-        pod("web", "stranger", 0);
+        pod("web", "unlisted", 0);
         assertThat(bound()).containsExactly("member");
-        assertThat(trial.explained.get("web/stranger")).contains("k8s:web is not a member");
+        assertThat(trial.explained.get("web/unlisted")).contains("k8s:web is not a member");
 
         rules(500, 0, "k8s:ml", "k8s:web");
-        assertThat(bound()).containsExactly("member", "stranger");
+        assertThat(bound()).containsExactly("member", "unlisted");
     }
 
     @Test
