@@ -57,6 +57,9 @@ public sealed interface Input {
     /// How long a worker takes for its own part of a step. Soft.
     record StepTimed(long jobId, long epoch, int rank, double seconds) implements Input {}
 
+    /// A worker's program has reported that it has joined its gang. May be repeated.
+    record WorkerJoined(long jobId, long epoch, int rank) implements Input {}
+
     /// What a node's probes say about a replica of a service. Soft.
     record ReplicaProbed(int nodeId, ReplicaProbe probe) implements Input {}
 

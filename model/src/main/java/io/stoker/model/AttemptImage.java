@@ -26,9 +26,54 @@ public record AttemptImage(
         Optional<Cause> cause,
         String message,
         long savedMillis,
-        long keptMillis) {
+        long keptMillis,
+        Roster roster) {
     public AttemptImage {
         workers = List.copyOf(workers);
+    }
+
+    /// An attempt in which no worker was replaced.
+    public AttemptImage(
+            int number,
+            long epoch,
+            List<WorkerImage> workers,
+            long placedAt,
+            long startedAt,
+            long endedAt,
+            Optional<Cause> cause,
+            String message,
+            long savedMillis,
+            long keptMillis) {
+        this(
+                number,
+                epoch,
+                workers,
+                placedAt,
+                startedAt,
+                endedAt,
+                cause,
+                message,
+                savedMillis,
+                keptMillis,
+                Roster.NONE);
+    }
+
+    /// Goes into the state's digest, which earlier versions must agree with.
+    @Override
+    public String toString() {
+        return "AttemptImage[number=%s, epoch=%s, workers=%s, placedAt=%s, startedAt=%s, endedAt=%s, cause=%s, message=%s, savedMillis=%s, keptMillis=%s%s]"
+                .formatted(
+                        number,
+                        epoch,
+                        workers,
+                        placedAt,
+                        startedAt,
+                        endedAt,
+                        cause,
+                        message,
+                        savedMillis,
+                        keptMillis,
+                        roster.equals(Roster.NONE) ? "" : ", roster=" + roster);
     }
 
     /// {@return how many workers its gang has; at its end, how many it had then}

@@ -31,7 +31,40 @@ public sealed interface Event
     Subject subject();
 
     /// An event of one job.
-    sealed interface JobEvent extends Event {
+    sealed interface JobEvent extends Event
+            permits JobSubmitted,
+                    TaskDiverged,
+                    JobHeld,
+                    JobReleased,
+                    JobResumed,
+                    PriorityChanged,
+                    TimeLimitChanged,
+                    QueueOfJobChanged,
+                    NodeSelectorChanged,
+                    JobScaled,
+                    JobRightSized,
+                    RecoveryChosen,
+                    DependenciesChanged,
+                    GangClaimed,
+                    ClaimDropped,
+                    DeadlinePromised,
+                    DeadlineAtRisk,
+                    GangPlaced,
+                    GangGrown,
+                    GangShrunk,
+                    WorkerStarted,
+                    JobStarted,
+                    WorkerExited,
+                    CheckpointReported,
+                    CheckpointAsked,
+                    CheckpointMissed,
+                    StragglerFound,
+                    AttemptEnded,
+                    AllocationReleased,
+                    JobRequeued,
+                    JobFinished,
+                    JobForgotten,
+                    ReplacementEvent {
         long jobId();
 
         @Override

@@ -47,8 +47,11 @@ public final class FeatureLevel {
     /// secrets, and have a share of what all use. A job can change its time limit and queue.
     public static final int TEAMS = 9;
 
+    /// Workers are replaced and moved while their gang keeps running ([WorkerRetries]).
+    public static final int REPLACEMENT = 10;
+
     /// The newest level that this version understands.
-    public static final int NEWEST = TEAMS;
+    public static final int NEWEST = REPLACEMENT;
 
     private FeatureLevel() {}
 
@@ -75,6 +78,11 @@ public final class FeatureLevel {
                     SecretCommand.PutSecret _,
                     SecretCommand.DeleteSecret _ ->
                     TEAMS;
+            case RecoveryCommand.ReplaceWorkers _,
+                    RecoveryCommand.ReportWorkerJoined _,
+                    RecoveryCommand.ExcludeSilentWorkers _,
+                    RecoveryCommand.ExpireReplacement _ ->
+                    REPLACEMENT;
             case Command.PutQueue c when !c.queue().admission().isOpen() -> TEAMS;
             case Command.PutQueue c -> c.queue().limits().any() ? SIXTH : FIRST;
 
@@ -160,6 +168,9 @@ public final class FeatureLevel {
     }
 
     private static int of(JobSpec job) {
+        if (job.labels().containsKey(WorkerRetries.LABEL)) {
+            return REPLACEMENT;
+        }
         if (!job.worker().named().isEmpty()
                 || !job.roles().isEmpty()
                         && job.roles().stream()

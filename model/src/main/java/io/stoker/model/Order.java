@@ -127,12 +127,31 @@ public sealed interface Order {
     /// @param nodes node name of each member, in the order of their ranks
     /// @param masterAddress address of the first member's node
     /// @param masterPort port that the first member may listen on
-    /// @param ranks rank of each member, ascending; empty when they are 0 to n - 1, as they are
-    ///   until a gang that shrank grows again
-    record Gang(List<String> nodes, String masterAddress, int masterPort, List<Integer> ranks) {
+    /// @param ranks the member numbers, in the same order; empty when they are 0 to n - 1
+    record Gang(
+            List<String> nodes,
+            String masterAddress,
+            int masterPort,
+            List<Integer> ranks,
+            Membership membership) {
         public Gang {
             nodes = List.copyOf(nodes);
             ranks = List.copyOf(ranks);
+        }
+
+        /// A gang in its first generation.
+        public Gang(List<String> nodes, String masterAddress, int masterPort, List<Integer> ranks) {
+            this(nodes, masterAddress, masterPort, ranks, Membership.FIRST);
+        }
+
+        /// {@return a member's `STOKER_RANK`, which is its place unless a lower rank is vacant}
+        public int rankOf(int member) {
+            for (Membership.Peer peer : membership.peers()) {
+                if (peer.member() == member) {
+                    return peer.rank();
+                }
+            }
+            return placeOf(member);
         }
 
         /// A gang whose ranks are 0 to n - 1.

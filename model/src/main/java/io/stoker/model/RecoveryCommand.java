@@ -3,7 +3,8 @@ package io.stoker.model;
 import io.stoker.model.recovery.Recovery;
 import java.util.List;
 
-/// The leader chooses how jobs go on after a failure. Needs [FeatureLevel#SERVICES].
+/// The leader chooses how jobs go on after a failure. [RecoverJob] needs [FeatureLevel#SERVICES],
+/// the others [FeatureLevel#REPLACEMENT].
 public sealed interface RecoveryCommand extends Command {
     /// The choice for one job.
     ///
@@ -16,4 +17,41 @@ public sealed interface RecoveryCommand extends Command {
             workers = List.copyOf(workers);
         }
     }
+
+    /// Places the successors of one group of a running gang.
+    ///
+    /// @param members the workers that are replaced, in rank order
+    /// @param places one for each; the decision gives them their member numbers
+    /// @param reused the spares and exited members whose places are the first of `places`
+    /// @param moveReason why healthy workers move; empty after a failure
+    record ReplaceWorkers(
+            long at,
+            long jobId,
+            long epoch,
+            List<Integer> members,
+            List<Allocation> places,
+            List<Integer> reused,
+            String moveReason)
+            implements RecoveryCommand {
+        public ReplaceWorkers {
+            members = List.copyOf(members);
+            places = List.copyOf(places);
+            reused = List.copyOf(reused);
+        }
+    }
+
+    /// A worker's program has reported that it has the training state.
+    record ReportWorkerJoined(long at, long jobId, long epoch, int member)
+            implements RecoveryCommand {}
+
+    /// Removes the workers on a suspected node from their gang, before the node's lease ends.
+    record ExcludeSilentWorkers(long at, long jobId, long epoch, int nodeId)
+            implements RecoveryCommand {}
+
+    /// The replacement of a member has timed out.
+    ///
+    /// @param successor as the leader saw it; nothing happens if that has changed
+    record ExpireReplacement(
+            long at, long jobId, long epoch, int member, int successor, String reason)
+            implements RecoveryCommand {}
 }

@@ -10,7 +10,7 @@ import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.PriceCommand;
-import io.stoker.model.RecoveryCommand.RecoverJob;
+import io.stoker.model.RecoveryCommand;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.SecretCommand;
@@ -294,7 +294,7 @@ public final class CommandCodec {
             case PriceCommand.SetRate c -> record.setSetRate(CostCodec.encode(c));
             case IssuerUserCommand c -> IssuerUserCodec.encode(c, record);
             case DecommissionCommand c -> DecommissionCodec.encode(c, record);
-            case RecoverJob c -> record.setRecoverJob(PlanCodec.encode(c));
+            case RecoveryCommand c -> ReplacementCodec.encode(c, record);
             case RightSizeCommand c -> RightSizeCodec.encode(c, record);
             case PoolCommand c -> record.setPool(PoolCodec.encode(c));
             case ServiceCommand c -> record.setService(ServiceCodec.encode(c));
@@ -402,6 +402,8 @@ public final class CommandCodec {
                 case LINK_ISSUER_USER, UNLINK_ISSUER_USER -> IssuerUserCodec.decode(record);
                 case DECOMMISSION_NODE, CANCEL_DECOMMISSION -> DecommissionCodec.decode(record);
                 case RECOVER_JOB -> PlanCodec.decode(record.getAt(), record.getRecoverJob());
+                case REPLACEMENT ->
+                        ReplacementCodec.decode(record.getAt(), record.getReplacement());
                 case SET_NODE_SELECTOR ->
                         JobUpdateCodec.decode(record.getAt(), record.getSetNodeSelector());
                 case UPDATE_JOB -> JobUpdateCodec.decode(record.getAt(), record.getUpdateJob());

@@ -11,6 +11,7 @@ import io.stoker.model.JobState;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.Promise;
+import io.stoker.model.Roster;
 import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
@@ -231,6 +232,9 @@ final class ImageCodec {
                         .setSavedMillis(attempt.savedMillis())
                         .setKeptMillis(attempt.keptMillis());
         attempt.cause().ifPresent(cause -> record.setCause(RecordCodec.encode(cause)));
+        if (!attempt.roster().equals(Roster.NONE)) {
+            record.setRoster(ReplacementCodec.encode(attempt.roster()));
+        }
         for (WorkerImage worker : attempt.workers()) {
             record.addWorkers(encode(worker));
         }
@@ -256,7 +260,8 @@ final class ImageCodec {
                 cause,
                 record.getMessage(),
                 record.getSavedMillis(),
-                record.getKeptMillis());
+                record.getKeptMillis(),
+                record.hasRoster() ? ReplacementCodec.decode(record.getRoster()) : Roster.NONE);
     }
 
     private static WorkerRecord encode(WorkerImage worker) {

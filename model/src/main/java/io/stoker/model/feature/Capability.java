@@ -25,7 +25,8 @@ public enum Capability {
     REPLICAS("replicas of services", FeatureLevel.SERVICES, true),
     UPLOADS("uploads", FeatureLevel.SEVENTH, false),
     PORTS("ports", FeatureLevel.SEVENTH, false),
-    IDLE_TIMEOUT("idleTimeout", FeatureLevel.SEVENTH, false);
+    IDLE_TIMEOUT("idleTimeout", FeatureLevel.SEVENTH, false),
+    WORKER_RETRIES("retries.scope: worker", FeatureLevel.REPLACEMENT, false);
 
     /// The label of a node that lacks something: `pod`, or `agent-` and the agent's feature level.
     /// Controllers set it from [FeatureLevel#RULES] on.

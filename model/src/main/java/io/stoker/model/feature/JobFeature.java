@@ -14,6 +14,7 @@ import io.stoker.model.NodeSelector;
 import io.stoker.model.Realm;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.ResultRules;
+import io.stoker.model.WorkerRetries;
 import io.stoker.model.WorkerSize;
 import io.stoker.model.Workload;
 import io.stoker.model.files.JobFiles;
@@ -39,6 +40,10 @@ public enum JobFeature {
             "retries.lostAfter",
             label(LostAfter.LABEL, job -> LostAfter.millis(job) > 0),
             Capability.LOST_AFTER),
+    WORKER_RETRIES(
+            "retries.scope",
+            label(WorkerRetries.LABEL, job -> WorkerRetries.of(job).isPresent()),
+            Capability.WORKER_RETRIES),
     UPLOAD(
             "upload",
             variables(List.of(JobFiles.UPLOAD), job -> JobFiles.upload(job).isPresent()),

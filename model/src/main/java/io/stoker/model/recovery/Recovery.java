@@ -21,7 +21,9 @@ public record Recovery(Strategy chosen, List<Option> options) {
         /// The whole gang is placed anew.
         RESTART,
         /// The job returns to its queue.
-        WAIT;
+        WAIT,
+        /// Lost workers are replaced while the others keep running.
+        REPLACE;
 
         public String word() {
             return name().toLowerCase(Locale.ROOT);

@@ -11,7 +11,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.PriceCommand;
 import io.stoker.model.QueueSpec;
-import io.stoker.model.RecoveryCommand.RecoverJob;
+import io.stoker.model.RecoveryCommand;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
@@ -111,7 +111,7 @@ final class CommandRules {
                     UserCommand.SetUserGroups _,
                     ServiceCommand.SetDesiredReplicas _,
                     RightSizeCommand _,
-                    RecoverJob _,
+                    RecoveryCommand _,
                     PoolCommand.UpdatePool _,
                     PoolCommand.ReportPoolCall _,
                     ServiceCommand.RecordLoad _,

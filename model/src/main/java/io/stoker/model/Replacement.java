@@ -1,0 +1,79 @@
+package io.stoker.model;
+
+/// One worker that is replaced while its gang keeps running.
+///
+/// @param member the worker's member number
+/// @param rank its `STOKER_RANK`, which the successor gets
+/// @param exit why: [Cause#MIGRATED] for a move, [Cause#RESIZED] when another worker of its group
+///   failed
+/// @param failures how many replacements of this rank have failed in a row before this one
+/// @param successor the new worker's member number; -1 until it is placed
+/// @param closedAt when the successor joined or the replacement was cancelled; 0 while it is open
+/// @param lostGpuMillis what it cost, in milliseconds of whole GPUs; known once it is closed
+public record Replacement(
+        int member,
+        int rank,
+        WorkerExit exit,
+        int failures,
+        long requestedAt,
+        int successor,
+        long closedAt,
+        long lostGpuMillis) {
+
+    private static final int MAX_REASON_LENGTH = 300;
+
+    /// {@return a replacement that has no successor yet}
+    public static Replacement requested(
+            int member, int rank, WorkerExit exit, int failures, long at) {
+        String reason = exit.message();
+        if (reason.codePointCount(0, reason.length()) > MAX_REASON_LENGTH) {
+            reason = reason.substring(0, reason.offsetByCodePoints(0, MAX_REASON_LENGTH)) + "...";
+        }
+        return new Replacement(member, rank, exit, failures, at, -1, 0, 0).withReason(reason);
+    }
+
+    /// {@return whether the old worker is healthy, and stays until its successor has joined}
+    public boolean isMove() {
+        return exit.cause() == Cause.MIGRATED;
+    }
+
+    public boolean isPlaced() {
+        return successor >= 0;
+    }
+
+    public String reason() {
+        return exit.message();
+    }
+
+    public Replacement withReason(String text) {
+        return new Replacement(
+                member,
+                rank,
+                new WorkerExit(exit.code(), exit.cause(), text),
+                failures,
+                requestedAt,
+                successor,
+                closedAt,
+                lostGpuMillis);
+    }
+
+    public Replacement withSuccessor(int value) {
+        return new Replacement(member, rank, exit, failures, requestedAt, value, 0, 0);
+    }
+
+    public Replacement closed(long at, long cost) {
+        return new Replacement(member, rank, exit, failures, requestedAt, successor, at, cost);
+    }
+
+    Replacement shifted(long millis) {
+        return new Replacement(
+                member,
+                rank,
+                exit,
+                failures,
+                requestedAt + millis,
+                successor,
+                closedAt == 0 ? 0 : closedAt + millis,
+                lostGpuMillis);
+    }
+}

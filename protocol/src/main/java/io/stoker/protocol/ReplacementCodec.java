@@ -1,0 +1,146 @@
+package io.stoker.protocol;
+
+import io.stoker.model.RecoveryCommand;
+import io.stoker.model.RecoveryCommand.ExcludeSilentWorkers;
+import io.stoker.model.RecoveryCommand.ExpireReplacement;
+import io.stoker.model.RecoveryCommand.RecoverJob;
+import io.stoker.model.RecoveryCommand.ReplaceWorkers;
+import io.stoker.model.RecoveryCommand.ReportWorkerJoined;
+import io.stoker.model.Replacement;
+import io.stoker.model.Roster;
+import io.stoker.model.WorkerExit;
+import io.stoker.protocol.proto.CommandRecord;
+import io.stoker.protocol.proto.ReplacementCommandRecord;
+import io.stoker.protocol.proto.RosterRecord;
+import java.util.ArrayList;
+
+/// Commands and state of worker replacement as records, both ways.
+final class ReplacementCodec {
+
+    private ReplacementCodec() {}
+
+    static CommandRecord.Builder encode(RecoveryCommand command, CommandRecord.Builder record) {
+        switch (command) {
+            case RecoverJob c -> record.setRecoverJob(PlanCodec.encode(c));
+            case ReplaceWorkers c ->
+                    begin(record, c.jobId(), c.epoch())
+                            .getReplaceBuilder()
+                            .addAllMembers(c.members())
+                            .addAllPlaces(c.places().stream().map(WordsCodec::encode).toList())
+                            .addAllReused(c.reused())
+                            .setMoveReason(c.moveReason());
+            case ReportWorkerJoined c -> begin(record, c.jobId(), c.epoch()).setJoined(c.member());
+            case ExcludeSilentWorkers c ->
+                    begin(record, c.jobId(), c.epoch()).setSilentNode(c.nodeId());
+            case ExpireReplacement c ->
+                    begin(record, c.jobId(), c.epoch())
+                            .getExpireBuilder()
+                            .setMember(c.member())
+                            .setSuccessor(c.successor())
+                            .setReason(c.reason());
+        }
+        return record;
+    }
+
+    private static ReplacementCommandRecord.Builder begin(
+            CommandRecord.Builder record, long jobId, long epoch) {
+        return record.getReplacementBuilder().setJobId(jobId).setEpoch(epoch);
+    }
+
+    static RecoveryCommand decode(long at, ReplacementCommandRecord record)
+            throws MalformedException {
+        long jobId = record.getJobId();
+        long epoch = record.getEpoch();
+        var replace = record.getReplace();
+        var expire = record.getExpire();
+        return switch (record.getKindCase()) {
+            case REPLACE ->
+                    new ReplaceWorkers(
+                            at,
+                            jobId,
+                            epoch,
+                            replace.getMembersList(),
+                            PlanCodec.allocations(replace.getPlacesList()),
+                            replace.getReusedList(),
+                            replace.getMoveReason());
+            case JOINED -> new ReportWorkerJoined(at, jobId, epoch, record.getJoined());
+            case SILENT_NODE -> new ExcludeSilentWorkers(at, jobId, epoch, record.getSilentNode());
+            case EXPIRE ->
+                    new ExpireReplacement(
+                            at,
+                            jobId,
+                            epoch,
+                            expire.getMember(),
+                            expire.getSuccessor(),
+                            expire.getReason());
+            case KIND_NOT_SET -> throw WordsCodec.unknown("replacement", record.getKindCase());
+        };
+    }
+
+    static RosterRecord encode(Roster roster) {
+        var record = RosterRecord.newBuilder().setReportsJoins(roster.reportsJoins());
+        for (Roster.Joiner one : roster.joiners()) {
+            record.addJoinersBuilder()
+                    .setMember(one.member())
+                    .setRank(one.rank())
+                    .setReplaces(one.replaces())
+                    .setReadyAt(one.readyAt());
+        }
+        for (Roster.Wait one : roster.waits()) {
+            record.addWaitsBuilder().setFromAt(one.fromAt()).setUntilAt(one.untilAt());
+        }
+        roster.closed().forEach(one -> add(one, record));
+        roster.open().forEach(one -> add(one, record));
+        return record.build();
+    }
+
+    private static void add(Replacement one, RosterRecord.Builder record) {
+        record.addReplacementsBuilder()
+                .setMember(one.member())
+                .setRank(one.rank())
+                .setCode(one.exit().code())
+                .setCause(RecordCodec.encode(one.exit().cause()))
+                .setReason(one.reason())
+                .setFailures(one.failures())
+                .setRequestedAt(one.requestedAt())
+                .setSuccessor(one.successor())
+                .setClosedAt(one.closedAt())
+                .setLostGpuMillis(one.lostGpuMillis());
+    }
+
+    static Roster decode(RosterRecord record) throws MalformedException {
+        var open = new ArrayList<Replacement>();
+        var closed = new ArrayList<Replacement>();
+        for (var one : record.getReplacementsList()) {
+            var exit =
+                    new WorkerExit(
+                            one.getCode(), RecordCodec.decode(one.getCause()), one.getReason());
+            (one.getClosedAt() == 0 ? open : closed)
+                    .add(
+                            new Replacement(
+                                    one.getMember(),
+                                    one.getRank(),
+                                    exit,
+                                    one.getFailures(),
+                                    one.getRequestedAt(),
+                                    one.getSuccessor(),
+                                    one.getClosedAt(),
+                                    one.getLostGpuMillis()));
+        }
+        return new Roster(
+                record.getJoinersList().stream()
+                        .map(one ->
+                                new Roster.Joiner(
+                                        one.getMember(),
+                                        one.getRank(),
+                                        one.getReplaces(),
+                                        one.getReadyAt()))
+                        .toList(),
+                open,
+                closed,
+                record.getWaitsList().stream()
+                        .map(one -> new Roster.Wait(one.getFromAt(), one.getUntilAt()))
+                        .toList(),
+                record.getReportsJoins());
+    }
+}
