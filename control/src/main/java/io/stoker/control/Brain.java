@@ -22,6 +22,7 @@ import io.stoker.control.loop.WitnessLoop;
 import io.stoker.control.pool.CheckpointHolders;
 import io.stoker.control.pool.DecommissionLoop;
 import io.stoker.control.pool.PoolLoop;
+import io.stoker.control.replace.ReplacementLoop;
 import io.stoker.control.scale.ScaleLoop;
 import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.service.DrainLoop;
@@ -33,6 +34,7 @@ import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.Order;
 import io.stoker.model.RecoveryCommand.RecoverJob;
+import io.stoker.model.RecoveryCommand.ReplaceWorkers;
 import io.stoker.model.RunningWorker;
 import io.stoker.scheduler.CycleReport;
 import java.util.List;
@@ -64,7 +66,8 @@ public final class Brain {
     private final ServiceLoop services = new ServiceLoop(gateways);
     private final ScaleLoop scaling = new ScaleLoop();
     private final PoolLoop pools = new PoolLoop();
-    private final HealthLoop health = new HealthLoop();
+    private final ReplacementLoop replacements = new ReplacementLoop();
+    private final HealthLoop health = new HealthLoop(replacements.moves());
 
     /// What Stoker does on its own, in the order in which it does it.
     private final List<Loop> loops;
@@ -80,7 +83,7 @@ public final class Brain {
     /// @param state what to start from; the brain is its only writer from now on
     public Brain(BrainConfig config, ClusterState state) {
         this.machine = new StateMachine(state);
-        this.scheduling = new SchedulingLoop(config);
+        this.scheduling = new SchedulingLoop(config, replacements);
         DrainLoop drains = new DrainLoop(config, gateways);
         this.dispatch = drains.dispatch();
         this.leases = new LeaseLoop(config);
@@ -99,6 +102,7 @@ public final class Brain {
                         new GeneratorLoop(),
                         services,
                         scaling,
+                        replacements,
                         scheduling,
                         sizes,
                         pools,
@@ -187,6 +191,12 @@ public final class Brain {
                             t.seconds(),
                             state(),
                             out);
+                }
+            }
+            case Input.WorkerJoined j -> {
+                if (leading) {
+                    replacements.joined(
+                            now, new RunningWorker(j.jobId(), j.epoch(), j.rank()), state(), out);
                 }
             }
             case Input.ReplicaProbed p -> {
@@ -282,7 +292,7 @@ public final class Brain {
         }
         if (leading) {
             switch (c.command()) {
-                case Command.CommitPlan _, RecoverJob _ ->
+                case Command.CommitPlan _, RecoverJob _, ReplaceWorkers _ ->
                         scheduling.planCommitted(now, decision, state(), out);
                 case Command.CreateReservation r -> reservations.committed(r);
                 case Command.RegisterNode r -> {

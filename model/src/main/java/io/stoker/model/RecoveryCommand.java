@@ -22,7 +22,7 @@ public sealed interface RecoveryCommand extends Command {
     ///
     /// @param members the workers that are replaced, in rank order
     /// @param places one for each; the decision gives them their member numbers
-    /// @param reused the spares and exited members whose places are the first of `places`
+    /// @param reused the spares and exited members whose places are released first
     /// @param moveReason why healthy workers move; empty after a failure
     record ReplaceWorkers(
             long at,

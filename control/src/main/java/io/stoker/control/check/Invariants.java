@@ -11,6 +11,7 @@ import io.stoker.control.state.Worker;
 import io.stoker.model.DependencyRules.Condition;
 import io.stoker.model.DependencyRules.Kind;
 import io.stoker.model.ForeignUse;
+import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeState;
 import io.stoker.model.WorkerState;
@@ -189,7 +190,7 @@ public final class Invariants {
                             job.id(),
                             members);
                     require(
-                            members == job.spec().workers() || job.spec().allowsSize(members),
+                            hasAllowedSize(attempt),
                             "I2",
                             "job %d may not have %d workers",
                             job.id(),
@@ -226,6 +227,22 @@ public final class Invariants {
                 "%d workers hold, nodes list %d",
                 holders[0],
                 listed.size());
+    }
+
+    /// A vacant rank counts, and the two workers of a move count once.
+    private static boolean hasAllowedSize(Attempt attempt) {
+        int ranks =
+                attempt.joined()
+                        + (int)
+                                attempt.roster().open().stream()
+                                        .filter(one -> !one.isMove())
+                                        .count();
+        JobSpec spec = attempt.job().spec();
+        boolean finishesSmaller =
+                attempt.exited() > 0
+                        && spec.elastic().active()
+                        && !attempt.roster().closed().isEmpty();
+        return ranks == spec.workers() || spec.allowsSize(ranks) || finishesSmaller;
     }
 
     private void indexes() {

@@ -104,7 +104,9 @@ final class AttemptDecisions {
         Attempt attempt = worker.attempt();
         if (!attempt.live() || worker.left()) {
             events.add(new Event.WorkerExited(job.id(), attempt.epoch(), worker.rank(), reported));
-            events.add(new Event.AllocationReleased(job.id(), attempt.epoch(), worker.rank()));
+            if (!worker.kept()) {
+                events.add(new Event.AllocationReleased(job.id(), attempt.epoch(), worker.rank()));
+            }
             return;
         }
         if (state.featureLevel() >= FeatureLevel.WITNESSES
@@ -113,9 +115,29 @@ final class AttemptDecisions {
             return;
         }
         WorkerExit exit = OwnWish.read(job, reported);
+        if (exit.cause() != Cause.SUCCESS || WorkerLoss.endsOnlyMove(worker)) {
+            Optional<WorkerExit> end = WorkerLoss.decide(state, List.of(worker), exit, events);
+            if (end.isEmpty()) {
+                events.add(new Event.WorkerExited(job.id(), attempt.epoch(), worker.rank(), exit));
+                if (attempt.isIncoming(worker.rank())) {
+                    events.add(ReplacementProgress.released(worker));
+                }
+                return;
+            }
+            exit = end.get();
+        }
+        memberExited(state, at, worker, exit, events);
+    }
+
+    private static void memberExited(
+            ClusterState state, long at, Worker worker, WorkerExit exit, List<Event> events) {
+        Job job = worker.job();
+        Attempt attempt = worker.attempt();
         boolean goesOn =
                 exit.cause() == Cause.SUCCESS
-                        || !leads(worker) && FailureDecisions.goesOnWithout(job, exit);
+                        || !leads(worker)
+                                && attempt.workerRetries().isEmpty()
+                                && FailureDecisions.goesOnWithout(job, exit);
         boolean begun = attempt.startedAt() != 0;
         if (goesOn && worker.state() == WorkerState.ORDERED) {
             // It ended before its start was reported: it did start.
@@ -126,7 +148,8 @@ final class AttemptDecisions {
             }
         }
         events.add(new Event.WorkerExited(job.id(), attempt.epoch(), worker.rank(), exit));
-        if (goesOn && attempt.exited() + 1 < attempt.size()) {
+        if (goesOn
+                && (attempt.exited() + 1 < attempt.size() || !attempt.roster().open().isEmpty())) {
             if (leads(worker)) {
                 if (!begun) {
                     events.add(new Event.JobStarted(job.id(), attempt.number()));
@@ -141,17 +164,14 @@ final class AttemptDecisions {
                 goesOn && !leads(worker) ? FailureDecisions.worst(attempt, worker, exit) : worker;
         WorkerExit end = worst.exit() == null ? exit : worst.exit();
         if (end.cause() == Cause.SUCCESS) {
-            events.add(
-                    new Event.AttemptEnded(
-                            job.id(), attempt.number(), attempt.epoch(), Cause.SUCCESS, ""));
-            releaseAll(attempt, events);
-            JobEnds.finish(job.id(), JobState.COMPLETED, Cause.SUCCESS, 0, "", events);
+            complete(job, attempt, events);
             return;
         }
         String message =
                 attempt.size() == 1
                         ? end.message()
-                        : "rank %d: %s".formatted(worst.rank(), end.message());
+                        : "rank %d: %s"
+                                .formatted(attempt.roster().rankOf(worst.rank()), end.message());
         events.add(
                 new Event.AttemptEnded(
                         job.id(), attempt.number(), attempt.epoch(), end.cause(), message));
@@ -206,6 +226,15 @@ final class AttemptDecisions {
         var events = new ArrayList<>(JobEnds.endAttempt(job, attempt, Cause.TIMEOUT, message));
         JobEnds.finish(job.id(), JobState.TIMED_OUT, Cause.TIMEOUT, 0, message, events);
         return new Decision(events, Optional.empty(), job.id(), false);
+    }
+
+    /// Adds the success of a job whose members have all exited.
+    static void complete(Job job, Attempt attempt, List<Event> events) {
+        events.add(
+                new Event.AttemptEnded(
+                        job.id(), attempt.number(), attempt.epoch(), Cause.SUCCESS, ""));
+        releaseAll(attempt, events);
+        JobEnds.finish(job.id(), JobState.COMPLETED, Cause.SUCCESS, 0, "", events);
     }
 
     private static void releaseAll(Attempt attempt, List<Event> events) {

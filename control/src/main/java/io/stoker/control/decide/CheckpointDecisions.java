@@ -25,7 +25,8 @@ public final class CheckpointDecisions {
         if (job == null
                 || attempt == null
                 || attempt.number() != job.attemptCount()
-                || !attempt.hasWorker(c.rank())) {
+                || !attempt.hasWorker(c.rank())
+                || attempt.workerRetries().isPresent() && attempt.at(c.rank()).left()) {
             return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
         }
         Checkpoints known = job.checkpoints();

@@ -260,7 +260,9 @@ public final class ClaimDecisions {
         }
         state.scheduling().claims().on(nodeId, exceptJobId).forEach(sum::add);
         for (Worker worker : node.holders()) {
-            if (worker.attempt().live() && !worker.left() && !leaving.contains(worker.attempt())) {
+            if (worker.attempt().live()
+                    && (!worker.left() || worker.kept())
+                    && !leaving.contains(worker.attempt())) {
                 sum.add(worker.allocation());
             }
         }

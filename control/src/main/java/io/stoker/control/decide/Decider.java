@@ -11,7 +11,7 @@ import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.PriceCommand;
-import io.stoker.model.RecoveryCommand.RecoverJob;
+import io.stoker.model.RecoveryCommand;
 import io.stoker.model.Rejection;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.SecretCommand;
@@ -92,7 +92,7 @@ public final class Decider {
             case DecommissionCommand.DecommissionNode c -> NodeDecisions.decommission(state, c);
             case DecommissionCommand.CancelDecommission c ->
                     NodeDecisions.cancelDecommission(state, c.node(), c.by());
-            case RecoverJob c -> SpareDecisions.recover(state, c);
+            case RecoveryCommand c -> ReplacementDecisions.decide(state, c);
             case RightSizeCommand.RightSizeJob c -> ScaleDecisions.rightSize(state, c);
             case RightSizeCommand.RightSizeService c -> ServiceDecisions.rightSize(state, c);
             case PoolCommand c ->

@@ -220,7 +220,7 @@ final class FailureDecisions {
         return fruitless > allowed;
     }
 
-    private static long savedMillis(Job job, Attempt attempt, long at) {
+    static long savedMillis(Job job, Attempt attempt, long at) {
         return attempt.live() && job.checkpoints().newest().isEmpty()
                 ? job.spec()
                         .checkpoint()
@@ -234,10 +234,10 @@ final class FailureDecisions {
         if (job == null || attempt == null || attempt.epoch() != c.epoch()) {
             return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
         }
-        if (job.spec().failures().hangMillis() == 0) {
+        if (job.spec().failures().hangMillis() == 0 && attempt.roster().closed().isEmpty()) {
             return Decision.nothing("job %d may be silent".formatted(job.id()));
         }
-        int nodeId = attempt.size() == 1 ? attempt.workers().getFirst().allocation().nodeId() : -1;
+        int nodeId = attempt.size() == 1 ? attempt.members().getFirst().allocation().nodeId() : -1;
         var events = new ArrayList<>(JobEnds.endAttempt(job, attempt, Cause.HANG, c.message()));
         var exit = new WorkerExit(0, Cause.HANG, c.message());
         after(state, c.at(), job, exit, c.message(), nodeId, events);

@@ -191,12 +191,16 @@ final class NodeDecisions {
         Attempt attempt = victims.getFirst().attempt();
         Job job = victims.getFirst().job();
         Set<Worker> lost = new LinkedHashSet<>(victims);
+        Optional<WorkerExit> end =
+                !attempt.live() || victims.stream().allMatch(one -> one.left() || one.spare())
+                        ? Optional.empty()
+                        : WorkerLoss.decide(state, victims, exit, events);
         for (Worker victim : victims) {
             if (!victim.exited() && !victim.spare()) {
                 events.add(new Event.WorkerExited(job.id(), attempt.epoch(), victim.rank(), exit));
             }
         }
-        if (!attempt.live() || victims.stream().allMatch(each -> each.left() || each.spare())) {
+        if (end.isEmpty()) {
             for (Worker victim : victims) {
                 events.add(new Event.AllocationReleased(job.id(), attempt.epoch(), victim.rank()));
             }
@@ -204,7 +208,11 @@ final class NodeDecisions {
         }
         events.add(
                 new Event.AttemptEnded(
-                        job.id(), attempt.number(), attempt.epoch(), exit.cause(), exit.message()));
+                        job.id(),
+                        attempt.number(),
+                        attempt.epoch(),
+                        exit.cause(),
+                        end.get().message()));
         for (Worker worker : attempt.workers()) {
             if (worker.holding() && (worker.exited() || lost.contains(worker))) {
                 events.add(new Event.AllocationReleased(job.id(), attempt.epoch(), worker.rank()));
@@ -212,7 +220,7 @@ final class NodeDecisions {
         }
         SpareDecisions.release(attempt, events);
         int nodeId = victims.getFirst().allocation().nodeId();
-        FailureDecisions.after(state, at, job, exit, exit.message(), nodeId, events);
+        FailureDecisions.after(state, at, job, exit, end.get().message(), nodeId, events);
     }
 
     static Decision drain(ClusterState state, Command.DrainNode c) {
@@ -398,9 +406,23 @@ final class NodeDecisions {
                 SpareDecisions.strike(worker, struck, events);
             } else if (seen.add(worker.job().id())) {
                 String text = "a GPU of node %s failed: %s".formatted(node.spec().name(), message);
-                events.addAll(JobEnds.endAttempt(worker.job(), worker.attempt(), Cause.GPU, text));
-                var exit = new WorkerExit(0, Cause.GPU, text);
-                FailureDecisions.after(state, at, worker.job(), exit, text, node.id(), events);
+                List<Worker> own =
+                        struck.stream().filter(one -> one.attempt() == worker.attempt()).toList();
+                Optional<WorkerExit> end =
+                        WorkerLoss.decide(state, own, new WorkerExit(0, Cause.GPU, text), events);
+                if (end.isEmpty()) {
+                    own.stream()
+                            .filter(Worker::spare)
+                            .map(ReplacementProgress::released)
+                            .forEach(events::add);
+                    continue;
+                }
+                WorkerExit exit = end.get();
+                events.addAll(
+                        JobEnds.endAttempt(
+                                worker.job(), worker.attempt(), Cause.GPU, exit.message()));
+                FailureDecisions.after(
+                        state, at, worker.job(), exit, exit.message(), node.id(), events);
             }
         }
     }

@@ -3,6 +3,7 @@ package io.stoker.control.decide;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
+import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.Event;
@@ -12,7 +13,6 @@ import io.stoker.model.Resize;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.placement.PlaceShape;
 import io.stoker.scheduler.rule.Run;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +43,9 @@ public final class ResizeDecisions {
         if (!rules.active() || !state.policy().elastic() && rules.wantedWorkers() == 0) {
             return stale(resize, "it is not elastic");
         }
-        if (attempt.startedAt() == 0 || attempt.exited() > 0) {
+        if (attempt.startedAt() == 0
+                || attempt.exited() > 0
+                || !attempt.roster().open().isEmpty()) {
             return stale(resize, "its gang does not run whole");
         }
         if (at < rules.mayResizeAt(attempt.resizedAt())) {
@@ -93,15 +95,13 @@ public final class ResizeDecisions {
                 : stale(resize, "others than its highest ranks were to leave");
     }
 
-    /// {@return the members that leave when so many do, ascending}
+    /// {@return the members that leave when so many do, in rank order}
     static List<Integer> highest(Attempt attempt, int count) {
-        var ranks = new ArrayList<Integer>(count);
-        for (int rank = attempt.nextRank() - 1; rank >= 0 && ranks.size() < count; rank--) {
-            if (attempt.hasWorker(rank) && !attempt.at(rank).left()) {
-                ranks.addFirst(rank);
-            }
-        }
-        return ranks;
+        List<Worker> members = attempt.members();
+        return members.stream()
+                .skip(Math.max(0, members.size() - count))
+                .map(Worker::rank)
+                .toList();
     }
 
     private static Decision stale(Resize resize, String why) {

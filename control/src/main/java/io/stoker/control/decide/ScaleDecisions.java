@@ -8,6 +8,7 @@ import io.stoker.model.ElasticRules;
 import io.stoker.model.Event;
 import io.stoker.model.JobState;
 import io.stoker.model.Rejection;
+import io.stoker.model.Replacement;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.WorkerSize;
 import java.util.ArrayList;
@@ -62,14 +63,27 @@ final class ScaleDecisions {
                             : "job %d is to have %d workers already"
                                     .formatted(job.id(), c.workers()));
         }
-        return ArrayDecisions.withRecord(state, job.id(), chosen(job, c));
+        return ArrayDecisions.withRecord(state, job.id(), chosen(job, c, state.lastAt()));
     }
 
-    private static Decision chosen(Job job, Command.ScaleJob c) {
+    private static Decision chosen(Job job, Command.ScaleJob c, long at) {
         List<Event> events = new ArrayList<>(2);
         events.add(new Event.JobScaled(job.id(), c.workers(), c.by()));
         Attempt attempt = job.liveAttempt();
-        int surplus = attempt == null || c.workers() == 0 ? 0 : attempt.size() - c.workers();
+        if (attempt != null
+                && !attempt.roster().open().isEmpty()
+                && c.workers() != 0
+                && c.workers() < attempt.lastOfEachRank().size()) {
+            List<Replacement> open = attempt.roster().open();
+            if (ReplacementDecisions.isStalled(attempt)
+                    || open.stream()
+                            .anyMatch(one ->
+                                    one.isPlaced() || attempt.isStoppingInGroupOf(one.member()))) {
+                return wrongState(job, "a worker is being replaced; scale it afterwards");
+            }
+            events.addAll(ReplacementProgress.cancel(attempt, open, at, "the job was scaled down"));
+        }
+        int surplus = attempt == null || c.workers() == 0 ? 0 : attempt.joined() - c.workers();
         if (attempt != null && surplus > 0) {
             if (job.state() != JobState.RUNNING) {
                 return wrongState(job, "its workers are being started; scale it once it runs");

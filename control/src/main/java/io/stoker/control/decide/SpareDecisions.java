@@ -66,11 +66,7 @@ final class SpareDecisions {
         if (job.spec().topology().spares() == 0 || attempt == null || job.claimed()) {
             return;
         }
-        List<Allocation> members =
-                attempt.workers().stream()
-                        .filter(one -> !one.left())
-                        .map(Worker::allocation)
-                        .toList();
+        List<Allocation> members = attempt.members().stream().map(Worker::allocation).toList();
         List<Allocation> spares =
                 attempt.spares().stream().filter(Worker::holding).map(Worker::allocation).toList();
         List<Allocation> next = next(state, job, members, spares, failedNode);

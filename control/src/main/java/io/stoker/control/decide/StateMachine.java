@@ -2,6 +2,7 @@ package io.stoker.control.decide;
 
 import io.stoker.control.bounds.Invariant;
 import io.stoker.control.bounds.Limits;
+import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClockStep;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Evolver;
@@ -57,7 +58,7 @@ public final class StateMachine {
             }
             decision =
                     command instanceof Command.CommitPlan plan
-                            ? place(at, plan)
+                            ? withReplacements(at, place(at, plan))
                             : decide(at, command);
         } catch (RuntimeException bug) {
             throw new Invariant.CommandFailure(bug);
@@ -83,6 +84,7 @@ public final class StateMachine {
     private Decision decide(long at, Command command) {
         Decision decision = Decider.decide(state, command);
         evolve(at, decision.events());
+        decision = withReplacements(at, decision);
         boolean surplus = state.finishedCount() > Limits.FINISHED_JOBS_KEPT;
         boolean follows = othersMayFollow();
         if (!surplus && !follows) {
@@ -101,6 +103,28 @@ public final class StateMachine {
             return decision;
         }
         return new Decision(all, decision.rejection(), decision.subject(), decision.replayed());
+    }
+
+    /// Applies what follows for open replacements from events that are applied already.
+    private Decision withReplacements(long at, Decision decision) {
+        List<Attempt> affected = ReplacementProgress.affected(state, decision.events());
+        if (affected.isEmpty()) {
+            return decision;
+        }
+        var all = new ArrayList<>(decision.events());
+        for (Attempt attempt : affected) {
+            List<Event> next;
+            do {
+                next = ReplacementProgress.next(state, attempt);
+                add(at, next, all);
+            } while (!next.isEmpty());
+        }
+        return new Decision(
+                all,
+                decision.rejection(),
+                decision.subject(),
+                decision.replayed(),
+                decision.refused());
     }
 
     private void evolve(long at, List<Event> events) {

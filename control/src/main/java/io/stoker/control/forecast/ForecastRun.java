@@ -5,6 +5,7 @@ import io.stoker.control.BrainConfig;
 import io.stoker.control.Effect;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
+import io.stoker.control.decide.ReplacementDecisions;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Forks;
@@ -14,6 +15,7 @@ import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
+import io.stoker.model.RecoveryCommand.ReportWorkerJoined;
 import io.stoker.model.WorkerExit;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -150,6 +152,9 @@ public final class ForecastRun {
                         Attempt live = job.liveAttempt();
                         if (live != null && live.startedAt() != 0) {
                             ends.runs(now, job, live);
+                            live.roster()
+                                    .open()
+                                    .forEach(one -> joins(job.id(), live.epoch(), one.successor()));
                         }
                     });
             brain.step(now, new Input.Lead(), this::carryOut);
@@ -259,10 +264,21 @@ public final class ForecastRun {
             if (job != null && live != null) {
                 ends.runs(now, job, live);
             }
+        } else if (event instanceof Event.WorkerStarted started) {
+            joins(started.jobId(), started.epoch(), started.rank());
         } else if (event instanceof Event.GangGrown grown) {
             resized(grown.jobId(), grown.joining().size());
         } else if (event instanceof Event.GangShrunk shrunk) {
             resized(shrunk.jobId(), -shrunk.leaving().size());
+        }
+    }
+
+    /// A replacement is assumed to join as soon as it runs.
+    private void joins(long jobId, long epoch, int member) {
+        if (ReplacementDecisions.live(brain.state(), jobId)
+                .filter(live -> member >= 0 && !live.roster().hasJoined(member))
+                .isPresent()) {
+            proposals.add(new ReportWorkerJoined(now, jobId, epoch, member));
         }
     }
 

@@ -3,6 +3,7 @@ package io.stoker.control.health;
 import io.stoker.control.loop.Actions;
 import io.stoker.control.loop.Loop;
 import io.stoker.control.loop.Subscriptions;
+import io.stoker.control.replace.WorkerMoves;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.model.Event;
@@ -37,7 +38,8 @@ public final class HealthLoop implements Loop {
     private long since;
     private long refreshAt = NEVER;
     private long roundAt;
-    private RiskActions acting = new RiskActions();
+    private final WorkerMoves moves;
+    private RiskActions acting;
     private long actAt = NEVER;
     private boolean avoidedStale;
     private transient @Nullable HealthStatus status;
@@ -58,6 +60,11 @@ public final class HealthLoop implements Loop {
         return status;
     }
 
+    public HealthLoop(WorkerMoves moves) {
+        this.moves = moves;
+        this.acting = new RiskActions(moves);
+    }
+
     @Override
     public void lead(long now, ClusterState state, Actions actions) {
         findings.clear();
@@ -70,7 +77,7 @@ public final class HealthLoop implements Loop {
         calibration = new RiskCalibration();
         warnings = new Warnings();
         recording = state.policy().recordsHealth();
-        acting = new RiskActions();
+        acting = new RiskActions(moves);
         actAt = NEVER;
         since = now;
         refreshAt = NEVER;

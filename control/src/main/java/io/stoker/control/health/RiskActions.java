@@ -1,6 +1,7 @@
 package io.stoker.control.health;
 
 import io.stoker.control.loop.Actions;
+import io.stoker.control.replace.WorkerMoves;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -47,6 +48,12 @@ final class RiskActions {
     private final Map<Long, Long> askedAt = new TreeMap<>();
     private final Map<Long, Long> movedAt = new TreeMap<>();
 
+    private final WorkerMoves moves;
+
+    RiskActions(WorkerMoves moves) {
+        this.moves = moves;
+    }
+
     /// What a running job has on avoided nodes.
     private static final class Exposure {
         final Job job;
@@ -84,7 +91,7 @@ final class RiskActions {
             double background,
             ClusterState state,
             Actions actions) {
-        Map<Long, Exposure> exposed = exposed(risks, background, state);
+        Map<Long, Exposure> exposed = exposed(now, risks, background, state, actions);
         askedAt.keySet().retainAll(exposed.keySet());
         movedAt.values().removeIf(at -> now - at >= MOVE_COOLDOWN_MILLIS);
         boolean mayMove = state.pendingCount() == 0 && state.scheduling().claims().isEmpty();
@@ -110,8 +117,14 @@ final class RiskActions {
         }
     }
 
-    private static Map<Long, Exposure> exposed(
-            Map<Integer, NodeRisk> risks, double background, ClusterState state) {
+    /// {@return the jobs at risk} A worker that can move alone is asked to, and its job is left
+    /// out.
+    private Map<Long, Exposure> exposed(
+            long now,
+            Map<Integer, NodeRisk> risks,
+            double background,
+            ClusterState state,
+            Actions actions) {
         Map<Long, Exposure> exposed = new TreeMap<>();
         for (int nodeId : state.free().risky()) {
             NodeRisk risk = risks.get(nodeId);
@@ -124,7 +137,8 @@ final class RiskActions {
                         && worker.attempt().startedAt() != 0
                         && !worker.spare()
                         && !worker.exited()
-                        && !worker.left()) {
+                        && !worker.left()
+                        && !moves.request(now, worker, WorkerMoves.Why.AT_RISK, actions)) {
                     Exposure one =
                             exposed.computeIfAbsent(
                                     worker.job().id(),

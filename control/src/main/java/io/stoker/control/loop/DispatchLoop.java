@@ -1,5 +1,6 @@
 package io.stoker.control.loop;
 
+import io.stoker.control.decide.ReplacementDecisions;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -31,6 +32,9 @@ public final class DispatchLoop implements Loop {
 
     /// What the rest of a gang gets once its checkpoint is safe.
     private static final long AFTER_SAVE_MILLIS = 5_000;
+
+    /// The maximum grace of a worker whose successor waits for it.
+    private static final long REPLACED_GRACE_MILLIS = 5_000;
 
     private final Timings config;
     private final StopGate gate;
@@ -81,14 +85,7 @@ public final class DispatchLoop implements Loop {
                         }
                     }
                 });
-        on.event(
-                Event.GangGrown.class,
-                (at, e, state, actions) ->
-                        resized(at, e.jobId(), e.epoch(), state, actions, ranksOf(e.joining())));
-        on.event(
-                Event.GangShrunk.class,
-                (at, e, state, actions) ->
-                        resized(at, e.jobId(), e.epoch(), state, actions, e.leaving()));
+        subscribeToMembership(on);
         on.event(
                 Event.AttemptEnded.class,
                 (at, e, state, actions) -> {
@@ -131,6 +128,19 @@ public final class DispatchLoop implements Loop {
                         answered(at, e, state, actions);
                     }
                 });
+    }
+
+    private void subscribeToMembership(Subscriptions on) {
+        on.event(
+                Event.GangGrown.class,
+                (at, e, state, actions) ->
+                        resized(at, e.jobId(), e.epoch(), state, actions, ranksOf(e.joining())));
+        on.event(
+                Event.GangShrunk.class,
+                (at, e, state, actions) ->
+                        resized(at, e.jobId(), e.epoch(), state, actions, e.leaving()));
+        on.event(Event.WorkerStarted.class, (_, e, state, actions) -> started(e, state, actions));
+        on.event(Event.WorkerExited.class, (_, e, state, actions) -> exited(e, state, actions));
     }
 
     private void limitChanged(long now, long jobId, ClusterState state, Actions actions) {
@@ -216,7 +226,12 @@ public final class DispatchLoop implements Loop {
         Muster muster = Muster.of(state, attempt);
         for (int rank : changed) {
             Worker worker = attempt.at(rank);
-            if (worker.left()) {
+            if (worker.left() && attempt.workerRetries().isPresent()) {
+                if (!worker.exited()) {
+                    tell(worker, muster, actions);
+                    stop(at, worker, state, actions);
+                }
+            } else if (worker.left()) {
                 stop(at, worker, state, actions);
             } else {
                 start(at, worker, muster, actions);
@@ -225,19 +240,40 @@ public final class DispatchLoop implements Loop {
         Set<Integer> known = new LinkedHashSet<>(changed);
         for (Worker worker : attempt.workers()) {
             if (!worker.left() && !known.contains(worker.rank())) {
-                tell(worker, muster.gang(), actions);
+                tell(worker, muster, actions);
             }
         }
     }
 
-    private static void tell(Worker worker, Order.Gang gang, Actions actions) {
+    /// A node drops a change for a worker that it does not know yet.
+    private static void started(Event.WorkerStarted e, ClusterState state, Actions actions) {
+        ReplacementDecisions.live(state, e.jobId())
+                .filter(live -> live.resizedAt() != 0)
+                .ifPresent(live -> tell(live.at(e.rank()), Muster.of(state, live), actions));
+    }
+
+    /// When the first member has finished, late workers learn that they may find nobody to join.
+    private static void exited(Event.WorkerExited e, ClusterState state, Actions actions) {
+        Attempt live = ReplacementDecisions.live(state, e.jobId()).orElse(null);
+        if (live != null
+                && live.epoch() == e.epoch()
+                && live.exited() == 1
+                && live.resizedAt() != 0) {
+            Muster muster = Muster.of(state, live);
+            live.members().stream()
+                    .filter(one -> one.late() && !one.exited())
+                    .forEach(one -> tell(one, muster, actions));
+        }
+    }
+
+    private static void tell(Worker worker, Muster muster, Actions actions) {
         actions.send(
                 new Order.TellGang(
                         worker.allocation().nodeId(),
                         worker.job().id(),
                         worker.attempt().epoch(),
                         worker.rank(),
-                        gang));
+                        muster.seenBy(worker)));
     }
 
     /// A node's agent is there (again): tell it everything that still matters.
@@ -319,7 +355,7 @@ public final class DispatchLoop implements Loop {
                 case STOPPING -> stop(now, worker, state, actions);
                 case RUNNING -> {
                     if (worker.attempt().resizedAt() != 0) {
-                        tell(worker, musters.of(worker.attempt()).gang(), actions);
+                        tell(worker, musters.of(worker.attempt()), actions);
                     }
                     worker.job()
                             .checkpoints()
@@ -362,7 +398,7 @@ public final class DispatchLoop implements Loop {
                         worker.attempt().epoch(),
                         allocation,
                         JobFeature.forNodes(worker.job().spec()),
-                        muster.gang(),
+                        muster.seenBy(worker),
                         muster.recovery()));
     }
 
@@ -375,7 +411,16 @@ public final class DispatchLoop implements Loop {
     /// Sends the order to stop, and repeats it until it is answered.
     public void stopNow(long now, Worker worker, Actions actions) {
         remember(now, worker, actions);
-        actions.send(stopOrder(worker, worker.job().spec().stop().graceMillis()));
+        long graceMillis = worker.job().spec().stop().graceMillis();
+        boolean delaysSuccessor =
+                worker.left()
+                        && (worker.kept() || !worker.attempt().roster().hasJoined(worker.rank()));
+        actions.send(
+                stopOrder(
+                        worker,
+                        delaysSuccessor
+                                ? Math.min(graceMillis, REPLACED_GRACE_MILLIS)
+                                : graceMillis));
     }
 
     private static Order.StopWorker stopOrder(Worker worker, long graceMillis) {

@@ -6,7 +6,9 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.Replacement;
 import io.stoker.model.RunningWorker;
+import io.stoker.model.WorkerRetries;
 import io.stoker.model.WorkerState;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,10 +80,15 @@ public final class GangWatch implements Loop {
     private void checkHang(long now, long jobId, ClusterState state, Actions actions) {
         Job job = state.jobs().get(jobId);
         Attempt attempt = liveAttempt(state, jobId);
-        if (job == null || attempt == null || attempt.startedAt() == 0) {
+        if (job == null
+                || attempt == null
+                || attempt.startedAt() == 0
+                || attempt.roster().isWaiting()) {
             return;
         }
-        long lastSignAt = attempt.startedAt();
+        List<Replacement> closed = attempt.roster().closed();
+        long changedAt = closed.isEmpty() ? attempt.startedAt() : closed.getLast().closedAt();
+        long lastSignAt = changedAt;
         int running = 0;
         for (Worker worker : attempt.workers()) {
             if (worker.state() == WorkerState.RUNNING && !worker.left()) {
@@ -93,10 +100,22 @@ public final class GangWatch implements Loop {
             }
         }
         long allowedMillis = job.spec().failures().hangMillis();
+        long joinMillis = attempt.workerRetries().map(WorkerRetries::joinMillis).orElse(0L);
+        boolean ignoresChange =
+                !closed.isEmpty()
+                        && !attempt.roster().reportsJoins()
+                        && lastSignAt - changedAt <= joinMillis;
+        if (allowedMillis == 0 && ignoresChange) {
+            allowedMillis = joinMillis;
+        }
         if (running > 0 && allowedMillis > 0 && now - lastSignAt >= allowedMillis) {
             String who = running == 1 ? "its worker" : "any of its %d workers".formatted(running);
             String message =
                     "no sign of life from %s for %d s".formatted(who, (now - lastSignAt) / 1_000);
+            if (ignoresChange) {
+                message +=
+                        " after a replacement; the program must follow $STOKER_GANG_FILE, or use retries.scope: gang";
+            }
             actions.propose(new Command.EndHungAttempt(now, jobId, attempt.epoch(), message));
         }
     }
@@ -121,6 +140,7 @@ public final class GangWatch implements Loop {
             return;
         }
         pace.checkedAt = now;
+        pace.seconds.keySet().removeIf(rank -> attempt.at(rank).left());
         Slowest slow = Slowest.among(pace.seconds).filter(Slowest::slow).orElse(null);
         pace.checks = slow != null && slow.rank() == pace.slowRank ? pace.checks + 1 : 1;
         pace.slowRank = slow == null ? -1 : slow.rank();

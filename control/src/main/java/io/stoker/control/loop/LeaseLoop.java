@@ -2,12 +2,16 @@ package io.stoker.control.loop;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
+import io.stoker.control.state.Worker;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.LostAfter;
 import io.stoker.model.NodeLease;
 import io.stoker.model.NodeState;
+import io.stoker.model.RecoveryCommand.ExcludeSilentWorkers;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.function.Predicate;
 
 /// Notices nodes that fall silent: suspected first, lost when the lease ran out. A brain that was
 /// itself paused doubts itself first: it gives every node a fresh lease before it declares one
@@ -29,6 +33,10 @@ public final class LeaseLoop implements Loop {
     private final Timings config;
     private final NodeContact contact;
     private final WitnessQueries queries;
+
+    /// Notices shorter gaps than [#contact]: an outage that only some nodes overcome in time.
+    private final NodeContact steady;
+
     private long[] heardAt = new long[16];
     private long nextCheckAt;
 
@@ -45,6 +53,7 @@ public final class LeaseLoop implements Loop {
         this.config = config;
         this.graceMillis = config.reconnectGraceMillis();
         this.contact = new NodeContact(config.suspectAfterMillis());
+        this.steady = new NodeContact(config.suspectAfterMillis() * 2 / 3);
         this.queries = new WitnessQueries(contact);
     }
 
@@ -63,6 +72,7 @@ public final class LeaseLoop implements Loop {
     public void lead(long now, ClusterState state, Actions actions) {
         watched.clear();
         contact.clear();
+        steady.clear();
         for (Node node : state.nodes()) {
             heard(now + graceMillis, node.id());
             leased |= node.spec().leaseMillis() != 0;
@@ -79,6 +89,7 @@ public final class LeaseLoop implements Loop {
                 Event.NodeJoined.class,
                 (at, e, _, actions) -> {
                     contact.joined(at, e.nodeId());
+                    steady.joined(at, e.nodeId());
                     joined(at, e.nodeId(), e.spec().leaseMillis(), actions);
                 });
         on.event(
@@ -126,6 +137,7 @@ public final class LeaseLoop implements Loop {
         }
         heard(now, nodeId);
         contact.heartbeat(now, nodeId);
+        steady.heartbeat(now, nodeId);
         NodeLease lease = state.leases().get(nodeId);
         if (lease != null) {
             heardAt[nodeId] = now; // It is back, so a new leader's grace for it is over.
@@ -206,8 +218,41 @@ public final class LeaseLoop implements Loop {
             } else if (silence >= config.suspectAfterMillis() && node.state() == NodeState.UP) {
                 actions.propose(new Command.SuspectNode(now, node.id()));
             }
+            if (silence >= config.suspectAfterMillis() && !expired) {
+                excludeWorkers(now, node, state, actions);
+            }
         }
         askForNextCheck(actions);
+    }
+
+    /// Takes a silent node's workers out of the gangs that can go on without them, unless the
+    /// silence may be this leader's own fault.
+    private void excludeWorkers(long now, Node node, ClusterState state, Actions actions) {
+        Predicate<Integer> heard =
+                id ->
+                        state.node(id) instanceof Node other
+                                && other.state() == NodeState.UP
+                                && (!watched.get(id) || steady.outlasted(now, id, node.id()));
+        // Without these witnesses the node is never found lost, and its ranks would stay vacant.
+        if (state.leases().get(node.id()) instanceof NodeLease lease
+                && (lease.stopMillis() > 0
+                        || lease.witnesses().stream().filter(heard).count()
+                                < NodeLease.denialsNeeded(lease.witnesses().size()))) {
+            return;
+        }
+        node.holders().stream()
+                .filter(one ->
+                        !one.left() && !one.spare() && LostAfter.millis(one.job().spec()) == 0)
+                .map(Worker::attempt)
+                .filter(one -> one.live() && one.workerRetries().isPresent())
+                .distinct()
+                .filter(one ->
+                        one.members().stream()
+                                .anyMatch(peer -> heard.test(peer.allocation().nodeId())))
+                .forEach(one ->
+                        actions.propose(
+                                new ExcludeSilentWorkers(
+                                        now, one.job().id(), one.epoch(), node.id())));
     }
 
     private void askForNextCheck(Actions actions) {

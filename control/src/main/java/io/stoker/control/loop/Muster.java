@@ -7,9 +7,13 @@ import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
 import io.stoker.model.Checkpoints;
+import io.stoker.model.Membership;
 import io.stoker.model.Order;
 import io.stoker.model.Realm;
+import io.stoker.model.Roster;
+import io.stoker.model.WorkerRetries;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -17,9 +21,13 @@ import java.util.Set;
 
 /// What all workers of an attempt are told at their start: where their gang is, and what it goes on
 /// from.
-record Muster(Order.Gang gang, Order.Recovery recovery) {
+///
+/// @param afterMoves the gang as the new workers of a move see it
+record Muster(Order.Gang gang, Order.Gang afterMoves, Order.Recovery recovery) {
 
-    static final Muster NONE = new Muster(new Order.Gang(List.of(), "", 0), Order.Recovery.NONE);
+    private static final Order.Gang NOBODY = new Order.Gang(List.of(), "", 0);
+
+    static final Muster NONE = new Muster(NOBODY, NOBODY, Order.Recovery.NONE);
 
     /// Ports for rank 0 to listen on: below the kernel's ephemeral range (32768), above the
     /// registered ones in common use. Two gangs on one node get the same port only 12,000 epochs
@@ -28,30 +36,87 @@ record Muster(Order.Gang gang, Order.Recovery recovery) {
 
     private static final int GANG_PORTS = 12_000;
 
-    // Ranks of one node share its name; the list is long only for gangs that are.
+    /// Each member has its own port, because a frozen one may still hold its. Coprime with
+    /// [#GANG_PORTS].
+    private static final long MEMBER_PORT_STEP = 1_009;
+
     static Muster of(ClusterState state, Attempt attempt) {
-        Worker first = attempt.workers().getFirst();
-        List<String> names = List.of(nameOf(state, first.allocation().nodeId()));
-        List<Integer> ranks = List.of();
-        if (attempt.workers().size() > 1) {
-            names = new ArrayList<>(attempt.size());
-            boolean gaps =
-                    attempt.left() > 0 || attempt.workers().getLast().rank() >= attempt.size();
-            ranks = new ArrayList<>(gaps ? attempt.size() : 0);
-            for (Worker worker : attempt.workers()) {
-                if (!worker.left()) {
-                    names.add(nameOf(state, worker.allocation().nodeId()));
-                    if (gaps) {
-                        ranks.add(worker.rank());
-                    }
-                }
+        List<Worker> members = attempt.resizedAt() == 0 ? attempt.workers() : attempt.members();
+        Membership membership = membership(state, attempt);
+        Order.Gang gang = gang(state, members, membership);
+        Roster roster = attempt.roster();
+        Order.Gang afterMoves =
+                members.size() == attempt.size()
+                        ? gang
+                        : gang(
+                                state,
+                                members.stream()
+                                        .map(one ->
+                                                roster.openAt(one.rank())
+                                                        .map(open -> attempt.at(open.successor()))
+                                                        .orElse(one))
+                                        .toList(),
+                                membership);
+        return new Muster(gang, afterMoves, recovery(state, attempt.job(), attempt));
+    }
+
+    Order.Gang seenBy(Worker worker) {
+        return worker.attempt().isIncoming(worker.rank()) ? afterMoves : gang;
+    }
+
+    private static Order.Gang gang(
+            ClusterState state, List<Worker> members, Membership membership) {
+        Worker first = members.getFirst();
+        var names = new String[members.size()];
+        boolean gaps = first.attempt().left() > 0;
+        for (int place = 0; place < names.length; place++) {
+            names[place] = nameOf(state, members.get(place).allocation().nodeId());
+            gaps |= members.get(place).rank() != place;
+        }
+        List<Integer> ranks = gaps ? members.stream().map(Worker::rank).toList() : List.of();
+        return new Order.Gang(
+                List.of(names), addressOf(state, first), portOf(first), ranks, membership);
+    }
+
+    private static Membership membership(ClusterState state, Attempt attempt) {
+        if (attempt.workerRetries().isEmpty()) {
+            return attempt.resizedAt() == 0
+                    ? Membership.FIRST
+                    : Membership.of(attempt.generation());
+        }
+        var peers = new ArrayList<Membership.Peer>(attempt.size());
+        for (Worker worker : attempt.workers()) {
+            if (!worker.left()) {
+                Roster.Joiner entry = attempt.roster().entry(worker.rank());
+                peers.add(
+                        new Membership.Peer(
+                                worker.rank(),
+                                entry.rank(),
+                                addressOf(state, worker),
+                                portOf(worker),
+                                entry.replaces()));
             }
         }
-        Node host = state.node(first.allocation().nodeId());
-        String address = host == null ? "" : host.spec().address();
-        int port = GANG_PORT_FIRST + (int) (attempt.epoch() % GANG_PORTS);
-        return new Muster(
-                new Order.Gang(names, address, port, ranks), recovery(state, first.job(), attempt));
+        peers.sort(Comparator.comparingInt(Membership.Peer::rank));
+        return new Membership(
+                attempt.generation(),
+                attempt.width(),
+                WorkerRetries.minWorkers(attempt.job().spec()),
+                attempt.workerRetries().get().group(),
+                attempt.exited() > 0,
+                peers);
+    }
+
+    private static String addressOf(ClusterState state, Worker worker) {
+        Node host = state.node(worker.allocation().nodeId());
+        return host == null ? "" : host.spec().address();
+    }
+
+    private static int portOf(Worker worker) {
+        return GANG_PORT_FIRST
+                + (int)
+                        ((worker.attempt().epoch() + worker.rank() * MEMBER_PORT_STEP)
+                                % GANG_PORTS);
     }
 
     private static String nameOf(ClusterState state, int nodeId) {

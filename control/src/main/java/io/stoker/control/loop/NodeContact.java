@@ -43,6 +43,16 @@ final class NodeContact {
         return inContact ? lastAt[nodeId] - resumedAt[nodeId] : 0;
     }
 
+    /// {@return whether one node was heard without a gap from another's last heartbeat until well
+    /// after it}
+    boolean outlasted(long now, int nodeId, int silentId) {
+        long silentSince = silentId < lastAt.length ? lastAt[silentId] : 0;
+        return silentSince != 0
+                && unbrokenMillis(now, nodeId) > 0
+                && resumedAt[nodeId] <= silentSince
+                && lastAt[nodeId] >= silentSince + maxGapMillis;
+    }
+
     /// {@return whether the node has had the chance to report what happened during its last gap}
     boolean caughtUp(long now, int nodeId) {
         return unbrokenMillis(now, nodeId) >= MIN_SPACING_MILLIS;

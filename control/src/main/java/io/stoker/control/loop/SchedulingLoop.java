@@ -8,7 +8,6 @@ import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.Plan;
 import io.stoker.model.PriceEvent;
-import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.scheduler.CyclePlan;
 import io.stoker.scheduler.Planner;
 import io.stoker.scheduler.Stillness;
@@ -28,6 +27,17 @@ public final class SchedulingLoop implements Loop {
     /// Pause before a gang that was refused at commit is planned again.
     private static final long REPLAN_MILLIS = 50;
 
+    /// Work that gets free room before the queue does.
+    public interface Urgent {
+        boolean isEmpty();
+
+        /// {@return when to plan although nothing has happened}
+        long dueAt();
+
+        List<Command> plan(long now, ClusterState state);
+    }
+
+    private final Urgent urgent;
     private final Timings config;
     private final Interruptions interruptions = new Interruptions();
     private final ImageGate images = new ImageGate();
@@ -58,7 +68,8 @@ public final class SchedulingLoop implements Loop {
     /// When the next elastic gang that pauses may be resized again.
     private long pauseOverAt = Long.MAX_VALUE;
 
-    public SchedulingLoop(Timings config) {
+    public SchedulingLoop(Timings config, Urgent urgent) {
+        this.urgent = urgent;
         this.config = config;
     }
 
@@ -86,7 +97,7 @@ public final class SchedulingLoop implements Loop {
             markDirty(at, actions);
         }
         if (!dirty
-                && (waits(state) || leftWaiting || mayGrow(state))
+                && (waits(state) || leftWaiting || mayGrow(state) || !urgent.isEmpty())
                 && (callsForACycle(event) || startsElastic(event, state))) {
             markDirty(at, actions);
         }
@@ -171,13 +182,14 @@ public final class SchedulingLoop implements Loop {
     public void wake(long now, ClusterState state, Actions actions) {
         dirty |= images.wake(now, state, actions);
         dirty |= backoff.wake(now, state, actions);
-        dirty |= now >= nextSlotAt;
+        dirty |= now >= nextSlotAt || now >= urgent.dueAt();
         nextSlotAt = state.scheduling().promised().nextStartAfter(now);
         if (nextSlotAt != PromisedPlaces.NO_TIME) {
             actions.wakeAt(nextSlotAt);
         }
         if (now >= nextTickAt || now == tickFrom(now)) {
             dirty |= waits(state) && (config.plansUnasked() || stirred || now >= stillUntil);
+            dirty |= config.plansUnasked() && !urgent.isEmpty();
             lastTickAt = now;
         }
         OptionalLong due = state.pending().nextAlarm();
@@ -230,20 +242,23 @@ public final class SchedulingLoop implements Loop {
             pauseOverAt = state.scheduling().running().elastic().nextPauseOver(now);
         }
         actions.wakeAt(pauseOverAt);
+        if (urgent.dueAt() > now) {
+            actions.wakeAt(urgent.dueAt());
+        }
         askForTick(now, state, actions);
     }
 
-    /// Jobs that a failure interrupted choose before the queue does, whose cycle follows their
-    /// commands.
+    /// Replacements, then jobs that a failure interrupted, choose before the queue does, whose
+    /// cycle follows their commands.
     ///
     /// @return whether anything was proposed
     private boolean recover(long now, ClusterState state, Actions actions) {
-        if (interruptions.isEmpty()) {
-            return false;
-        }
-        List<RecoverJob> commands;
+        List<? extends Command> commands;
         try {
-            commands = interruptions.recover(now, state);
+            commands = urgent.plan(Math.max(now, state.lastAt()), state);
+            if (commands.isEmpty() && !interruptions.isEmpty()) {
+                commands = interruptions.recover(now, state);
+            }
         } catch (RuntimeException bug) {
             throw new PlanningFailure(bug);
         }

@@ -109,23 +109,24 @@ public final class Interruptions {
         int avoided = pending.avoidNodes().isEmpty() ? -1 : pending.avoidNodes().getLast();
         var members = new ArrayList<Interrupted.Member>();
         long waitMillis = 0;
-        for (Worker worker : job.attempts().getLast().workers()) {
-            if (!worker.left()) {
-                Allocation place = worker.allocation();
-                // Right-sizing may have changed the request since.
-                boolean outdated =
-                        !place.equals(
-                                Allocation.of(
-                                        place.rank(),
-                                        place.nodeId(),
-                                        place.gpuMask(),
-                                        place.migSlices(),
-                                        job.spec().worker()));
-                boolean failed =
-                        outdated || place.nodeId() == avoided || !state.free().takesWork(place);
-                members.add(new Interrupted.Member(place, worker.holding(), failed));
-                waitMillis = Math.max(waitMillis, failed ? repairMillis(state, place.nodeId()) : 0);
-            }
+        for (Worker worker : job.attempts().getLast().lastOfEachRank()) {
+            Allocation place = worker.allocation();
+            // Right-sizing may have changed the request since.
+            boolean outdated =
+                    !place.equals(
+                            Allocation.of(
+                                    place.rank(),
+                                    place.nodeId(),
+                                    place.gpuMask(),
+                                    place.migSlices(),
+                                    job.spec().worker()));
+            boolean failed =
+                    outdated
+                            || worker.left()
+                            || place.nodeId() == avoided
+                            || !state.free().takesWork(place);
+            members.add(new Interrupted.Member(place, worker.holding(), failed));
+            waitMillis = Math.max(waitMillis, failed ? repairMillis(state, place.nodeId()) : 0);
         }
         long remainingMillis =
                 pending.remainingMillis() > 0

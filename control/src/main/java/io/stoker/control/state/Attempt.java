@@ -3,12 +3,18 @@ package io.stoker.control.state;
 import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
+import io.stoker.model.Replacement;
+import io.stoker.model.Roster;
 import io.stoker.model.WorkerImage;
+import io.stoker.model.WorkerRetries;
 import io.stoker.model.WorkerState;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One run of a job's gang. Changed by [Evolver] alone.
@@ -45,6 +51,10 @@ public final class Attempt {
     /// When the gang last grew or shrank, 0 before.
     long resizedAt;
 
+    Roster roster = Roster.NONE;
+
+    private final Optional<WorkerRetries> workerRetries;
+
     Attempt(Job job, int number, long epoch, long placedAt, List<Allocation> allocations) {
         this(job, number, epoch, placedAt, allocations, allocations.size());
     }
@@ -75,6 +85,93 @@ public final class Attempt {
             }
         }
         this.holding = allocations.size();
+        this.workerRetries = WorkerRetries.of(job.spec);
+    }
+
+    public Job job() {
+        return workers.getFirst().job;
+    }
+
+    public Roster roster() {
+        return roster;
+    }
+
+    public Optional<WorkerRetries> workerRetries() {
+        return workerRetries;
+    }
+
+    /// {@return the workers of the gang by `STOKER_RANK`, without the new ones of a move}
+    public List<Worker> members() {
+        return byRank(workers.stream().filter(one -> !one.left() && !isIncoming(one.rank())));
+    }
+
+    /// {@return the members, and for each vacant rank the worker that had it}
+    public List<Worker> lastOfEachRank() {
+        Stream<Replacement> unfinished =
+                Stream.concat(
+                        roster.open().stream(),
+                        roster.closed().reversed().stream()
+                                .takeWhile(one -> one.closedAt() == endedAt));
+        var last = new TreeMap<Integer, Worker>();
+        members().forEach(one -> last.putIfAbsent(roster.rankOf(one.rank()), one));
+        unfinished.forEach(one -> last.putIfAbsent(one.rank(), at(one.member())));
+        return List.copyOf(last.values());
+    }
+
+    private List<Worker> byRank(Stream<Worker> some) {
+        return roster.joiners().isEmpty()
+                ? some.toList()
+                : some.sorted(Comparator.comparingInt(one -> roster.rankOf(one.rank()))).toList();
+    }
+
+    /// {@return one more than the highest `STOKER_RANK`, vacant ranks included}
+    public int width() {
+        return roster.rankOf(lastOfEachRank().getLast().rank()) + 1;
+    }
+
+    /// {@return how many workers the gang has without the successors that have not joined}
+    public int joined() {
+        return size() - (int) roster.open().stream().filter(Replacement::isPlaced).count();
+    }
+
+    /// {@return whether a member is the new worker of a move that is in progress}
+    public boolean isIncoming(int member) {
+        return !roster.open().isEmpty()
+                && !roster.hasJoined(member)
+                && roster.openAt(member)
+                        .filter(one -> one.isMove() && one.successor() == member)
+                        .isPresent();
+    }
+
+    public int groupOf(int member) {
+        return roster.rankOf(member) / workerRetries.orElseThrow().group();
+    }
+
+    /// {@return the open replacements of a member's group, by rank}
+    public List<Replacement> openInGroupOf(int member) {
+        int size = workerRetries.orElseThrow().group();
+        int group = groupOf(member);
+        return roster.open().stream()
+                .filter(one -> one.rank() / size == group)
+                .sorted(Comparator.comparingInt(Replacement::rank))
+                .toList();
+    }
+
+    /// {@return whether a worker that left a member's group may still run}
+    public boolean isStoppingInGroupOf(int member) {
+        return holding > size()
+                && workers.stream()
+                        .anyMatch(one ->
+                                one.left()
+                                        && !one.exited()
+                                        && groupOf(one.rank()) == groupOf(member));
+    }
+
+    /// {@return how many workers have left or joined since the start}
+    public int generation() {
+        return resizedAt == 0
+                ? 0
+                : left + (int) workers.stream().filter(one -> one.joinedAt != 0).count();
     }
 
     /// {@return how many workers the gang has}
@@ -131,7 +228,8 @@ public final class Attempt {
                 Optional.ofNullable(cause),
                 message,
                 savedMillis,
-                keptMillis);
+                keptMillis,
+                roster);
     }
 
     public List<Worker> workers() {

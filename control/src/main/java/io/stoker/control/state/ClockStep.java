@@ -55,6 +55,7 @@ public final class ClockStep {
 
     private static void shift(Attempt attempt, long millis) {
         attempt.placedAt += millis;
+        attempt.roster = attempt.roster.shifted(millis);
         attempt.startedAt = later(attempt.startedAt, millis);
         attempt.endedAt = later(attempt.endedAt, millis);
         attempt.resizedAt = later(attempt.resizedAt, millis);

@@ -13,6 +13,7 @@ import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeState;
 import io.stoker.model.PoolEvent;
 import io.stoker.model.PriceEvent;
+import io.stoker.model.ReplacementEvent;
 import io.stoker.model.SecretEvent;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.StateImage.KeyImage;
@@ -154,6 +155,9 @@ public final class Evolver {
                     ResizeEvolver.grown(state, at, live(job(state, e.jobId())), e);
             case Event.GangShrunk e ->
                     ResizeEvolver.shrunk(state, at, live(job(state, e.jobId())), e);
+            case ReplacementEvent e ->
+                    ResizeEvolver.changed(
+                            state, at, worker(state, e.jobId(), e.epoch(), 0).attempt, e);
             case Event.CheckpointReported e -> {
                 Worker worker = worker(state, e.jobId(), e.epoch(), e.rank());
                 CheckpointEvolver.reported(state, worker.job, worker.attempt, at, e);

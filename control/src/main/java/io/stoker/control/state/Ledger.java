@@ -111,7 +111,9 @@ final class Ledger {
                 long milli = worker.allocation.gpuMilli();
                 long run = milli * (worker.leftAt - ranFrom(worker));
                 long kept =
-                        survives(state, job, attempt.cause) ? run : saved(worker, worker.leftAt);
+                        survives(state, job, attempt.cause)
+                                ? worked(worker, worker.leftAt)
+                                : saved(worker, worker.leftAt);
                 job.account = job.account.plus(new GpuTime(run, 0, kept, run - kept, 0));
                 if (state.accountant != null && run > kept) {
                     // The worker's node may have been removed since it left.
@@ -151,15 +153,24 @@ final class Ledger {
         long kept =
                 worker.spare()
                         ? 0
-                        : survives(state, job, attempt.cause) ? run : saved(worker, endedAt);
+                        : survives(state, job, attempt.cause)
+                                ? worked(worker, endedAt)
+                                : saved(worker, endedAt);
         return new GpuTime(milli * (releasedAt - heldFrom), startup, kept, run - kept, draining);
     }
 
     /// {@return what it ran before the moment up to which the attempt's work is kept}
     private static long saved(Worker worker, long endedAt) {
         Attempt attempt = worker.attempt;
-        long until = Math.min(endedAt, attempt.startedAt + attempt.savedMillis);
-        return worker.allocation.gpuMilli() * Math.max(0, until - Math.min(ranFrom(worker), until));
+        return worked(worker, Math.min(endedAt, attempt.startedAt + attempt.savedMillis));
+    }
+
+    /// {@return what it ran until then, without the time that it joined or waited for a
+    /// replacement}
+    private static long worked(Worker worker, long until) {
+        long from = Math.min(ranFrom(worker), until);
+        return worker.allocation.gpuMilli()
+                * (until - from - worker.attempt.roster.idleMillis(worker.rank(), from, until));
     }
 
     /// {@return when the worker's work ended: with its attempt, or when it left its gang}

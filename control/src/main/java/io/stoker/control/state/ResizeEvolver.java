@@ -5,9 +5,13 @@ import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
+import io.stoker.model.ReplacementEvent;
+import io.stoker.model.Roster;
 import io.stoker.model.WorkerState;
 import io.stoker.scheduler.running.RunningJobs;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
 
 /// Applies events about the size of running gangs.
 final class ResizeEvolver {
@@ -21,6 +25,9 @@ final class ResizeEvolver {
                 e.jobId(),
                 e.epoch());
         Job job = attempt.workers.getFirst().job;
+        if (attempt.workerRetries().isPresent() && attempt.roster.open().isEmpty()) {
+            giveLowestFreeRanks(state, attempt, e.joining());
+        }
         for (Allocation joining : e.joining()) {
             Invariant.require(
                     joining.rank() == attempt.nextRank(),
@@ -35,6 +42,25 @@ final class ResizeEvolver {
         }
         attempt.resizedAt = at;
         state.scheduling.running().grown(e.epoch(), at, e.joining());
+    }
+
+    /// A replacement that was given up may have left a gap.
+    private static void giveLowestFreeRanks(
+            ClusterState state, Attempt attempt, List<Allocation> joining) {
+        var taken = new BitSet();
+        attempt.members().forEach(one -> taken.set(attempt.roster.rankOf(one.rank())));
+        int rank = -1;
+        for (Allocation place : joining) {
+            rank = taken.nextClearBit(rank + 1);
+            attempt.roster =
+                    attempt.roster.withJoiner(new Roster.Joiner(place.rank(), rank, -1, 0));
+        }
+        state.scheduling.running().roster(attempt.epoch, attempt.roster);
+    }
+
+    static void changed(ClusterState state, long at, Attempt attempt, ReplacementEvent e) {
+        attempt.roster = attempt.roster.with(e, at);
+        state.scheduling.running().roster(attempt.epoch, attempt.roster);
     }
 
     static void shrunk(ClusterState state, long at, Attempt attempt, Event.GangShrunk e) {
@@ -90,6 +116,9 @@ final class ResizeEvolver {
                     leaving,
                     attempt.image().workerMillis(resizedAt));
         }
+        if (attempt.workerRetries().isPresent()) {
+            running.roster(attempt.epoch, attempt.roster);
+        }
         if (attempt.live() && attempt.exited > 0) {
             running.finishing(attempt.epoch);
         }
@@ -100,12 +129,20 @@ final class ResizeEvolver {
     ///
     /// @param startMillis what the attempt spent on its restart
     static long savedAsWhole(Job job, Attempt attempt, long startMillis) {
+        long from = attempt.startedAt + startMillis;
+        long until = from + attempt.savedMillis;
         if (!job.spec.elastic().active() || attempt.savedMillis == 0) {
-            return attempt.savedMillis;
+            return attempt.savedMillis - attempt.roster.waitedMillis(from, until);
         }
         AttemptImage ran = attempt.image();
-        long from = attempt.startedAt + startMillis;
-        long done = ran.workerMillis(from + attempt.savedMillis) - ran.workerMillis(from);
+        long done = ran.workerMillis(until) - ran.workerMillis(from);
+        for (Worker worker : attempt.workers) {
+            done -=
+                    attempt.roster.idleMillis(
+                            worker.rank(),
+                            Math.max(from, worker.joinedAt),
+                            worker.left() ? Math.min(until, worker.leftAt) : until);
+        }
         return done / job.spec.workers();
     }
 }

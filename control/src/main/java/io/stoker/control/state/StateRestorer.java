@@ -202,6 +202,7 @@ public final class StateRestorer {
         attempt.message = image.message();
         attempt.savedMillis = image.savedMillis();
         attempt.keptMillis = image.keptMillis();
+        attempt.roster = image.roster();
         for (int rank = 0; rank < image.workers().size(); rank++) {
             Worker worker = attempt.at(rank);
             WorkerImage was = image.workers().get(rank);

@@ -49,6 +49,20 @@ public final class Worker {
         return leftAt != 0;
     }
 
+    /// {@return whether it has left, and its gang keeps its place for a successor}
+    public boolean kept() {
+        return left() && attempt.live() && attempt.roster.keeps(rank());
+    }
+
+    /// {@return whether it came after its gang's start}
+    public boolean late() {
+        return joinedAt != 0;
+    }
+
+    public long startedAt() {
+        return startedAt;
+    }
+
     WorkerImage image() {
         return new WorkerImage(
                 allocation,

@@ -143,7 +143,16 @@ public final class ElasticGrowth {
         if (step == 0 || one.target.fitting() < step || view.rules().refuses(run).isPresent()) {
             return false;
         }
-        List<Allocation> places = view.search(run, () -> place(one, step));
+        List<Allocation> places =
+                view.search(
+                        run,
+                        () ->
+                                place(
+                                        placer,
+                                        one.gang,
+                                        step,
+                                        one.gang.job().avoidNodes(),
+                                        one.target));
         for (Allocation place : places) {
             one.joining.add(place.withRank(one.gang.nextRank() + one.joining.size()));
         }
@@ -153,21 +162,24 @@ public final class ElasticGrowth {
         return !places.isEmpty();
     }
 
-    private List<Allocation> place(Growing one, int step) {
-        Shape.Key key =
-                Shape.Key.of(one.spec, one.gang.job().avoidNodes(), false).withoutSpares(step);
-        Allocation beside = one.gang.members().getFirst();
-        Optional<Level> required = one.spec.topology().required();
+    /// {@return places for more workers of a running gang, which stay taken; empty when there are
+    /// none}
+    public static List<Allocation> place(
+            Placer placer, RunningGang gang, int step, List<Integer> avoided, Target target) {
+        JobSpec spec = gang.job().spec();
+        Shape.Key key = Shape.Key.of(spec, avoided, false).withoutSpares(step);
+        Allocation beside = gang.members().getFirst();
+        Optional<Level> required = spec.topology().required();
         if (required.isPresent()) {
             return placer.placeBeside(beside, required.get(), key).workers();
         }
-        Optional<Level> preferred = one.spec.topology().preferred();
+        Optional<Level> preferred = spec.topology().preferred();
         if (preferred.isPresent()) {
             List<Allocation> near = placer.placeBeside(beside, preferred.get(), key).workers();
             if (!near.isEmpty()) {
                 return near;
             }
         }
-        return placer.place(one.gang.jobId(), key, one.target).workers();
+        return placer.place(gang.jobId(), key, target).workers();
     }
 }

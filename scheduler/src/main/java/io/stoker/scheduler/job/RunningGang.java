@@ -1,8 +1,10 @@
 package io.stoker.scheduler.job;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.Roster;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,6 +31,8 @@ public final class RunningGang {
     private int sparesEnd;
 
     private int heldSpares;
+
+    private Roster roster = Roster.NONE;
 
     /// Whether a member has ended: the gang is on its way out.
     boolean finishing;
@@ -156,18 +160,22 @@ public final class RunningGang {
 
     /// {@return what its members hold, in rank order, without those that leave}
     public List<Allocation> members() {
-        return leaving.isEmpty() && heldSpares == 0
+        return leaving.isEmpty() && heldSpares == 0 && roster.joiners().isEmpty()
                 ? held
                 : held.stream()
                         .filter(worker -> !leaving.contains(worker.rank()) && !spare(worker.rank()))
+                        .sorted(Comparator.comparingInt(worker -> roster.rankOf(worker.rank())))
                         .toList();
     }
 
-    /// {@return what those hold that were told to leave}
+    /// {@return what those hold that were told to leave, unless it is kept for their successors}
     public List<Allocation> leavers() {
         return leaving.isEmpty()
                 ? List.of()
-                : held.stream().filter(worker -> leaving.contains(worker.rank())).toList();
+                : held.stream()
+                        .filter(worker ->
+                                leaving.contains(worker.rank()) && !roster.keeps(worker.rank()))
+                        .toList();
     }
 
     /// These ranks were told to leave.
@@ -254,6 +262,15 @@ public final class RunningGang {
         this.resizedAt = at;
         this.nextRank = nextRank;
         this.doneWorkerMillis = doneWorkerMillis;
+    }
+
+    public void setRoster(Roster roster) {
+        this.roster = roster;
+    }
+
+    /// {@return whether one of its workers is being replaced}
+    public boolean replacing() {
+        return !roster.open().isEmpty();
     }
 
     public void setJob(PendingJob job) {

@@ -45,7 +45,7 @@ public final class ElasticGangs {
     /// Lists a gang where it belongs, if anywhere.
     void add(RunningGang gang) {
         JobSpec spec = gang.job().spec();
-        if (!spec.elastic().active() || !gang.live()) {
+        if (!spec.elastic().active() && gang.leaving().isEmpty() || !gang.live()) {
             return;
         }
         OfRealm own = of(spec.realm());
@@ -53,7 +53,10 @@ public final class ElasticGangs {
             own.shrinking.add(gang);
         }
         int size = gang.size();
-        if (gang.startedAt() == 0 || gang.finishing() || !spec.allowsSize(size)) {
+        if (gang.startedAt() == 0
+                || gang.finishing()
+                || gang.replacing()
+                || !spec.allowsSize(size)) {
             return;
         }
         pauses.add(new Pause(gang.mayResizeAt(), gang.epoch()));
@@ -71,7 +74,7 @@ public final class ElasticGangs {
     /// Takes a gang off all lists; to be called before it changes.
     void remove(RunningGang gang) {
         JobSpec spec = gang.job().spec();
-        if (spec.elastic().active()) {
+        if (spec.elastic().active() || !gang.leaving().isEmpty()) {
             OfRealm own = of(spec.realm());
             pauses.remove(new Pause(gang.mayResizeAt(), gang.epoch()));
             own.growable.remove(gang);

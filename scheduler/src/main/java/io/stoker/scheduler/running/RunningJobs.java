@@ -3,6 +3,7 @@ package io.stoker.scheduler.running;
 import io.stoker.model.Allocation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Realm;
+import io.stoker.model.Roster;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.job.ChangeLog;
 import io.stoker.scheduler.job.Endings;
@@ -232,6 +233,11 @@ public final class RunningJobs {
                     gang.sparesEndAt(sparesEnd);
                     gang.setNextRank(nextRank);
                 });
+    }
+
+    /// Its replacements or ranks changed.
+    public void roster(long epoch, Roster roster) {
+        change(epoch, gang -> gang.setRoster(roster));
     }
 
     /// One of its members ended: its size does not change any more.

@@ -1,0 +1,143 @@
+package io.stoker.control.replace;
+
+import io.stoker.control.decide.ReplacementDecisions;
+import io.stoker.control.state.Attempt;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Worker;
+import io.stoker.model.Allocation;
+import io.stoker.model.Command;
+import io.stoker.model.JobSpec;
+import io.stoker.model.RecoveryCommand.ReplaceWorkers;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.elastic.ElasticGrowth;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.placement.ClaimedPlaces;
+import io.stoker.scheduler.placement.Placer;
+import io.stoker.scheduler.rule.Exclusions;
+import io.stoker.scheduler.rule.RuleView;
+import io.stoker.scheduler.rule.Run;
+import io.stoker.scheduler.state.SchedulerState;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// Finds places for the successors of groups, in one transaction of the free index.
+final class SuccessorPlanner {
+
+    private final ClusterState state;
+    private final long now;
+    private final FreeIndex free;
+    private final int mark;
+    private final RuleView view;
+    private final Placer placer;
+    private final ClaimedPlaces claimed;
+    private final Set<Worker> reused = new LinkedHashSet<>();
+    private final List<Command> commands = new ArrayList<>();
+
+    SuccessorPlanner(ClusterState state, long now) {
+        SchedulerState scheduling = state.scheduling();
+        this.state = state;
+        this.now = now;
+        this.free = state.free();
+        this.mark = free.mark();
+        this.view =
+                new RuleView(
+                        scheduling.rules(state.policy(), now).counting(scheduling.claims()), free);
+        this.placer = Placer.of(scheduling, state.policy());
+        this.claimed = new ClaimedPlaces(scheduling);
+        scheduling
+                .claims()
+                .all()
+                .forEach(claim -> claimed.keep(claim.workers(), claim.job().spec().topology()));
+        claimed.reservePower();
+    }
+
+    /// {@return what was planned} Ends the transaction.
+    List<Command> finish() {
+        claimed.releasePower();
+        free.rollback(mark);
+        return commands;
+    }
+
+    /// {@return false when a search for this gang is sure to fail} Reads none of its running
+    /// workers.
+    boolean mayFit(Attempt attempt) {
+        JobSpec spec = attempt.job().spec();
+        return attempt.holding() > attempt.size()
+                || free.target(spec.realm(), spec.worker().gpus()).fitting() > 0;
+    }
+
+    /// Plans the successors of one group.
+    ///
+    /// @param avoided nodes that no successor may use
+    /// @return whether there is room
+    boolean place(
+            Attempt attempt, List<Integer> members, List<Integer> avoided, String moveReason) {
+        JobSpec spec = attempt.job().spec();
+        Run run = ReplacementDecisions.growth(state, attempt, members.size(), now);
+        Exclusions excluded = view.rules().exclusions(run);
+        var released = new TreeSet<>(ReplacementDecisions.kept(attempt, members));
+        List<Allocation> held =
+                Stream.concat(released.stream().map(attempt::at), attempt.spares().stream())
+                        .filter(one -> one.holding() && !reused.contains(one))
+                        .map(Worker::allocation)
+                        .filter(one ->
+                                free.takesWork(one)
+                                        && !avoided.contains(one.nodeId())
+                                        && excluded.reason(spec, List.of(one)).isEmpty())
+                        .limit(members.size())
+                        .toList();
+        // Places from different sources may not form a segment.
+        boolean usable =
+                spec.topology().segmentWorkers() == 0
+                        || held.stream().map(Allocation::rank).toList().equals(members);
+        var places = new ArrayList<>(usable ? held : List.<Allocation>of());
+        places.forEach(one -> released.add(one.rank()));
+        int missing = members.size() - places.size();
+        if (missing > 0) {
+            int before = free.mark();
+            take(attempt, released, places);
+            RunningGang gang = state.scheduling().running().find(attempt.epoch()).orElseThrow();
+            // A new place must not look like a held one.
+            view.search(
+                            excluded,
+                            () ->
+                                    ElasticGrowth.place(
+                                            placer,
+                                            gang,
+                                            missing,
+                                            avoided,
+                                            free.target(spec.realm(), spec.worker().gpus())))
+                    .forEach(one -> places.add(one.withRank(attempt.nextRank())));
+            free.rollback(before);
+        }
+        var command =
+                new ReplaceWorkers(
+                        now,
+                        attempt.job().id(),
+                        attempt.epoch(),
+                        members,
+                        places,
+                        List.copyOf(released),
+                        moveReason);
+        if (places.stream().anyMatch(one -> avoided.contains(one.nodeId()))
+                || ReplacementDecisions.refusal(state, view.rules(), attempt, command)
+                        .isPresent()) {
+            return false;
+        }
+        take(attempt, released, places);
+        released.forEach(member -> reused.add(attempt.at(member)));
+        if (places.size() > released.size()) {
+            view.rules().count(run.withPlaces(places.size() - released.size()));
+        }
+        return commands.add(command);
+    }
+
+    private void take(Attempt attempt, Set<Integer> released, List<Allocation> places) {
+        released.forEach(member -> free.vacate(attempt.at(member).allocation()));
+        places.forEach(free::occupy);
+    }
+}

@@ -1,0 +1,167 @@
+package io.stoker.control.replace;
+
+import io.stoker.control.decide.ReplacementDecisions;
+import io.stoker.control.decide.WorkerLoss;
+import io.stoker.control.loop.Actions;
+import io.stoker.control.state.Attempt;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Node;
+import io.stoker.control.state.Worker;
+import io.stoker.model.Roster;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// The healthy workers that should leave their nodes. Soft state: a new leader finds them again.
+public final class WorkerMoves {
+
+    private static final long FIRST_BACKOFF_MILLIS = 60_000;
+    private static final int MAX_DOUBLINGS = 6;
+
+    public enum Why {
+        DRAINED("is drained"),
+        AT_RISK("may fail"),
+        SLOW("makes it a straggler");
+
+        private final String text;
+
+        Why(String text) {
+            this.text = text;
+        }
+    }
+
+    private static final class Move {
+        Why why = Why.SLOW;
+        int failures;
+        long notBefore;
+    }
+
+    private final Map<Worker, Move> moves = new LinkedHashMap<>();
+    private long dueAt = Long.MAX_VALUE;
+
+    void clear() {
+        moves.clear();
+    }
+
+    boolean isEmpty() {
+        return moves.isEmpty();
+    }
+
+    /// {@return when a move should be planned although nothing else happens}
+    long dueAt() {
+        return dueAt;
+    }
+
+    void dueAt(long at) {
+        dueAt = at;
+    }
+
+    /// Asks for a worker to be moved as soon as there is room.
+    ///
+    /// @return whether its gang can move workers
+    public boolean request(long now, Worker worker, Why why, Actions actions) {
+        Attempt attempt = worker.attempt();
+        if (attempt.workerRetries().isEmpty()
+                || !attempt.live()
+                || worker.left()
+                || worker.spare()) {
+            return false;
+        }
+        Move move = moves.computeIfAbsent(worker, _ -> new Move());
+        move.why = Collections.min(List.of(move.why, why));
+        dueAt = now;
+        actions.wakeAt(now);
+        return attempt.roster().reportsJoins()
+                || attempt.size() > attempt.workerRetries().get().group();
+    }
+
+    /// A rank that is slow again after a move is slow by its own work.
+    void straggles(long now, Worker worker, Actions actions) {
+        Roster roster = worker.attempt().roster();
+        int rank = roster.rankOf(worker.rank());
+        if (roster.closed().stream()
+                .noneMatch(one ->
+                        one.isMove()
+                                && one.rank() == rank
+                                && one.reason().endsWith(Why.SLOW.text))) {
+            request(now, worker, Why.SLOW, actions);
+        }
+    }
+
+    void failed(long now, Worker worker) {
+        if (moves.get(worker) instanceof Move move) {
+            move.notBefore =
+                    now + (FIRST_BACKOFF_MILLIS << Math.min(move.failures++, MAX_DOUBLINGS));
+        }
+    }
+
+    void plan(long now, ClusterState state, SuccessorPlanner planner) {
+        moves.entrySet().removeIf(one -> !isWanted(one.getKey(), one.getValue().why, state));
+        var planned = new LinkedHashSet<Worker>();
+        moves.forEach((worker, move) -> {
+            Attempt attempt = worker.attempt();
+            List<Integer> group =
+                    planned.contains(worker) || !planner.mayFit(attempt)
+                            ? List.of()
+                            : ReplacementDecisions.replaceable(attempt, worker.rank(), true);
+            long at =
+                    group.isEmpty()
+                            ? Long.MAX_VALUE
+                            : Math.max(move.notBefore, safeAt(attempt, group, planned));
+            if (at > now) {
+                dueAt = Math.min(dueAt, at);
+            } else if (place(worker, move.why, group, state, planner)) {
+                group.forEach(member -> planned.add(attempt.at(member)));
+            }
+        });
+    }
+
+    private static boolean isWanted(Worker worker, Why why, ClusterState state) {
+        return worker.attempt().live()
+                && !worker.left()
+                && state.node(worker.allocation().nodeId()) instanceof Node node
+                && switch (why) {
+                    case DRAINED -> node.drained();
+                    case AT_RISK -> state.free().risky().contains(node.id());
+                    case SLOW -> true;
+                };
+    }
+
+    /// {@return from when on the program's state survives the move of a group}
+    private static long safeAt(Attempt attempt, List<Integer> group, Set<Worker> planned) {
+        Roster roster = attempt.roster();
+        return roster.reportsJoins()
+                ? 0
+                : attempt.members().stream()
+                        .filter(one ->
+                                !group.contains(one.rank())
+                                        && !planned.contains(one)
+                                        && roster.openAt(one.rank()).isEmpty())
+                        .mapToLong(one -> roster.entry(one.rank()).readyAt())
+                        .map(readyAt ->
+                                readyAt == 0 ? 0 : readyAt + WorkerLoss.STATE_TRANSFER_MILLIS)
+                        .min()
+                        .orElse(Long.MAX_VALUE);
+    }
+
+    private static boolean place(
+            Worker worker,
+            Why why,
+            List<Integer> group,
+            ClusterState state,
+            SuccessorPlanner planner) {
+        Node node = Objects.requireNonNull(state.node(worker.allocation().nodeId()));
+        String reason = "node %s %s".formatted(node.spec().name(), why.text);
+        var avoided = new TreeSet<>(state.free().risky());
+        avoided.add(node.id());
+        return planner.place(worker.attempt(), group, List.copyOf(avoided), reason)
+                || why == Why.DRAINED
+                        && avoided.size() > 1
+                        && planner.place(worker.attempt(), group, List.of(), reason);
+    }
+}
