@@ -39,6 +39,11 @@ final class Checkpoints {
         return whole;
     }
 
+    /// The checkpoint that is being written, if any, will not be whole.
+    void abandon(long jobId) {
+        writing.remove(jobId);
+    }
+
     /// {@return run time that this attempt need not repeat, ms}
     long keptMillis(long jobId, long epoch) {
         if (byJob.isEmpty()) {

@@ -12,7 +12,7 @@ import java.util.List;
 /// Worked example: a gang states 60 s and takes 1.5 times as long where it stands. After 30 s it
 /// has done 20 s of its work; a neighbour that leaves makes it as fast as stated, and it ends 40 s
 /// later.
-final class PacedWork extends SharedWork {
+sealed class PacedWork extends SharedWork permits ReplacingWork {
 
     /// Work that is shorter than this is done: what rounding leaves over.
     private static final double DUST_MILLIS = 1e-3;
@@ -48,8 +48,8 @@ final class PacedWork extends SharedWork {
     private final int wantedWorkers;
     private final boolean elastic;
     private final double total;
-    private final long keptMillis;
-    private final long startMillis;
+    final long keptMillis;
+    final long startMillis;
     private final List<SimulatedWorker> running = new ArrayList<>();
     private int slowOnes;
     private boolean begun;
@@ -59,6 +59,16 @@ final class PacedWork extends SharedWork {
 
     /// Until when it stops for a checkpoint that it was asked for, epoch ms.
     private long pausedUntil;
+
+    /// Until when it stops because a member has left, epoch ms.
+    long stalledUntil;
+
+    /// Where its time went, in milliseconds of a gang with the wanted workers.
+    double spentWorking;
+
+    double spentRestarting;
+    double spentSaving;
+    double spentSlowed;
 
     /// Left of the work, and how much of it a millisecond does.
     private double left;
@@ -122,7 +132,7 @@ final class PacedWork extends SharedWork {
     }
 
     @Override
-    void nodeLost() {
+    void nodeLost(long now) {
         savedIsLost |= pace.onNodes();
     }
 
@@ -140,7 +150,7 @@ final class PacedWork extends SharedWork {
         settle(now);
         running.add(worker);
         slowOnes += slow ? 1 : 0;
-        if (begun && left == 0 && startLeft == 0) {
+        if (begun && isDone()) {
             moved.ends(worker, now);
         }
         // Those that join a running gang count once the last of them is there.
@@ -194,28 +204,63 @@ final class PacedWork extends SharedWork {
         move(now, moved);
     }
 
-    private void settle(long now) {
+    /// The gang makes no progress until [#proceed]; it must be settled.
+    void halt(Moved moved) {
         if (begun) {
-            double passed = Math.max(0, now - Math.max(since, pausedUntil));
+            begun = false;
+            running.forEach(worker -> moved.ends(worker, RunTimes.FOREVER));
+        }
+    }
+
+    void proceed(int slowWorkers, long now, Moved moved) {
+        begun = true;
+        slowOnes = slowWorkers;
+        move(now, moved);
+    }
+
+    boolean isDone() {
+        return left == 0 && startLeft == 0;
+    }
+
+    boolean savesOnNodes() {
+        return pace.onNodes();
+    }
+
+    /// {@return the workers that compute, of those that it wants}
+    double share() {
+        return elastic ? (double) running.size() / wantedWorkers : 1;
+    }
+
+    void settle(long now) {
+        if (begun && !isDone()) {
+            long from = Math.max(since, stalledUntil);
+            double passed = Math.max(0, now - Math.max(from, pausedUntil));
             double starting = Math.min(startLeft, passed);
+            double computing = rate == 0 ? 0 : Math.min(passed - starting, left / rate);
+            double saving = computing * pace.savingRatio() * rate;
+            double share = share();
+            spentRestarting += share * starting;
+            spentSaving += share * (saving + Math.max(0, now - from) - passed);
+            spentSlowed += share * computing * slowedRatio;
+            spentWorking += share * (computing * (1 - slowedRatio) - saving);
             startLeft -= starting;
             left = Math.max(0, left - rate * (passed - starting));
             left = left < DUST_MILLIS ? 0 : left;
         }
-        since = now;
+        since = Math.max(since, now);
     }
 
     private void move(long now, Moved moved) {
-        if (!begun || running.isEmpty() || left == 0 && startLeft == 0) {
+        if (!begun || running.isEmpty() || isDone()) {
             return;
         }
-        double share = elastic ? (double) running.size() / wantedWorkers : 1;
+        double share = share();
         pace = world.pace(this, now);
         double slowdown = pace.slowdown() * (slowOnes > 0 ? 2 : 1);
         rate = 1 / (slowdown / share + pace.savingRatio());
         slowedRatio = Math.max(0, slowdown - 1) / share * rate;
         long at =
-                Math.max(now, pausedUntil)
+                Math.max(now, Math.max(pausedUntil, stalledUntil))
                         + (long) Math.ceil(startLeft + left / rate - DUST_MILLIS);
         running.forEach(worker -> moved.ends(worker, at));
     }

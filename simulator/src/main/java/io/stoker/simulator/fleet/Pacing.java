@@ -43,7 +43,18 @@ final class Pacing implements PacedWork.World {
     }
 
     /// {@return what the gang of this worker has to do}
-    PacedWork work(SimulatedWorker worker, Order.StartWorker order) {
+    SharedWork work(SimulatedWorker worker, Order.StartWorker order) {
+        if (!order.gang().membership().peers().isEmpty()) {
+            return new ReplacingWork(
+                    worker,
+                    order.spec().workers(),
+                    physics.replacement().stallMillis(),
+                    nodes,
+                    this);
+        }
+        if (!active) {
+            return new ElasticWork(worker.runMillis, order.spec().workers());
+        }
         long startMillis = worker.checkpoint.startMillis(worker.keptMillis);
         PacedWork work =
                 new PacedWork(
@@ -87,6 +98,9 @@ final class Pacing implements PacedWork.World {
 
     @Override
     public PacedWork.Pace pace(PacedWork work, long now) {
+        if (!active) {
+            return new PacedWork.Pace(1, 0, 0, false);
+        }
         List<SimulatedWorker> running = work.running();
         Spread here = sites.of(running);
         double slowdown =

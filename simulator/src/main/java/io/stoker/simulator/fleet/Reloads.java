@@ -1,5 +1,6 @@
 package io.stoker.simulator.fleet;
 
+import io.stoker.model.Membership;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Order;
 import io.stoker.simulator.physics.Reload;
@@ -35,6 +36,13 @@ final class Reloads {
             byJob.put(order.jobId(), gang);
         }
         int rank = order.allocation().rank();
+        Membership membership = order.gang().membership();
+        if (gang.epoch() == order.epoch()
+                && membership.generation() > 0
+                && !membership.peers().isEmpty()) {
+            gang.members().put(order.gang().rankOf(rank), node);
+            return 0;
+        }
         if (gang.epoch() != order.epoch()
                 || gang.members().put(rank, node) != null
                 || !resumes

@@ -32,7 +32,7 @@ abstract sealed class SharedWork permits ElasticWork, PacedWork {
     }
 
     /// A node of the gang went down.
-    void nodeLost() {}
+    void nodeLost(long now) {}
 
     /// A worker begins to run.
     abstract void runs(SimulatedWorker worker, boolean slow, long now, Moved moved);

@@ -216,7 +216,11 @@ public final class SimulatedFleet implements Fleet {
         int owner = TimerCode.owner(code);
         int generation = TimerCode.generation(code);
         switch (TimerCode.kind(code)) {
-            case TimerCode.STARTED, TimerCode.EXITED, TimerCode.STOPPED, TimerCode.SAVED ->
+            case TimerCode.STARTED,
+                    TimerCode.EXITED,
+                    TimerCode.STOPPED,
+                    TimerCode.SAVED,
+                    TimerCode.LOADED ->
                     workers.due(TimerCode.kind(code), owner, generation);
             case TimerCode.BEAT -> beat(owner, generation);
             case TimerCode.REGISTER -> register(owner, generation);
@@ -266,7 +270,7 @@ public final class SimulatedFleet implements Fleet {
                     Order.QueryWitness _,
                     Order.PullImage _ -> {} // For real agents only.
             case Order.SetStopTime _ -> {} // Only the leader enforces limits here.
-            case Order.TellGang _ -> {} // Its workers share their work anyway.
+            case Order.TellGang tell -> workers.tell(tell);
             case Order.AskToSave ask -> workers.save(node, ask);
         }
     }
@@ -496,6 +500,7 @@ public final class SimulatedFleet implements Fleet {
             SimulatedNode node = nodes.get(index);
             if (node.up && !node.reachable) {
                 node.reachable = true;
+                workers.reachabilityChanged(node);
                 nodesAway--;
                 register(index, node.life & TimerCode.GENERATION_MASK);
             }
@@ -541,6 +546,7 @@ public final class SimulatedFleet implements Fleet {
         node.reachable = false;
         node.registered = false;
         node.silence++;
+        workers.reachabilityChanged(node);
         if (node.spec.leaseMillis() > 0) {
             timers.callAt(
                     timers.now() + node.spec.leaseMillis(),

@@ -14,6 +14,10 @@ final class SimulatedWorker {
     boolean live;
     boolean started;
     boolean stopping;
+
+    /// False until it has joined a gang that replaces workers, and after it has left one.
+    boolean hasState;
+
     int node;
     long jobId;
     long epoch;
@@ -50,6 +54,7 @@ final class SimulatedWorker {
         live = true;
         started = false;
         stopping = false;
+        hasState = true;
         node = onNode;
         jobId = order.jobId();
         epoch = order.epoch();

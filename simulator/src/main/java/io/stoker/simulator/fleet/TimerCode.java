@@ -16,6 +16,7 @@ final class TimerCode {
     static final int FAIL_GROUP = 9;
     static final int MAINTAIN = 10;
     static final int SAVED = 11;
+    static final int LOADED = 12;
 
     static final int GENERATION_MASK = 0xFF_FFFF;
 

@@ -2,9 +2,9 @@ package io.stoker.simulator.fleet;
 
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
-import io.stoker.model.CheckpointReport;
 import io.stoker.model.Command;
 import io.stoker.model.JobImage;
+import io.stoker.model.Membership;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Order;
 import io.stoker.model.RunningWorker;
@@ -12,6 +12,10 @@ import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
 import io.stoker.scheduler.job.Endings;
+import io.stoker.simulator.fleet.WorkerReports.Ended;
+import io.stoker.simulator.fleet.WorkerReports.Joined;
+import io.stoker.simulator.fleet.WorkerReports.Saved;
+import io.stoker.simulator.fleet.WorkerReports.Started;
 import io.stoker.simulator.physics.AttemptCost;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -94,7 +98,7 @@ final class Workforce {
     void forgetAll(SimulatedNode node) {
         while (node.workerCount() > 0) {
             SimulatedWorker worker = pool.at(node.workerSlot(0));
-            worker.work.ifPresent(SharedWork::nodeLost);
+            worker.work.ifPresent(work -> work.nodeLost(timers.now()));
             left(node, worker, false);
             forget(node, worker);
         }
@@ -133,6 +137,10 @@ final class Workforce {
         }
         if (worker.runMillis == RunTimes.FOREVER) {
             checkpoints.forget(worker.jobId);
+            return;
+        }
+        if (!worker.hasState) {
+            checkpoints.abandon(worker.jobId);
             return;
         }
         long ran = 0;
@@ -186,19 +194,25 @@ final class Workforce {
     }
 
     private void saved(SimulatedNode node, SimulatedWorker worker) {
-        if (!worker.stopping) {
-            checkpoints
-                    .finish(worker.jobId)
-                    .ifPresent(whole ->
-                            say(
-                                    node,
-                                    new Saved(
-                                            worker.jobId,
-                                            worker.epoch,
-                                            worker.rank,
-                                            whole.begunAt(),
-                                            timers.now() - whole.begunAt())));
+        if (worker.stopping) {
+            return;
         }
+        checkpoints
+                .finish(worker.jobId)
+                .ifPresent(whole -> {
+                    if (worker.work.orElse(null) instanceof ReplacingWork gang) {
+                        gang.saved(whole.workMillis());
+                    }
+                    long took = timers.now() - whole.begunAt();
+                    say(
+                            node,
+                            new Saved(
+                                    worker.jobId,
+                                    worker.epoch,
+                                    worker.rank,
+                                    whole.begunAt(),
+                                    took));
+                });
     }
 
     /// Workers on a slow GPU need twice the time for what is left of their run (assumed).
@@ -226,9 +240,7 @@ final class Workforce {
                 continue;
             }
             long left = Math.max(0, worker.endsAt - timers.now());
-            worker.endsAt = timers.now() + (slow ? left * 2 : left / 2);
-            timers.callAt(
-                    worker.endsAt, TimerCode.of(TimerCode.EXITED, worker.generation, worker.slot));
+            endsAt(worker, timers.now() + (slow ? left * 2 : left / 2));
         }
     }
 
@@ -261,16 +273,16 @@ final class Workforce {
                 checkpoints.keptMillis(order.jobId(), order.epoch()));
         node.add(worker.slot, worker.epoch);
         liveWorkers++;
-        boolean together = pacing.active() || order.spec().elastic().active();
+        Membership membership = order.gang().membership();
+        boolean together =
+                pacing.active() || order.spec().elastic().active() || !membership.peers().isEmpty();
         if (together && worker.runMillis != RunTimes.FOREVER) {
             SharedWork work =
-                    shared.computeIfAbsent(
-                            order.epoch(),
-                            _ ->
-                                    pacing.active()
-                                            ? pacing.work(worker, order)
-                                            : new ElasticWork(
-                                                    worker.runMillis, order.spec().workers()));
+                    shared.computeIfAbsent(order.epoch(), _ -> pacing.work(worker, order));
+            if (work instanceof ReplacingWork gang) {
+                worker.hasState = membership.generation() == 0;
+                gang.follow(membership, timers.now(), this::endsAt);
+            }
             work.live++;
             worker.work = Optional.of(work);
         }
@@ -281,12 +293,27 @@ final class Workforce {
         return worker;
     }
 
+    void tell(Order.TellGang order) {
+        if (shared.get(order.epoch()) instanceof ReplacingWork gang) {
+            gang.follow(order.gang().membership(), timers.now(), this::endsAt);
+        }
+    }
+
+    void reachabilityChanged(SimulatedNode node) {
+        for (int i = 0; i < node.workerCount(); i++) {
+            if (shared.get(node.workerEpoch(i)) instanceof ReplacingWork gang) {
+                gang.lookAgain(timers.now(), this::endsAt);
+            }
+        }
+    }
+
     /// Takes over the workers of a gang that run already.
     ///
     /// @param place where in the fleet a node is, by its number in the cluster; below 0 for a node
     ///   that is not in it
     void takeOver(JobImage job, AttemptImage attempt, IntUnaryOperator place) {
         List<SimulatedWorker> running = new ArrayList<>();
+        Membership membership = ReplacingWork.membershipOf(job.spec(), attempt);
         for (WorkerImage image : attempt.workers()) {
             int index = place.applyAsInt(image.allocation().nodeId());
             if (image.state() == WorkerState.RUNNING && index >= 0) {
@@ -298,7 +325,7 @@ final class Workforce {
                                 attempt.epoch(),
                                 image.allocation(),
                                 job.spec(),
-                                new Order.Gang(List.of(), "", 0));
+                                new Order.Gang(List.of(), "", 0, List.of(), membership));
                 SimulatedWorker worker = admit(index, nodes.get(index), order);
                 worker.started = true;
                 worker.endsAt = image.startedAt();
@@ -307,15 +334,20 @@ final class Workforce {
         }
         long now = timers.now();
         if (!running.isEmpty()) {
-            long workerMillis = attempt.workerMillis(now);
+            long workerMillis = attempt.workerMillis(now) - ReplacingWork.idleMillis(attempt, now);
             running.getFirst().work.ifPresent(work -> work.takeOver(workerMillis));
         }
         for (SimulatedWorker worker : running) {
-            if (worker.work.isPresent()) {
+            if (worker.work.isPresent() && !attempt.roster().hasJoined(worker.rank)) {
+                load(worker);
+            } else if (worker.work.isPresent()) {
                 worker.work.get().runs(worker, false, now, this::endsAt);
             } else if (worker.runMillis != RunTimes.FOREVER) {
                 endsAt(worker, Math.max(now, worker.endsAt + worker.runMillis));
             }
+        }
+        if (attempt.startedAt() != 0 && shared.get(attempt.epoch()) instanceof ReplacingWork gang) {
+            gang.form(now, this::endsAt);
         }
     }
 
@@ -337,7 +369,8 @@ final class Workforce {
             return;
         }
         left(node, worker, order.cause().withNotice());
-        if (order.cause() == Cause.RESIZED) {
+        if (order.cause() == Cause.RESIZED
+                && !(worker.work.orElse(null) instanceof ReplacingWork)) {
             reloads.ifPresent(all -> all.left(order.jobId(), order.epoch(), order.rank()));
         }
         if (worker.started) {
@@ -363,6 +396,7 @@ final class Workforce {
             case TimerCode.STARTED -> started(node, worker);
             case TimerCode.EXITED -> exited(node, worker);
             case TimerCode.SAVED -> saved(node, worker);
+            case TimerCode.LOADED -> loaded(node, worker);
             default -> end(node, worker, worker.exit);
         }
     }
@@ -378,15 +412,45 @@ final class Workforce {
         worker.started = true;
         say(node, new Started(worker.jobId, worker.epoch, worker.rank));
         boolean slow = isSlow(node, worker);
-        if (worker.work.isPresent()) {
-            worker.work.get().runs(worker, slow, timers.now(), this::endsAt);
+        if (!worker.hasState) {
+            load(worker);
+        } else if (worker.work.isPresent()) {
+            run(node, worker, worker.work.get());
         } else if (worker.runMillis != RunTimes.FOREVER) {
-            worker.endsAt = timers.now() + (slow ? worker.runMillis * 2 : worker.runMillis);
-            timers.callAt(
-                    worker.endsAt, TimerCode.of(TimerCode.EXITED, worker.generation, worker.slot));
+            endsAt(worker, timers.now() + (slow ? worker.runMillis * 2 : worker.runMillis));
         }
         if (pacing.neighboursMatter()) {
             pacing.neighbourChanged(node, worker, timers.now(), this::endsAt);
+        }
+    }
+
+    private void load(SimulatedWorker worker) {
+        worker.hasState = false;
+        long millis =
+                model.physics()
+                        .replacement()
+                        .loadMillis()
+                        .orElse(worker.checkpoint.restartMillis());
+        timers.callAt(
+                timers.now() + millis,
+                TimerCode.of(TimerCode.LOADED, worker.generation, worker.slot));
+    }
+
+    private void loaded(SimulatedNode node, SimulatedWorker worker) {
+        if (!worker.stopping && worker.work.orElse(null) instanceof ReplacingWork gang) {
+            if (gang.canBeJoined()) {
+                run(node, worker, gang);
+            } else {
+                end(node, worker, new WorkerExit(1, Cause.NODE, "no peer has the training state"));
+            }
+        }
+    }
+
+    /// Of a gang's first members only the last reports its join, which makes reported joins count.
+    private void run(SimulatedNode node, SimulatedWorker worker, SharedWork work) {
+        work.runs(worker, isSlow(node, worker), timers.now(), this::endsAt);
+        if (work instanceof ReplacingWork gang && gang.isFormed()) {
+            say(node, new Joined(worker.jobId, worker.epoch, worker.rank));
         }
     }
 
@@ -396,7 +460,9 @@ final class Workforce {
 
     private void endsAt(SimulatedWorker worker, long at) {
         worker.endsAt = at;
-        timers.callAt(at, TimerCode.of(TimerCode.EXITED, worker.generation, worker.slot));
+        if (at != RunTimes.FOREVER) {
+            timers.callAt(at, TimerCode.of(TimerCode.EXITED, worker.generation, worker.slot));
+        }
     }
 
     private void exited(SimulatedNode node, SimulatedWorker worker) {
@@ -405,8 +471,7 @@ final class Workforce {
         }
         if (timers.now() < worker.endsAt) {
             // A slow-down moved the end, or a wall clock fired a little early.
-            timers.callAt(
-                    worker.endsAt, TimerCode.of(TimerCode.EXITED, worker.generation, worker.slot));
+            endsAt(worker, worker.endsAt);
             return;
         }
         if (worker.exit.cause() == Cause.SUCCESS) {
@@ -454,33 +519,6 @@ final class Workforce {
             pacing.neighbourChanged(node, worker, timers.now(), this::endsAt);
         }
         pool.give(worker);
-    }
-
-    /// A worker runs.
-    private record Started(long jobId, long epoch, int rank) implements LongFunction<Command> {
-        @Override
-        public Command apply(long at) {
-            return new Command.ReportWorkerStarted(at, jobId, epoch, rank);
-        }
-    }
-
-    /// A gang saved on request. The time at which it began tells its reports apart.
-    private record Saved(long jobId, long epoch, int rank, long begunAt, long tookMillis)
-            implements LongFunction<Command> {
-        @Override
-        public Command apply(long at) {
-            return new Command.ReportCheckpoint(
-                    at, jobId, epoch, rank, begunAt, CheckpointReport.saved(-1, "", 0, tookMillis));
-        }
-    }
-
-    /// A worker ended.
-    private record Ended(long jobId, long epoch, int rank, WorkerExit exit)
-            implements LongFunction<Command> {
-        @Override
-        public Command apply(long at) {
-            return new Command.ReportWorkerExited(at, jobId, epoch, rank, exit);
-        }
     }
 
     /// Says something, now or when the node is heard again.

@@ -1,5 +1,7 @@
 package io.stoker.simulator.physics;
 
+import java.util.Optional;
+
 /// What an attempt began with, and what its time went into beside its work.
 ///
 /// @param keptMillis the part of the job's run time that its checkpoints held, -1 when nobody knows
@@ -9,16 +11,36 @@ package io.stoker.simulator.physics;
 ///   sound and cool GPUs, without neighbours
 /// @param pullMillis longest time for which one of its nodes pulled an image
 /// @param meetMillis until its members had found each other
+/// @param meter of an attempt that replaces workers, in place of the ratios
 public record AttemptCost(
         long keptMillis,
         double workRatio,
         double savingRatio,
         double slowedRatio,
         long pullMillis,
-        long meetMillis) {
+        long meetMillis,
+        Optional<WorkMeter> meter) {
 
     /// Nothing but its work, as fast as stated.
     public static final AttemptCost NONE = new AttemptCost(-1, 1, 0, 0, 0, 0);
+
+    /// An attempt whose ratios hold for its whole run.
+    public AttemptCost(
+            long keptMillis,
+            double workRatio,
+            double savingRatio,
+            double slowedRatio,
+            long pullMillis,
+            long meetMillis) {
+        this(
+                keptMillis,
+                workRatio,
+                savingRatio,
+                slowedRatio,
+                pullMillis,
+                meetMillis,
+                Optional.empty());
+    }
 
     /// {@return the part of its run that is no use}
     public double wastedRatio() {

@@ -12,6 +12,7 @@ import java.util.Optional;
 /// @param carbon what their energy emits
 /// @param late nodes that join later
 /// @param reload what fetching a checkpoint costs a rank that moves
+/// @param replacement what replacing a worker costs
 public record Physics(
         Optional<GangSpeed> speed,
         Optional<SaveCost> saving,
@@ -19,7 +20,8 @@ public record Physics(
         StartUp startUp,
         Optional<CarbonIntensity> carbon,
         LateNodes late,
-        Optional<Reload> reload) {
+        Optional<Reload> reload,
+        ReplacementTimes replacement) {
 
     /// None of them.
     public static final Physics NONE =
@@ -42,32 +44,53 @@ public record Physics(
         this(speed, saving, heat, startUp, carbon, late, Optional.empty());
     }
 
+    /// Replacements take the default times.
+    public Physics(
+            Optional<GangSpeed> speed,
+            Optional<SaveCost> saving,
+            Optional<Heat> heat,
+            StartUp startUp,
+            Optional<CarbonIntensity> carbon,
+            LateNodes late,
+            Optional<Reload> reload) {
+        this(speed, saving, heat, startUp, carbon, late, reload, ReplacementTimes.DEFAULT);
+    }
+
+    public Physics withReplacement(ReplacementTimes value) {
+        return new Physics(speed, saving, heat, startUp, carbon, late, reload, value);
+    }
+
     public Physics withReload(Reload value) {
-        return new Physics(speed, saving, heat, startUp, carbon, late, Optional.of(value));
+        return new Physics(
+                speed, saving, heat, startUp, carbon, late, Optional.of(value), replacement);
     }
 
     public Physics withSpeed(GangSpeed value) {
-        return new Physics(Optional.of(value), saving, heat, startUp, carbon, late, reload);
+        return new Physics(
+                Optional.of(value), saving, heat, startUp, carbon, late, reload, replacement);
     }
 
     public Physics withSaving(SaveCost value) {
-        return new Physics(speed, Optional.of(value), heat, startUp, carbon, late, reload);
+        return new Physics(
+                speed, Optional.of(value), heat, startUp, carbon, late, reload, replacement);
     }
 
     public Physics withHeat(Heat value) {
-        return new Physics(speed, saving, Optional.of(value), startUp, carbon, late, reload);
+        return new Physics(
+                speed, saving, Optional.of(value), startUp, carbon, late, reload, replacement);
     }
 
     public Physics withStartUp(StartUp value) {
-        return new Physics(speed, saving, heat, value, carbon, late, reload);
+        return new Physics(speed, saving, heat, value, carbon, late, reload, replacement);
     }
 
     public Physics withCarbon(CarbonIntensity value) {
-        return new Physics(speed, saving, heat, startUp, Optional.of(value), late, reload);
+        return new Physics(
+                speed, saving, heat, startUp, Optional.of(value), late, reload, replacement);
     }
 
     public Physics withLate(LateNodes value) {
-        return new Physics(speed, saving, heat, startUp, carbon, value, reload);
+        return new Physics(speed, saving, heat, startUp, carbon, value, reload, replacement);
     }
 
     /// {@return whether any of them changes how long gangs start or run}

@@ -5,9 +5,11 @@ import io.stoker.model.Cause;
 import io.stoker.model.CheckpointRules;
 import io.stoker.simulator.physics.AttemptCost;
 import io.stoker.simulator.physics.RequestedSaves;
+import io.stoker.simulator.physics.WorkMeter;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /// What one attempt's workers hold, and since when they run: the time of each worker's place is
@@ -38,6 +40,9 @@ final class GangHold {
 
     /// What its time goes into beside its work; known once the whole gang runs.
     AttemptCost cost = AttemptCost.NONE;
+
+    /// What the meter of its cost showed at its end.
+    Optional<WorkMeter.Reading> metered = Optional.empty();
 
     /// What it saved on request.
     private RequestedSaves requested = RequestedSaves.NONE;
@@ -90,6 +95,11 @@ final class GangHold {
     void end(long at, Cause why, CheckpointRules checkpoint, long keptMillis) {
         endedAt = at;
         cause = why;
+        metered = cost.meter().map(meter -> meter.read(at, why));
+        if (metered.isPresent()) {
+            savedWorkMillis = metered.get().savedMillis();
+            return;
+        }
         ranMillis = startedAt == NEVER ? 0 : at - startedAt;
         restartMillis = Math.min(ranMillis, checkpoint.startMillis(keptMillis));
         long active = ranMillis - requested.pausedMillis();

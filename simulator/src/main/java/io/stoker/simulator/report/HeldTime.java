@@ -2,6 +2,7 @@ package io.stoker.simulator.report;
 
 import io.stoker.model.Cause;
 import io.stoker.simulator.physics.AttemptCost;
+import io.stoker.simulator.physics.WorkMeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ final class HeldTime {
     private long saving;
     private long slowed;
     private long restart;
+    private long replacing;
     private long spare;
     private long stopping;
     private long unfinished;
@@ -51,6 +53,17 @@ final class HeldTime {
         unfinished += useful(area, cost);
     }
 
+    void unfinished(long area, WorkMeter.Reading reading) {
+        unfinished += reading.usefulArea();
+        overhead(area - reading.usefulArea(), reading);
+    }
+
+    void ran(long area, WorkMeter.Reading reading, Cause cause) {
+        useful += reading.usefulArea();
+        lost.merge(cause, reading.unsavedArea(), Long::sum);
+        overhead(area - reading.usefulArea() - reading.unsavedArea(), reading);
+    }
+
     /// The run of an attempt that ended.
     ///
     /// @param area GPU time in which it ran
@@ -77,6 +90,13 @@ final class HeldTime {
         lost.merge(cause, gone, Long::sum);
     }
 
+    private void overhead(long area, WorkMeter.Reading reading) {
+        restart += reading.restartArea();
+        saving += reading.savingArea();
+        slowed += reading.slowedArea();
+        replacing += area - reading.restartArea() - reading.savingArea() - reading.slowedArea();
+    }
+
     /// {@return what is left of an area without saving and being slowed down}
     private long useful(long area, AttemptCost cost) {
         long saves = (long) (area * cost.savingRatio());
@@ -99,7 +119,7 @@ final class HeldTime {
     /// {@return all of it, thousandths of GPUs times milliseconds: what was held, exactly}
     long total() {
         long sum = useful + startup + pulling + meeting + saving + slowed;
-        sum += restart + spare + stopping + unfinished;
+        sum += restart + replacing + spare + stopping + unfinished;
         for (long each : lost.values()) {
             sum += each;
         }
@@ -117,6 +137,7 @@ final class HeldTime {
         add(shares, "saving", saving);
         add(shares, "slowed by place, heat or neighbours", slowed);
         add(shares, "back to a checkpoint", restart);
+        add(shares, "replacing workers", replacing);
         add(shares, "spares", spare);
         add(shares, "stopping", stopping);
         lost.forEach((cause, area) -> add(shares, "lost: " + words(cause), area));

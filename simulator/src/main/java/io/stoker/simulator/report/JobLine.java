@@ -7,8 +7,10 @@ import io.stoker.model.ElasticRules;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.WorkerRetries;
 import io.stoker.simulator.physics.AttemptCost;
 import io.stoker.simulator.physics.RequestedSaves;
+import io.stoker.simulator.physics.WorkMeter;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -31,6 +33,7 @@ final class JobLine {
     final long deadlineAt;
     final long submittedAt;
     final CheckpointRules checkpoint;
+    final boolean replacesWorkers;
     JobState state = JobState.PENDING;
     String cause = "";
     long firstStartedAt = NEVER;
@@ -63,6 +66,7 @@ final class JobLine {
 
     int attempts;
     int requeues;
+    int replacements;
 
     /// Milliseconds in which the whole gang ran, over all attempts.
     long ranMillis;
@@ -89,6 +93,7 @@ final class JobLine {
         this.deadlineAt = spec.time().deadlineAt();
         this.submittedAt = submittedAt;
         this.checkpoint = spec.checkpoint();
+        this.replacesWorkers = WorkerRetries.of(spec).isPresent();
     }
 
     void attemptEnded(long at, Cause why) {
@@ -142,6 +147,25 @@ final class JobLine {
     /// {@return whether nobody runs on the place of this rank}
     boolean spare(int rank) {
         return places > workers && rank >= workers;
+    }
+
+    /// Books the run of the live attempt up to its end.
+    ///
+    /// @return what it lost, in thousandths of GPUs times milliseconds
+    double book(long at, Cause why) {
+        if (cost.meter().isPresent()) {
+            WorkMeter.Reading reading = cost.meter().get().read(at, why);
+            keptMillis += why == Cause.SUCCESS ? 0 : reading.savedMillis();
+            usefulMillis += reading.savedMillis();
+            return ranAreaAt(at) - reading.usefulArea();
+        }
+        long ran = at - runningSince;
+        long useful = why == Cause.SUCCESS ? workedMillis(ran) : keep(ran, why);
+        usefulMillis += useful;
+        // The part in which it saved or was slowed down is lost already.
+        return ran <= 0
+                ? 0
+                : ranAreaAt(at) * ((ran - useful) / (double) ran * (1 - cost.wastedRatio()));
     }
 
     /// {@return the part of an attempt's run in which it got on, and did not go back to a

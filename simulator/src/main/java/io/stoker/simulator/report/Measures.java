@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.OptionalInt;
 
 /// What a finished run measured. A measure that means nothing for the run is empty.
 ///
@@ -223,6 +224,15 @@ public final class Measures {
     /// {@return returns to the queue, whatever the cause}
     public long restarts() {
         return tally.requeues();
+    }
+
+    /// {@return workers that were replaced or moved while their gang kept running; empty when no
+    /// job has `retries.scope: worker`}
+    public OptionalInt replacements() {
+        return tally.jobs().stream()
+                .filter(line -> line.replacesWorkers)
+                .mapToInt(line -> line.replacements)
+                .reduce(Integer::sum);
     }
 
     /// {@return seconds from the end of an attempt by a failure of a node, a GPU or the network

@@ -27,7 +27,6 @@ final class ResizeTally {
                 run.hold(line, joining);
             }
             requireSize(run, line, own);
-            run.countResize(true);
         });
     }
 
@@ -48,7 +47,6 @@ final class ResizeTally {
                 }
             }
             requireSize(run, line, own);
-            run.countResize(false);
         });
     }
 
@@ -67,9 +65,10 @@ final class ResizeTally {
                 });
     }
 
+    /// A gang that replaces workers is smaller while it waits, and larger during a move.
     private static void requireSize(RunTally run, JobLine line, JobLine.HeldGang gang) {
         run.require(
-                line.mayHave(gang.size()),
+                line.replacesWorkers || line.mayHave(gang.size()),
                 "I2: job %d may not have %d workers",
                 line.id,
                 gang.size());

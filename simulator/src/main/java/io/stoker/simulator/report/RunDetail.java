@@ -171,6 +171,10 @@ public final class RunDetail implements Observer {
     }
 
     private void classify(GangHold gang) {
+        if (gang.metered.isPresent()) {
+            heldTime.ran(gang.ranArea, gang.metered.get(), gang.cause);
+            return;
+        }
         heldTime.ran(
                 gang.ranArea,
                 gang.ranMillis,
@@ -201,6 +205,9 @@ public final class RunDetail implements Observer {
             }
             if (gang.over()) {
                 classify(gang);
+            } else if (gang.cost.meter().isPresent()) {
+                heldTime.unfinished(
+                        gang.ranArea, gang.cost.meter().get().read(endAt, Cause.SUCCESS));
             } else {
                 heldTime.unfinished(gang.ranArea, gang.cost);
             }

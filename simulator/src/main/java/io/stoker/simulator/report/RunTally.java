@@ -8,6 +8,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PoolEvent;
+import io.stoker.model.ReplacementEvent;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.job.Endings;
 import io.stoker.scheduler.score.WorkMix;
@@ -47,8 +48,7 @@ public final class RunTally extends Totals implements Observer {
     private long preemptions;
     private long migrations;
     private long requeues;
-    private long growths;
-    private long shrinks;
+
     private long nodeLosses;
     private int pendingJobs;
     private int runningJobs;
@@ -128,6 +128,7 @@ public final class RunTally extends Totals implements Observer {
             case Event.WorkerStarted e -> ResizeTally.workerStarted(this, at, job(e.jobId()), e);
             case Event.JobStarted e -> started(at, job(e.jobId()));
             case Event.CheckpointReported e -> job(e.jobId()).reported(at, e);
+            case ReplacementEvent.WorkerReplaced e -> job(e.jobId()).replacements++;
             case Event.AttemptEnded e -> attemptEnded(at, e);
             case Event.AllocationReleased e -> released(at, e);
             case Event.JobRequeued e -> requeued(at, job(e.jobId()), e.cause());
@@ -160,8 +161,7 @@ public final class RunTally extends Totals implements Observer {
         settle(endAt);
         for (JobLine line : inOrder) {
             if (line.runningSince != JobLine.NEVER) {
-                long ran = endAt - line.runningSince;
-                lose(endAt, line, ran, line.workedMillis(ran));
+                lostArea += line.book(endAt, Cause.SUCCESS);
             }
         }
         timeline.close(look(endAt));
@@ -236,14 +236,6 @@ public final class RunTally extends Totals implements Observer {
         wastedMilli += moreMilli * line.cost.wastedRatio();
     }
 
-    void countResize(boolean grew) {
-        if (grew) {
-            growths++;
-        } else {
-            shrinks++;
-        }
-    }
-
     private boolean change(NodeMirror node, Allocation allocation, int sign) {
         spread.add(node, -1);
         boolean sound = node.change(allocation, sign);
@@ -301,22 +293,11 @@ public final class RunTally extends Totals implements Observer {
         if (line.runningSince == JobLine.NEVER) {
             return;
         }
-        long ran = at - line.runningSince;
-        line.ranMillis += ran;
-        long useful = cause == Cause.SUCCESS ? line.workedMillis(ran) : line.keep(ran, cause);
-        line.usefulMillis += useful;
-        lose(at, line, ran, useful);
+        line.ranMillis += at - line.runningSince;
+        lostArea += line.book(at, cause);
         line.runningSince = JobLine.NEVER;
         runningJobs--;
         runsWith(at, line, -line.runningMilli);
-    }
-
-    private void lose(long at, JobLine line, long ran, long useful) {
-        if (ran > 0) {
-            // The part in which it saved or was slowed down is lost already.
-            double lost = (ran - useful) / (double) ran * (1 - line.cost.wastedRatio());
-            lostArea += line.ranAreaAt(at) * lost;
-        }
     }
 
     private void released(long at, Event.AllocationReleased e) {
@@ -384,6 +365,7 @@ public final class RunTally extends Totals implements Observer {
         line.state = e.state();
         line.cause = e.cause().name();
         line.finishedAt = at;
+        line.cost = AttemptCost.NONE; // Its meter would keep the gang in memory.
     }
 
     private void joined(long at, int nodeId, NodeSpec spec) {

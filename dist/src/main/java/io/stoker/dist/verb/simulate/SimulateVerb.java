@@ -52,6 +52,7 @@ public final class SimulateVerb extends NamedVerb {
                     "jainIndex",
                     "deadlineMissRatio",
                     "restarts",
+                    "replacements",
                     "preemptions",
                     "migrations",
                     "nodeDownRatio",

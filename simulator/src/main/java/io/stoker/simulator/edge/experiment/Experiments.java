@@ -86,6 +86,7 @@ public final class Experiments {
                     "defragment",
                     "health",
                     "recovery",
+                    "retries",
                     "checkpoint",
                     "saveOnRequest",
                     "restart",
@@ -188,7 +189,9 @@ public final class Experiments {
                         .map(node -> node.withLease(failures.leaseMillis()))
                         .toList();
         ArrivalSource workload =
-                PricesReader.waiting(fields, workload(fields, folder, nodes, notices));
+                PricesReader.waiting(
+                        fields,
+                        RetriesReader.read(fields, workload(fields, folder, nodes, notices)));
         List<QueueSpec> queues = QueueReader.read(fields.tree("queues"));
         if (!queues.isEmpty() && fields.text("engine").filter("repack"::equals).isPresent()) {
             throw new ExperimentException(

@@ -5,6 +5,7 @@ import io.stoker.simulator.physics.Heat;
 import io.stoker.simulator.physics.LateNodes;
 import io.stoker.simulator.physics.Physics;
 import io.stoker.simulator.physics.Reload;
+import io.stoker.simulator.physics.ReplacementTimes;
 import io.stoker.simulator.physics.StartUp;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 /// image: {size: 20, bandwidth: 1, different: 10}     # 1e9 bytes, 1e9 bytes a second
 /// rendezvous: 3ms                               # for each GPU of a gang
 /// reload: {size: 10, rack: 8, remote: 2}        # 1e9 bytes a GPU, 1e9 bytes a second
+/// replacement: {stall: 30s, load: 1m}           # see ReplacementTimes
 /// carbon: surf-2022                             # see CarbonReader
 /// late: {nodes: 16, after: 1h, every: 1m}       # the last nodes of the cluster join later
 /// ```
@@ -28,7 +30,7 @@ final class PhysicsReader {
 
     /// Keys of how machines behave.
     static final List<String> MACHINE_KEYS =
-            List.of("speed", "saving", "heat", "image", "rendezvous");
+            List.of("speed", "saving", "heat", "image", "rendezvous", "replacement");
 
     /// Those, and what else an experiment's world has.
     static final List<String> KEYS =
@@ -47,12 +49,20 @@ final class PhysicsReader {
     /// {@return what the keys of machines turn on}
     static Physics machines(Section fields, TraceFolder traces) {
         return new Physics(
-                SpeedReader.read(fields, traces),
-                SavingReader.read(fields),
-                heat(fields),
-                startUp(fields),
-                Optional.empty(),
-                LateNodes.NONE);
+                        SpeedReader.read(fields, traces),
+                        SavingReader.read(fields),
+                        heat(fields),
+                        startUp(fields),
+                        Optional.empty(),
+                        LateNodes.NONE)
+                .withReplacement(replacement(fields));
+    }
+
+    private static ReplacementTimes replacement(Section fields) {
+        return fields.section("replacement", List.of("stall", "load"), "{stall: 30s, load: 1m}")
+                .map(own ->
+                        new ReplacementTimes(own.duration("stall").orElse(0), own.duration("load")))
+                .orElse(ReplacementTimes.DEFAULT);
     }
 
     private static Optional<Heat> heat(Section fields) {

@@ -29,6 +29,7 @@ record RepackKeys(Overhead overhead, int slowdownMilli) {
                     "defragment",
                     "health",
                     "recovery",
+                    "retries",
                     "checkpoint",
                     "restart",
                     "failures",

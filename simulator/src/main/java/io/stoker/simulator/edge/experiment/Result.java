@@ -137,6 +137,8 @@ public record Result(
         all.put("preemptions", OptionalDouble.of(measures.preemptions()));
         all.put("migrations", OptionalDouble.of(measures.migrations()));
         all.put("restarts", OptionalDouble.of(measures.restarts()));
+        measures.replacements()
+                .ifPresent(count -> all.put("replacements", OptionalDouble.of(count)));
         all.put("nodeLosses", OptionalDouble.of(measures.nodeLosses()));
         all.put("nodeDownRatio", measures.nodeDownRatio());
         all.put("recoveries", OptionalDouble.of(measures.recoveries()));

@@ -139,11 +139,7 @@ public final class Simulation {
                         .orElseGet(() -> begin(scenario));
         SimulatedCluster cluster = running.cluster();
         RunTally tally = running.tally();
-        // Nobody has costs where machines keep to the stated run times.
-        LongFunction<AttemptCost> costs =
-                scenario.world().fleet().physics().changesRunTimes()
-                        ? cluster.fleet()::cost
-                        : _ -> AttemptCost.NONE;
+        LongFunction<AttemptCost> costs = cluster.fleet()::cost;
         tally.askCosts(costs);
         recorder.ifPresent(each -> each.watch(costs));
         boolean interrupted = false;

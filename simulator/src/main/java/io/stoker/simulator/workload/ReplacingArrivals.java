@@ -1,0 +1,67 @@
+package io.stoker.simulator.workload;
+
+import io.stoker.model.ElasticRules;
+import io.stoker.model.JobSpec;
+import io.stoker.model.WorkerRetries;
+import io.stoker.scheduler.score.WorkMix;
+import java.util.Optional;
+
+/// Jobs of another source, of which some have `retries.scope: worker`. A job that the rules do not
+/// suit stays as it is.
+///
+/// @param rules their group also becomes the step of an elastic job
+/// @param share of the jobs, spread evenly over the order of arrival
+/// @param minWorkers smaller jobs stay as they are
+public record ReplacingArrivals(
+        ArrivalSource source, WorkerRetries rules, double share, int minWorkers)
+        implements ArrivalSource {
+
+    @Override
+    public Arrivals arrivals(long seed, long gpuCapacityMilli) {
+        return new Replacing(source.arrivals(seed, gpuCapacityMilli), this);
+    }
+
+    private JobSpec apply(JobSpec job, int index) {
+        ElasticRules elastic = job.elastic();
+        int group = rules.group();
+        if (job.workers() < minWorkers
+                || (long) ((index + 1) * share) == (long) (index * share)
+                || job.workers() % group != 0
+                || elastic.minWorkers() % group != 0
+                || elastic.maxWorkers() % group != 0) {
+            return job;
+        }
+        JobSpec grouped =
+                elastic.active()
+                        ? job.withElastic(
+                                new ElasticRules(
+                                        elastic.minWorkers(),
+                                        elastic.maxWorkers(),
+                                        group,
+                                        elastic.pauseMillis()))
+                        : job;
+        return rules.problem(grouped).isEmpty() ? rules.applyTo(grouped) : job;
+    }
+
+    private record Replacing(Arrivals jobs, ReplacingArrivals plan) implements Arrivals {
+        @Override
+        public int count() {
+            return jobs.count();
+        }
+
+        @Override
+        public long atMillis(int index) {
+            return jobs.atMillis(index);
+        }
+
+        @Override
+        public JobSpec spec(int index, long startAt) {
+            return plan.apply(jobs.spec(index, startAt), index);
+        }
+
+        @Override
+        public Optional<WorkMix> foreseen() {
+            return jobs.foreseen();
+        }
+    }
+}
