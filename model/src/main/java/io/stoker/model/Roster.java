@@ -58,6 +58,9 @@ public record Roster(
     }
 
     private int indexOf(Joiner joiner) {
+        if (joiners.isEmpty() || joiner.member() < joiners.getFirst().member()) {
+            return -1;
+        }
         return Collections.binarySearch(joiners, joiner, Comparator.comparingInt(Joiner::member));
     }
 
@@ -73,7 +76,12 @@ public record Roster(
     /// {@return the open replacement of a member's rank}
     public Optional<Replacement> openAt(int member) {
         int rank = rankOf(member);
-        return open.stream().filter(one -> one.rank() == rank).findFirst();
+        for (Replacement one : open) {
+            if (one.rank() == rank) {
+                return Optional.of(one);
+            }
+        }
+        return Optional.empty();
     }
 
     /// {@return whether a member's GPUs are kept for a successor that is not placed yet}
