@@ -47,10 +47,11 @@ archive="$top-linux-$(uname -m).tar.gz"
 tar -czf "$work/$archive" --sort=name --owner=0 --group=0 --numeric-owner --mtime='2026-01-01 00:00Z' -C "$work" "$top"
 mv "$work/$archive" "$dist/"
 echo "$dist/$archive"
-python/wheel.sh "$version" "$jdk" "$dist"
+wheel=$(python/wheel.sh "$version" "$jdk" "$dist")
 
 if ! command -v dpkg-deb >/dev/null; then
     echo "stoker: no Debian package, because there is no dpkg-deb" >&2
+    echo "$wheel"
     exit 0
 fi
 deb="$work/deb"
@@ -73,3 +74,4 @@ package="stoker_${version}_$architecture.deb"
 dpkg-deb --root-owner-group -Zgzip -z1 --build "$deb" "$work/$package" >/dev/null
 mv "$work/$package" "$dist/"
 echo "$dist/$package"
+echo "$wheel"
