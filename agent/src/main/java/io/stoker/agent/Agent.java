@@ -83,7 +83,7 @@ public final class Agent implements AutoCloseable {
     private final SlurmDesk slurm;
     private final TunnelDesk tunnels;
     private final InsideWorkers inside;
-    private final ProgressBoard progress = new ProgressBoard();
+    private final ProgressBoard progress = new ProgressBoard(key -> say(Wire.joined(key)));
     private final Voices voices;
     private final CheckpointKeeper checkpoints;
     private final LogKeeper logs;

@@ -15,6 +15,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
+import io.stoker.model.Membership;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Order;
 import io.stoker.model.Timeline.Fork;
@@ -31,6 +32,7 @@ import io.stoker.protocol.proto.CheckpointSeen;
 import io.stoker.protocol.proto.FaultSeen;
 import io.stoker.protocol.proto.FileVerdict;
 import io.stoker.protocol.proto.FromAgent;
+import io.stoker.protocol.proto.GangMembership;
 import io.stoker.protocol.proto.GpuTelemetry;
 import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.PlannedStop;
@@ -83,9 +85,7 @@ final class Wire {
             }
             case Message.Heartbeat heartbeat ->
                     out.setHeartbeat(
-                            heartbeat(heartbeat, vitals)
-                                    .addAllProgress(
-                                            progress.take().stream().map(Wire::encode).toList())
+                            heartbeat(heartbeat, vitals, progress)
                                     .addAllSilent(
                                             processes.silent().stream().map(Wire::encode).toList())
                                     .addAllReplicas(
@@ -138,6 +138,10 @@ final class Wire {
             case Message.PlannedStop() -> out.setPlannedStop(PlannedStop.getDefaultInstance());
         }
         return out.build();
+    }
+
+    static FromAgent joined(WorkerKey key) {
+        return FromAgent.newBuilder().setJoined(encode(key)).build();
     }
 
     private static Register register(Message.Hello hello, Speaker speaker) {
@@ -209,7 +213,8 @@ final class Wire {
         return out.build();
     }
 
-    private static Heartbeat.Builder heartbeat(Message.Heartbeat heartbeat, Vitals vitals) {
+    private static Heartbeat.Builder heartbeat(
+            Message.Heartbeat heartbeat, Vitals vitals, ProgressBoard progress) {
         Readings readings = vitals.last();
         Heartbeat.Builder out =
                 Heartbeat.newBuilder()
@@ -218,6 +223,8 @@ final class Wire {
                         .setDiskTotalBytes(vitals.disk().totalBytes())
                         .setCpuUtilizationRatio(readings.host().cpuRatio())
                         .setMemoryUsedBytes(readings.host().memoryUsedBytes());
+        progress.take().forEach(one -> out.addProgress(encode(one)));
+        progress.joined().forEach(key -> out.addJoined(encode(key)));
         readings.gpus().forEach(gpu -> out.addGpus(encode(gpu)));
         vitals.news()
                 .ifPresent(health ->
@@ -360,7 +367,8 @@ final class Wire {
                         start.getGangNodesList(),
                         start.getMasterAddress(),
                         start.getMasterPort(),
-                        start.getGangRanksList()),
+                        start.getGangRanksList(),
+                        membership(start.getMembership())),
                 start.hasRecovery() ? recovery(start.getRecovery()) : Order.Recovery.NONE);
     }
 
@@ -397,7 +405,8 @@ final class Wire {
                         tell.getGangNodesList(),
                         tell.getMasterAddress(),
                         tell.getMasterPort(),
-                        tell.getGangRanksList()));
+                        tell.getGangRanksList(),
+                        membership(tell.getMembership())));
     }
 
     private static AgentInput stop(StopWorker stop) throws MalformedException {
@@ -405,5 +414,23 @@ final class Wire {
                 new WorkerKey(stop.getJobId(), stop.getEpoch(), stop.getRank()),
                 WordsCodec.cause(stop.getCause()),
                 Math.max(0, stop.getGraceMillis()));
+    }
+
+    private static Membership membership(GangMembership m) {
+        return new Membership(
+                m.getGeneration(),
+                m.getWidth(),
+                m.getMinWorkers(),
+                m.getGroup(),
+                m.getFinishing(),
+                m.getPeersList().stream()
+                        .map(one ->
+                                new Membership.Peer(
+                                        one.getMember(),
+                                        one.getRank(),
+                                        one.getAddress(),
+                                        one.getPort(),
+                                        one.getReplaces()))
+                        .toList());
     }
 }

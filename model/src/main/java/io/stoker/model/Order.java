@@ -42,6 +42,12 @@ public sealed interface Order {
             this(nodeId, jobId, attempt, epoch, allocation, spec, gang, Recovery.NONE);
         }
 
+        /// {@return whether it joins a running gang with [WorkerRetries], whose workers have the
+        /// state}
+        public boolean joinsSurvivors() {
+            return gang.membership().generation() > 0 && !gang.membership().peers().isEmpty();
+        }
+
         /// {@return the same order with another gang}
         public StartWorker withGang(Gang value) {
             return new StartWorker(

@@ -3,7 +3,10 @@ package io.stoker.agent.core;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointInterval;
 import io.stoker.model.CheckpointReport;
+import io.stoker.model.Membership;
+import io.stoker.model.Order;
 import io.stoker.model.WorkerExit;
+import java.util.List;
 import java.util.Optional;
 
 /// One worker as [AgentCore] holds it: how far its stop is, and how often it should save. One
@@ -40,6 +43,12 @@ final class HeldWorker {
 
     boolean askedBeforeLimit;
 
+    /// Whether it has the lowest rank of its gang.
+    boolean first;
+
+    /// Whether its gang goes on without it, and refuses its checkpoints.
+    boolean removed;
+
     private long askedAt = -1;
     private long awaitedUntil;
     private long saveMillis;
@@ -55,6 +64,12 @@ final class HeldWorker {
         this.saveMillis = saveMillis;
         this.failureMillis = failureMillis;
         this.intervalMillis = CheckpointInterval.advise(saveMillis, failureMillis);
+    }
+
+    void see(Order.Gang gang, int member) {
+        List<Membership.Peer> peers = gang.membership().peers();
+        first = member == (peers.isEmpty() ? 0 : peers.getFirst().member());
+        removed |= !peers.isEmpty() && peers.stream().noneMatch(one -> one.member() == member);
     }
 
     /// Begins to stop it. With a notice it has all of its grace but the last call to save in.

@@ -48,6 +48,7 @@ final class Workers {
                                     found.checkpointSignal(), false, 0, found.failureMillis());
                     worker.up = true;
                     worker.pid = found.pid();
+                    worker.first = key.rank() == 0;
                     worker.limits = left.limits().getOrDefault(key, WorkerLimits.NONE);
                     workers.put(key, worker);
                     newestEpochs.put(key.jobId(), key.epoch());
@@ -137,6 +138,7 @@ final class Workers {
                         order.gang().nodes().size() == 1,
                         order.recovery().saveMillis(),
                         order.recovery().failureMillis());
+        worker.see(order.gang(), key.rank());
         worker.limitMillis = order.spec().time().limitMillis();
         worker.limits = limits(now, order.spec(), ordered.deadlineMillis());
         workers.put(key, worker);
@@ -187,7 +189,8 @@ final class Workers {
     /// A worker that this node does not have was told to stop, or is yet to be started with the new
     /// gang.
     void gangChanged(AgentInput.GangChanged changed) {
-        if (workers.containsKey(changed.key())) {
+        if (workers.get(changed.key()) instanceof HeldWorker worker) {
+            worker.see(changed.gang(), changed.key().rank());
             out.add(new AgentAction.ShowGang(changed.key(), changed.gang()));
         }
     }
@@ -230,7 +233,7 @@ final class Workers {
             return;
         }
         worker.noticeUnheard(now);
-        if (key.rank() == 0) {
+        if (worker.first) {
             remember(
                     now,
                     key,
@@ -289,6 +292,11 @@ final class Workers {
                 worker.map(held -> Math.min(held.lostAt, plus(leaseEndsAt(), extraMillis(held))))
                         .orElse(leaseEndsAt());
         for (CheckpointReport heard : said.checkpoints()) {
+            if (worker.filter(held -> held.removed).isPresent()) {
+                out.note(
+                        Level.INFO, "ignored a checkpoint of " + said.key() + ": it left its gang");
+                continue;
+            }
             // By then the job may have run elsewhere. What was only read late is still good.
             if (now - heard.agoMillis() >= endsAt) {
                 out.note(

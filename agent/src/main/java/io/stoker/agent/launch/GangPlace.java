@@ -7,8 +7,8 @@ import java.util.List;
 
 /// Where a worker is among its gang.
 ///
-/// @param place its place among the members, from 0
-/// @param workers members of the gang
+/// @param place its `STOKER_RANK`
+/// @param workers ranks of the gang, vacant ones included
 /// @param localPlace its place among the members on its node, from 0
 /// @param localWorkers members on its node
 /// @param nodePlace its node's place among the gang's nodes, from 0
@@ -58,13 +58,15 @@ public record GangPlace(
         List<String> nodes = List.copyOf(new LinkedHashSet<>(gang));
         int localPlace = (int) gang.subList(0, place).stream().filter(mine::equals).count();
         int localWorkers = (int) gang.stream().filter(mine::equals).count();
+        int rank = order.gang().rankOf(order.allocation().rank());
+        int width = Math.max(gang.size(), order.gang().membership().width());
         return new GangPlace(
-                place,
-                gang.size(),
+                rank,
+                width,
                 localPlace,
                 localWorkers,
                 nodes.indexOf(mine),
                 nodes,
-                RolePlace.of(order.spec().roles(), place, gang.size()));
+                RolePlace.of(order.spec().roles(), rank, width));
     }
 }

@@ -39,7 +39,9 @@ public final class MasterPort {
         if (!meets || free(gang.masterPort())) {
             return order;
         }
-        if (gang.nodes().size() > 1 || order.spec().elastic().active()) {
+        if (gang.nodes().size() > 1
+                || order.spec().elastic().active()
+                || !gang.membership().peers().isEmpty()) {
             throw new Taken(gang.masterPort());
         }
         for (int port = gang.masterPort() + 1; port <= LAST_PORT; port++) {

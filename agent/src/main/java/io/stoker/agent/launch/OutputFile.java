@@ -64,11 +64,12 @@ public final class OutputFile {
     public static List<String> command(
             Order.StartWorker order, String node, Path log, List<String> argv) {
         OutputRules rules = order.spec().output();
-        int place = order.gang().placeOf(order.allocation().rank());
+        int place = order.gang().rankOf(order.allocation().rank());
         if (rules.file().isEmpty() || place > 0 && !FilePattern.perWorker(rules.file())) {
             return argv;
         }
-        boolean first = order.attempt() <= 1 && !rules.append();
+        boolean successor = order.joinsSurvivors() && place != order.allocation().rank();
+        boolean first = order.attempt() <= 1 && !rules.append() && !successor;
         List<String> command =
                 new ArrayList<>(List.of("/bin/sh", "-c", TEXT, "stoker-output", log.toString()));
         command.add(name(rules.file(), order, node, place));

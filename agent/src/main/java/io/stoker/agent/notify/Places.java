@@ -3,6 +3,7 @@ package io.stoker.agent.notify;
 import io.stoker.agent.account.UserFiles;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -18,6 +19,7 @@ import java.util.function.Predicate;
 /// @param printed what it prints
 /// @param progressPattern how it prints its progress, empty for the usual ways
 /// @param files access with its rights
+/// @param replaceableRank its `STOKER_RANK`, if its job has `retries.scope: worker`
 public record Places(
         Path notifications,
         Path progress,
@@ -28,7 +30,8 @@ public record Places(
         Consumer<String> log,
         Path printed,
         String progressPattern,
-        UserFiles files) {
+        UserFiles files,
+        Optional<Integer> replaceableRank) {
     /// For a worker that runs as the agent's user.
     public Places(
             Path notifications,
@@ -50,7 +53,8 @@ public record Places(
                 log,
                 printed,
                 progressPattern,
-                UserFiles.AGENT);
+                UserFiles.AGENT,
+                Optional.empty());
     }
 
     /// {@return whether the worker may save here}
@@ -58,5 +62,10 @@ public record Places(
     /// @param real a path without links, so that none leads out
     public boolean hold(Path real) {
         return writable.test(real);
+    }
+
+    /// {@return the file that tells the next agent that the worker has joined its gang}
+    Path joined() {
+        return notifications.resolveSibling("joined");
     }
 }

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// The newest values of each worker, on their way to the controller: each is handed over once, and
@@ -39,6 +42,24 @@ public final class ProgressBoard {
     }
 
     private final Map<WorkerKey, Values> workers = new LinkedHashMap<>();
+    private final Set<WorkerKey> joined = new ConcurrentSkipListSet<>();
+    private final Consumer<WorkerKey> onJoin;
+
+    /// @param onJoin hears of each join at once, because a gang may wait for it
+    public ProgressBoard(Consumer<WorkerKey> onJoin) {
+        this.onJoin = onJoin;
+    }
+
+    void join(WorkerKey key) {
+        if (joined.add(key)) {
+            onJoin.accept(key);
+        }
+    }
+
+    /// {@return the live workers that have reported that they joined their gang}
+    public List<WorkerKey> joined() {
+        return List.copyOf(joined);
+    }
 
     synchronized void add(WorkerKey key, Said.Progress said) {
         Values values = workers.computeIfAbsent(key, _ -> new Values());
@@ -61,6 +82,7 @@ public final class ProgressBoard {
 
     /// A worker is gone; what it said last is still handed over.
     synchronized void forget(WorkerKey key) {
+        joined.remove(key);
         Values values = workers.get(key);
         if (values != null) {
             values.gone = true;

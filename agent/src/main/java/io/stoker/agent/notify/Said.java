@@ -14,6 +14,9 @@ public sealed interface Said {
     record Checkpoint(long step, String path, long bytes, long tookMillis, int part, int parts)
             implements Said {}
 
+    /// It has the state of its gang, and takes part from now on.
+    record Joined() implements Said {}
+
     /// It will not save.
     record Refusal(String reason) implements Said {}
 

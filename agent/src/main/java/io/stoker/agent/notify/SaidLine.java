@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 /// checkpoint refused --reason TEXT
 /// progress --step N [--of M] [--loss X] [--samples-per-second Y] [--step-seconds Z]
 /// scalar NAME VALUE --step N
+/// joined
 /// ```
 ///
 /// A value reaches to the next option, so a path may hold spaces without quotes.
@@ -33,7 +34,7 @@ public final class SaidLine {
     private static final Pattern PART = Pattern.compile("(\\d{1,9})/(\\d{1,9})");
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_./:-]{1,100}");
     private static final String VERBS =
-            "expected a line that begins with checkpoint, progress or scalar, found '%s'";
+            "expected a line that begins with checkpoint, progress, scalar or joined, found '%s'";
 
     private final List<String> words = new ArrayList<>();
     private final Map<String, String> options = new LinkedHashMap<>();
@@ -73,6 +74,13 @@ public final class SaidLine {
         String verb = text.split(" ", 2)[0];
         return switch (verb) {
             case "checkpoint" -> List.of(checkpoint(text));
+            case "joined" -> {
+                if (!text.equals(verb)) {
+                    throw new IllegalArgumentException(
+                            "expected 'joined' alone, found '%s'".formatted(shortened(text)));
+                }
+                yield List.of(new Said.Joined());
+            }
             case "progress" -> progress(text);
             case "scalar" -> List.of(scalar(text));
             default -> throw new IllegalArgumentException(VERBS.formatted(shortened(verb)));

@@ -64,9 +64,12 @@ final class Voice {
         this.readTo = readTo;
         this.savedAt = savedAt;
         this.printed = new PrintedProgress(places.printed(), places.progressPattern());
+        if (places.replaceableRank().isPresent() && Files.exists(places.joined())) {
+            progress.join(key);
+        }
         // Frameworks let the first rank name what all have saved.
         this.markers =
-                key.rank() != 0
+                places.replaceableRank().orElse(key.rank()) != 0
                         ? List.of()
                         : Stream.of("latest", "latest_checkpointed_iteration.txt")
                                 .map(places.checkpoints()::resolve)
@@ -180,6 +183,7 @@ final class Voice {
                 }
                 checkpoints.add(report);
             }
+            case Said.Joined() -> joined();
             case Said.Refusal refusal ->
                     checkpoints.add(CheckpointReport.without(Outcome.REFUSED, refusal.reason()));
             case Said.Progress _, Said.Scalar _ -> {
@@ -189,11 +193,22 @@ final class Voice {
         }
     }
 
+    private void joined() {
+        if (places.replaceableRank().isPresent()) {
+            progress.join(key);
+            try {
+                Files.createFile(places.joined());
+            } catch (IOException repeatedOrDiskFull) {
+                // This agent repeats it from memory.
+            }
+        }
+    }
+
     private void note(Said said) {
         switch (said) {
             case Said.Progress step -> progress.add(key, step);
             case Said.Scalar scalar -> progress.add(key, scalar);
-            case Said.Checkpoint _, Said.Refusal _ -> {}
+            case Said.Checkpoint _, Said.Refusal _, Said.Joined _ -> {}
         }
     }
 

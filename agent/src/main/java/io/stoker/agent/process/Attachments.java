@@ -53,7 +53,7 @@ public final class Attachments {
             variables.put("STOKER_PORT_" + name.toUpperCase(Locale.ROOT), Integer.toString(port));
             variables.putIfAbsent("PORT", Integer.toString(port));
         }
-        if (asked.idleMillis() > 0 && order.gang().placeOf(key.rank()) == 0) {
+        if (asked.idleMillis() > 0 && order.gang().rankOf(key.rank()) == 0) {
             note.put(IDLE, asked.idleMillis());
         }
         if (!note.isEmpty()) {
@@ -85,7 +85,8 @@ public final class Attachments {
     Path input(WorkerKey key, Order.StartWorker order, WorkerDirectory directory)
             throws IOException {
         if (!Interactive.of(order.spec().labels()).input()
-                || order.gang().placeOf(key.rank()) != 0) {
+                || order.joinsSurvivors()
+                || order.gang().rankOf(key.rank()) != 0) {
             return Path.of("/dev/null");
         }
         Path fifo =

@@ -97,6 +97,9 @@ public final class ProcessWorkers implements AutoCloseable {
     /// Apart from the launchers: an end frees GPUs, and must not wait behind a thousand starts.
     private final ExecutorService finishers;
 
+    /// Likewise: the survivors of a failure wait for their gang file.
+    private final ExecutorService gangWriters = pool("stoker-gang-");
+
     /// Not the shared timer: reading the environment of a stuck process can block.
     private final ScheduledExecutorService stopPoller =
             Executors.newSingleThreadScheduledExecutor(
@@ -314,7 +317,7 @@ public final class ProcessWorkers implements AutoCloseable {
     /// start on.
     public void showGang(WorkerKey key, Order.Gang gang) {
         gangs.set(key, gang);
-        launchers.execute(() -> {
+        gangWriters.execute(() -> {
             try {
                 gangs.write(key);
             } catch (IOException diskFull) {
@@ -449,6 +452,7 @@ public final class ProcessWorkers implements AutoCloseable {
     public void close() {
         launchers.shutdown();
         finishers.shutdown();
+        gangWriters.shutdown();
         stopPoller.shutdown();
         probes.close();
     }

@@ -40,6 +40,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.Order;
 import io.stoker.model.ResultRules;
+import io.stoker.model.WorkerRetries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,7 +93,7 @@ record WorkerLaunch(
                         order.spec().stop().checkpointSignal(),
                         order.spec().workingDirectory().orElse(""),
                         order.recovery().failureMillis(),
-                        order.spec().failures().hangMillis(),
+                        silenceMillis(order.spec()),
                         sharedCheckpoints(order),
                         order.spec().logs().keepMillis(),
                         order.spec().logs().progressPattern());
@@ -277,7 +278,7 @@ record WorkerLaunch(
         Path own = directories.outputs(order.jobId(), order.spec());
         variables.put("STOKER_OUTPUT_DIR", directories.create(own).toString());
         ResultRules results = order.spec().results();
-        int rank = order.gang().placeOf(order.allocation().rank());
+        int rank = order.gang().rankOf(order.allocation().rank());
         OutputPromise.of(results, own, rank).write(directory);
         EndedFolders.keep(directories, order.jobId(), results.keepMillis());
         if (directories.keepMillis(results.keepMillis()) < results.keepMillis()) {
@@ -304,6 +305,14 @@ record WorkerLaunch(
                                 .formatted(input.getFileName()));
             }
         }
+    }
+
+    /// After a replacement the leader ends a gang that is silent for `joinTimeout`.
+    private static long silenceMillis(JobSpec spec) {
+        long hangMillis = spec.failures().hangMillis();
+        return hangMillis > 0
+                ? hangMillis
+                : WorkerRetries.of(spec).map(WorkerRetries::joinMillis).orElse(0L);
     }
 
     private static RankStarter.Manner manner(JobSpec spec, WorkerDirectory directory) {
@@ -354,7 +363,7 @@ record WorkerLaunch(
             throws IOException {
         Order.Recovery newest = order.recovery();
         String step = newest.step() < 0 ? "" : " of step " + newest.step();
-        if (restored.isPresent()) {
+        if (restored.isPresent() && !order.joinsSurvivors()) {
             if (restored.get().step() < newest.step()) {
                 directory.explain(
                         "its checkpoint%s was lost with node %s; it goes on from step %d"
@@ -364,6 +373,9 @@ record WorkerLaunch(
         }
         if (newest.path().isEmpty() || directory.files().exists(Path.of(newest.path()))) {
             return newest.path();
+        }
+        if (order.joinsSurvivors()) {
+            return "";
         }
         String why =
                 order.spec().checkpoint().path().isEmpty()

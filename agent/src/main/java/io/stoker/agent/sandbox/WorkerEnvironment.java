@@ -158,6 +158,8 @@ public record WorkerEnvironment(
         variables.put("STOKER_ATTEMPT", Integer.toString(restarts));
         variables.put("STOKER_RESTART_COUNT", Integer.toString(restarts));
         variables.put("STOKER_EPOCH", Long.toString(order.epoch()));
+        variables.put(
+                "STOKER_GENERATION", Integer.toString(order.gang().membership().generation()));
         variables.put("STOKER_RANK", Integer.toString(place.place()));
         variables.put("STOKER_WORLD_SIZE", Integer.toString(place.workers()));
         variables.put("STOKER_LOCAL_RANK", Integer.toString(place.localPlace()));

@@ -123,7 +123,8 @@ public record Directories(
                 directory::explain,
                 directory.log(),
                 spec.progressPattern(),
-                files);
+                files,
+                directory.replaceableRank());
     }
 
     private static boolean holds(Path folder, Path real) {

@@ -1,13 +1,17 @@
 package io.stoker.agent.workdir;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.model.Membership;
 import io.stoker.model.Order;
 import io.stoker.model.edge.AtomicFile;
+import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -16,15 +20,22 @@ import java.util.stream.IntStream;
 ///
 /// ```
 /// {"rank":1,"worldSize":3,"member":1,"members":[0,1,4],"nodes":["a","a","b"],
-///  "masterAddress":"10.0.0.1","masterPort":20001}
+///  "masterAddress":"10.0.0.1","masterPort":20001,"generation":3}
 /// ```
 ///
 /// `nodes` has the node of each rank, `members` who has it. A worker's rank does not change while
 /// it runs, because those with the highest ranks leave first. Who joins later may get the rank of
 /// one that left, but never its number as a member: so two gangs of a job never have the same line.
 ///
+/// Under `retries.scope: worker` any member may leave, so `rank` can change, and the line also has
+/// the rest of the [Membership].
+///
 /// Safe for use by several threads.
 public final class GangFile {
+
+    private static final Pattern VERSION =
+            Pattern.compile("\"generation\":(\\d{1,9})(,[^\\[]{0,80}\"finishing\":true)?");
+    private static final int MAX_BYTES = 16 << 20;
 
     private final Path workers;
     private final Map<WorkerKey, Order.Gang> newest = new ConcurrentHashMap<>();
@@ -34,9 +45,34 @@ public final class GangFile {
         this.workers = workers;
     }
 
-    /// The worker's gang is this from now on.
+    /// The worker's gang is this from now on, unless a newer one is known.
     public void set(WorkerKey key, Order.Gang gang) {
-        newest.put(key, gang);
+        newest.merge(
+                key,
+                gang,
+                (known, next) ->
+                        isOlder(next.membership(), version(known.membership())) ? known : next);
+    }
+
+    /// A leader of an earlier release sends no generation; its order always counts.
+    private static boolean isOlder(Membership next, long version) {
+        return !next.equals(Membership.FIRST) && version(next) < version;
+    }
+
+    private static long version(Membership membership) {
+        return 2L * membership.generation() + (membership.finishing() ? 1 : 0);
+    }
+
+    /// The file may be from an earlier agent.
+    private static long version(Path file) {
+        try {
+            Matcher found = VERSION.matcher(SmallFile.regularText(file, MAX_BYTES));
+            return found.find()
+                    ? 2 * Long.parseLong(found.group(1)) + (found.group(2) == null ? 0 : 1)
+                    : 0;
+        } catch (IOException absent) {
+            return 0;
+        }
     }
 
     /// The worker is gone.
@@ -48,7 +84,9 @@ public final class GangFile {
     public synchronized void write(WorkerKey key) throws IOException {
         Order.Gang gang = newest.get(key);
         WorkerDirectory directory = WorkerDirectory.of(workers, key);
-        if (gang == null || !Files.isDirectory(directory.path())) {
+        if (gang == null
+                || !Files.isDirectory(directory.path())
+                || isOlder(gang.membership(), version(directory.gang()))) {
             return;
         }
         AtomicFile.of(directory.gang()).write(json(gang, key.rank()));
@@ -59,6 +97,9 @@ public final class GangFile {
     public void know(WorkerKey key, Order.Gang gang) throws IOException {
         WorkerDirectory directory = WorkerDirectory.of(workers, key);
         Files.writeString(directory.knownGang(), json(gang, key.rank()));
+        if (!gang.membership().peers().isEmpty()) {
+            directory.replaceableRank(gang.rankOf(key.rank()));
+        }
     }
 
     private static String json(Order.Gang gang, int rank) {
@@ -71,7 +112,7 @@ public final class GangFile {
                         .map(place -> gang.ranks().isEmpty() ? place : gang.ranks().get(place))
                         .mapToObj(Integer::toString)
                         .collect(Collectors.joining(","));
-        return "{\"rank\":%d,\"worldSize\":%d,\"member\":%d,\"members\":[%s],\"nodes\":[%s],\"masterAddress\":\"%s\",\"masterPort\":%d}%n"
+        return "{\"rank\":%d,\"worldSize\":%d,\"member\":%d,\"members\":[%s],\"nodes\":[%s],\"masterAddress\":\"%s\",\"masterPort\":%d,%s}%n"
                 .formatted(
                         gang.placeOf(rank),
                         gang.nodes().size(),
@@ -79,6 +120,29 @@ public final class GangFile {
                         members,
                         nodes,
                         gang.masterAddress(),
-                        gang.masterPort());
+                        gang.masterPort(),
+                        json(gang.membership()));
+    }
+
+    private static String json(Membership membership) {
+        String generation = "\"generation\":" + membership.generation();
+        if (membership.peers().isEmpty()) {
+            return generation;
+        }
+        return "%s,\"minWorkers\":%d,\"group\":%d,\"finishing\":%b,\"peers\":[%s]"
+                .formatted(
+                        generation,
+                        membership.minWorkers(),
+                        membership.group(),
+                        membership.finishing(),
+                        membership.peers().stream()
+                                .map(GangFile::json)
+                                .collect(Collectors.joining(",")));
+    }
+
+    private static String json(Membership.Peer peer) {
+        return "{\"member\":%d,\"rank\":%d,\"address\":\"%s\",\"port\":%d,\"replaces\":%d}"
+                .formatted(
+                        peer.member(), peer.rank(), peer.address(), peer.port(), peer.replaces());
     }
 }

@@ -10,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 ///
 /// ```
 /// stoker-notify checkpoint --step N --path P   adds that line to the file that STOKER_NOTIFY names
+/// stoker-notify joined                         likewise
 /// stoker-notify membership                     prints the gang as it is now (GangFile)
 /// stoker-notify wait-membership [LINE]         the same, once the gang is another than LINE
 /// ```

@@ -53,8 +53,11 @@ public final class PythonPackage {
         }
     }
 
-    /// Puts the package after the job's own modules.
+    /// Puts the package after the job's own modules, unless the job turns that off.
     public static void addTo(Map<String, String> variables, Path tools) {
+        if ("0".equals(variables.get("STOKER_PYTHON_PACKAGE"))) {
+            return;
+        }
         String folder = tools.resolve(FOLDER).toString();
         String own = variables.getOrDefault(VARIABLE, "");
         if (!List.of(own.split(":")).contains(folder)) {

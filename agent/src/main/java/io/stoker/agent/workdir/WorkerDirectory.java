@@ -41,6 +41,7 @@ import java.util.function.Function;
 /// | `notice` | agent | what is asked of it: a checkpoint, or its end |
 /// | `notify`, `progress` | worker | what it says about itself |
 /// | `gang` | agent | its place in its gang, as [GangFile] says |
+/// | `rank`, `joined` | agent | under `retries.scope: worker`: its rank; that it has joined |
 /// | `gang.known` | agent, worker | the gang it was told of last by `stoker-notify` |
 /// | `asks/` | a batch job's commands, agent | what they ask, and the answers |
 /// | `steps/N/` | agent, shim | a step that runs beside the worker's own program, kept likewise |
@@ -119,6 +120,15 @@ public record WorkerDirectory(Path path) {
 
     public Path gang() {
         return path.resolve("gang");
+    }
+
+    /// {@return its `STOKER_RANK`, if its job has `retries.scope: worker`}
+    public Optional<Integer> replaceableRank() {
+        return read("rank", Integer::valueOf);
+    }
+
+    void replaceableRank(int rank) throws IOException {
+        Files.writeString(path.resolve("rank"), Integer.toString(rank));
     }
 
     Path knownGang() {

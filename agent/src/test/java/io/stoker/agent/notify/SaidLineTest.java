@@ -48,7 +48,7 @@ class SaidLineTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "hello world | begins with checkpoint, progress or scalar, found 'hello'",
+                "hello world | begins with checkpoint, progress, scalar or joined, found 'hello'",
                 "checkpoint --step 5 | expected --path",
                 "checkpoint --stpe 5 --path x | expected the options --step",
                 "checkpoint --step five --path x | --step: expected a whole number of 0 or more, found 'five'",

@@ -3,6 +3,7 @@ package io.stoker.agent.notify;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.CheckpointReport.Outcome;
@@ -13,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +27,7 @@ class VoiceTest {
     @TempDir Path directory;
 
     private final List<String> log = new ArrayList<>();
-    private final ProgressBoard board = new ProgressBoard();
+    private final ProgressBoard board = new ProgressBoard(_ -> {});
     private Path checkpoints;
     private Places places;
     private Voice voice;
@@ -250,5 +252,33 @@ class VoiceTest {
         assertThat(voice.listen(NOW).checkpoints())
                 .extracting(CheckpointReport::outcome)
                 .containsExactly(Outcome.SAVED, Outcome.REFUSED);
+    }
+
+    @Test
+    void aSuccessorOfRankZeroReadsMarkersAndItsJoinOutlivesTheAgent() throws IOException {
+        var successor = new WorkerKey(7, 3, 5);
+        var own =
+                new Places(
+                        places.notifications(),
+                        places.progress(),
+                        directory,
+                        checkpoints,
+                        places.writable(),
+                        places.startedAt(),
+                        log::add,
+                        places.printed(),
+                        "",
+                        UserFiles.AGENT,
+                        Optional.of(0));
+        Files.writeString(checkpoints.resolve("step7"), "x");
+        Files.writeString(checkpoints.resolve("latest"), "step7");
+        say("joined\n");
+
+        Voice.Turn turn = new Voice(successor, own, board, 0, 0).listen(NOW);
+        var next = new ProgressBoard(_ -> {});
+        new Voice(successor, own, next, turn.readTo(), 0).listen(NOW);
+
+        assertThat(turn.checkpoints()).hasSize(1);
+        assertThat(next.joined()).containsExactly(successor).isEqualTo(board.joined());
     }
 }

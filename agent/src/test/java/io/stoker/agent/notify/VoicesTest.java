@@ -52,7 +52,7 @@ class VoicesTest {
                 };
         BlockingQueue<CheckpointReport> heard = new LinkedBlockingQueue<>();
         try (Voices voices =
-                new Voices((_, _, reports) -> heard.addAll(reports), new ProgressBoard())) {
+                new Voices((_, _, reports) -> heard.addAll(reports), new ProgressBoard(_ -> {}))) {
             voices.add(new WorkerKey(1, 1, 0), places("stuck", "nonsense\n", hung), 0);
             for (int job = 2; job < 10; job++) {
                 String says = "checkpoint refused --reason " + job + "\n";

@@ -6,6 +6,7 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.workdir.GangFile;
 import io.stoker.agent.workdir.Notifier;
 import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.Membership;
 import io.stoker.model.Order;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -66,7 +67,7 @@ class MembershipTest {
         assertThat(printed(notify("membership")))
                 .isEqualTo(
                         "{\"rank\":0,\"worldSize\":2,\"member\":0,\"members\":[0,1],\"nodes\":[\"a\",\"a\"],"
-                                + "\"masterAddress\":\"10.0.0.1\",\"masterPort\":20001}");
+                                + "\"masterAddress\":\"10.0.0.1\",\"masterPort\":20001,\"generation\":0}");
     }
 
     @Test
@@ -98,5 +99,31 @@ class MembershipTest {
         Process waiting = notify("wait-membership", two);
         changeTo(LATER);
         assertThat(printed(waiting)).contains("\"members\":[0,5]");
+    }
+
+    private static Order.Gang replaced(int generation, boolean finishing) {
+        var peer = new Membership.Peer(0, 0, "10.0.0.1", 20_001, -1);
+        return new Order.Gang(
+                List.of("a"),
+                "10.0.0.1",
+                20_001,
+                List.of(0),
+                new Membership(generation, 2, 2, 1, finishing, List.of(peer)));
+    }
+
+    @Test
+    void neverGoesBackEvenAfterARestartOfTheAgent() throws IOException {
+        gangs.set(FIRST, replaced(3, true));
+        changeTo(replaced(2, false));
+        gangs = new GangFile(directory);
+        changeTo(replaced(3, false));
+
+        assertThat(worker.gang())
+                .content()
+                .endsWith(
+                        """
+                        "generation":3,"minWorkers":2,"group":1,"finishing":true,\
+                        "peers":[{"member":0,"rank":0,"address":"10.0.0.1","port":20001,"replaces":-1}]}
+                        """);
     }
 }

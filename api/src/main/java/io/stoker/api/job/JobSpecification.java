@@ -185,7 +185,12 @@ public record JobSpecification(
             @Nullable Double hangTimeoutSeconds,
             int noProgressRestarts,
             List<RetryRule> rules,
-            @Nullable Double lostAfterSeconds) {
+            @Nullable Double lostAfterSeconds,
+            @Values({"gang", "worker"}) String scope,
+            @Omitted @Nullable Integer group,
+            @Doc("null for the default") @Omitted(with = "group")
+                    @Nullable Double replaceTimeoutSeconds,
+            @Omitted @Nullable Double joinTimeoutSeconds) {
         public Retries(
                 int max,
                 double firstBackoffSeconds,
@@ -208,6 +213,10 @@ public record JobSpecification(
                     hangTimeoutSeconds,
                     noProgressRestarts,
                     rules,
+                    null,
+                    "gang",
+                    null,
+                    null,
                     null);
         }
     }

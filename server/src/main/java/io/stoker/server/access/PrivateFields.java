@@ -5,7 +5,13 @@ import io.stoker.model.Cause;
 import io.stoker.model.Event;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
+import io.stoker.model.Replacement;
+import io.stoker.model.ReplacementEvent.ReplacementCancelled;
+import io.stoker.model.ReplacementEvent.ReplacementPlaced;
+import io.stoker.model.ReplacementEvent.ReplacementRequested;
+import io.stoker.model.ReplacementEvent.WorkerReplaced;
 import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.Roster;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
@@ -35,7 +41,7 @@ final class PrivateFields {
             Pattern.compile(
                     "(rank \\d+: )?(exit code \\d+|ended by signal \\w+ \\(exit code \\d+\\))");
 
-    private static final Pattern LOST_NODE = Pattern.compile("node \\S+ was lost: ");
+    private static final Pattern LOST_NODE = Pattern.compile("node \\S+ (was lost: |is silent$)");
 
     private PrivateFields() {}
 
@@ -93,7 +99,21 @@ final class PrivateFields {
                 attempt.cause(),
                 message(attempt.cause(), attempt.message()),
                 attempt.savedMillis(),
-                attempt.keptMillis());
+                attempt.keptMillis(),
+                hidden(attempt.roster()));
+    }
+
+    private static Roster hidden(Roster roster) {
+        return new Roster(
+                roster.joiners(),
+                roster.open().stream().map(PrivateFields::hidden).toList(),
+                roster.closed().stream().map(PrivateFields::hidden).toList(),
+                roster.waits(),
+                roster.reportsJoins());
+    }
+
+    private static Replacement hidden(Replacement one) {
+        return one.withReason(hidden(one.exit()).message());
     }
 
     static HistoryReader.Attempt hidden(HistoryReader.Attempt attempt) {
@@ -185,6 +205,15 @@ final class PrivateFields {
                             e.cause(),
                             e.exitCode(),
                             message(Optional.of(e.cause()), e.message()));
+            case ReplacementRequested e ->
+                    new ReplacementRequested(e.jobId(), e.epoch(), hidden(e.replacement()));
+            case ReplacementPlaced e ->
+                    new ReplacementPlaced(e.jobId(), e.epoch(), hidden(e.replacement()));
+            case WorkerReplaced e ->
+                    new WorkerReplaced(e.jobId(), e.epoch(), hidden(e.replacement()));
+            case ReplacementCancelled e ->
+                    new ReplacementCancelled(
+                            e.jobId(), e.epoch(), hidden(e.replacement()), e.reason());
             case Event.ScheduleChanged e ->
                     new Event.ScheduleChanged(hidden(e.schedule()), e.nextAt(), e.by());
             case ServiceEvent.ServiceChanged e ->

@@ -121,6 +121,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                     protocol.witnessAnswered(m.getSubject(), m.getAskedAt(), m.getLeftMillis());
                 }
                 case IMAGE_PULLED -> pulled(message.getImagePulled());
+                case JOINED -> news.joined(protocol.nodeId(), message.getJoined());
                 case PLANNED_STOP -> protocol.plannedStop();
                 case LOG -> endpoint.answered(message.getLog());
                 case LINES -> endpoint.answered(message.getLines());

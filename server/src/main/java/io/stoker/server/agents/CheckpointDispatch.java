@@ -124,6 +124,12 @@ final class CheckpointDispatch implements AutoCloseable {
 
     /// Starts a worker as soon as it is known what it goes on from.
     void start(Order.StartWorker order) {
+        if (order.joinsSurvivors()) {
+            // Its gang waits for it, and has a newer state than any checkpoint.
+            Optional.ofNullable(sessions.get(order.nodeId()))
+                    .ifPresent(session -> session.order(order, List.of()));
+            return;
+        }
         Worker worker = new Worker(order.jobId(), order.epoch(), order.allocation().rank());
         long now = shell.now();
         long since = Optional.ofNullable(held.remove(worker)).map(Held::since).orElse(now);

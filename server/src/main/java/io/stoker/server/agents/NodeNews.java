@@ -3,6 +3,7 @@ package io.stoker.server.agents;
 import io.stoker.control.Input;
 import io.stoker.control.loop.SilentWorker;
 import io.stoker.control.service.ReplicaProbe;
+import io.stoker.model.JobImage;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerSize;
 import io.stoker.model.health.Finding;
@@ -74,6 +75,7 @@ final class NodeNews {
                                 words.jobId(), words.epoch(), words.rank(), time.value()));
             }
         }
+        message.getJoinedList().forEach(worker -> joined(id, worker));
         if (hadSilent || message.getSilentCount() > 0) {
             hadSilent = message.getSilentCount() > 0;
             shell.tell(
@@ -114,6 +116,20 @@ final class NodeNews {
                                 use.getJobId(), shell.views().recommendation(use.getJobId())));
             }
         }
+    }
+
+    /// Passes on a join that is new, if the worker is this node's.
+    void joined(int nodeId, io.stoker.protocol.proto.RunningWorker m) {
+        int member = m.getRank();
+        shell.views()
+                .job(m.getJobId())
+                .flatMap(JobImage::liveAttempt)
+                .filter(live -> live.epoch() == m.getEpoch())
+                .filter(live -> member >= 0 && member < live.workers().size())
+                .filter(live -> live.workers().get(member).allocation().nodeId() == nodeId)
+                .filter(live -> !live.roster().reportsJoins() || !live.roster().hasJoined(member))
+                .ifPresent(_ ->
+                        shell.tell(new Input.WorkerJoined(m.getJobId(), m.getEpoch(), member)));
     }
 
     /// A worker's GPUs are measured by its node, not by itself.

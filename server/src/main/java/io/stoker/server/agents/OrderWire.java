@@ -2,12 +2,14 @@ package io.stoker.server.agents;
 
 import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
+import io.stoker.model.Membership;
 import io.stoker.model.Order;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.WitnessContact;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.proto.AskToSave;
 import io.stoker.protocol.proto.CheckpointPlaces;
+import io.stoker.protocol.proto.GangMembership;
 import io.stoker.protocol.proto.Recovery;
 import io.stoker.protocol.proto.StartWorker;
 import io.stoker.protocol.proto.StopWorker;
@@ -65,7 +67,8 @@ final class OrderWire {
                                     .addAllGangNodes(o.gang().nodes())
                                     .setMasterAddress(o.gang().masterAddress())
                                     .setMasterPort(o.gang().masterPort())
-                                    .addAllGangRanks(o.gang().ranks()));
+                                    .addAllGangRanks(o.gang().ranks())
+                                    .setMembership(membership(o.gang().membership())));
             case Order.AskToSave o ->
                     out.setAskToSave(
                             AskToSave.newBuilder()
@@ -110,6 +113,7 @@ final class OrderWire {
                 .setMasterAddress(o.gang().masterAddress())
                 .setMasterPort(o.gang().masterPort())
                 .addAllGangRanks(o.gang().ranks())
+                .setMembership(membership(o.gang().membership()))
                 .setRecovery(
                         Recovery.newBuilder()
                                 .setPath(o.recovery().path())
@@ -117,5 +121,24 @@ final class OrderWire {
                                 .setStep(o.recovery().step())
                                 .setSaveMillis(o.recovery().saveMillis())
                                 .setFailureMillis(o.recovery().failureMillis()));
+    }
+
+    private static GangMembership.Builder membership(Membership m) {
+        GangMembership.Builder out =
+                GangMembership.newBuilder()
+                        .setGeneration(m.generation())
+                        .setWidth(m.width())
+                        .setMinWorkers(m.minWorkers())
+                        .setGroup(m.group())
+                        .setFinishing(m.finishing());
+        for (Membership.Peer peer : m.peers()) {
+            out.addPeersBuilder()
+                    .setMember(peer.member())
+                    .setRank(peer.rank())
+                    .setAddress(peer.address())
+                    .setPort(peer.port())
+                    .setReplaces(peer.replaces());
+        }
+        return out;
     }
 }

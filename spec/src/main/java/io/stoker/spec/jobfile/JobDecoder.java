@@ -61,8 +61,13 @@ final class JobDecoder {
         job = job.withWorker(resources.read(fields));
         job = RoleFields.read(fields, resources, gang(fields, job));
         job = job.withWorkload(workload(fields));
+        Optional<Fields> retries = RetryFields.detailed(fields);
+        Optional<WorkerRetryFields> perWorker = retries.flatMap(WorkerRetryFields::read);
+        job = SharingFields.read(fields, job, perWorker).withTime(time(fields, defaults.now()));
+        job = RetryFields.read(fields, retries, job);
         job = MapFields.read(fields, LaunchFields.read(fields, rules(fields, defaults, job)));
         job = ResultFields.read(fields, LogFields.read(fields, job));
+        job = perWorker.isPresent() ? perWorker.get().applyTo(job) : job;
         ExecLimits.check(fields, job);
         notYet(fields);
         Optional<ScheduleSpec> schedule = ScheduleFields.read(fields, job);
@@ -285,10 +290,6 @@ final class JobDecoder {
     }
 
     private static JobSpec rules(Fields fields, JobFile.Defaults defaults, JobSpec start) {
-        JobSpec job =
-                RetryFields.read(
-                        fields,
-                        SharingFields.read(fields, start).withTime(time(fields, defaults.now())));
         SortedMap<String, String> environment = fields.textMap("env");
         environment.forEach((name, value) -> {
             if (!VARIABLE.matcher(name).matches()) {
@@ -306,7 +307,7 @@ final class JobDecoder {
                     }
                     environment.put(JobSpec.SECRET + name, secret);
                 });
-        job = job.withEnvironment(environment);
+        JobSpec job = start.withEnvironment(environment);
         Optional<String> array = fields.text("array");
         if (array.isPresent()) {
             JobSpec before = job;

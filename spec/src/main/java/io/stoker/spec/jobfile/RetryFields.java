@@ -22,8 +22,16 @@ final class RetryFields {
 
     private RetryFields() {}
 
+    /// {@return the map of `retries`; empty when it is absent or a number}
+    static Optional<Fields> detailed(Fields job) {
+        Optional<Tree> retries = job.tree("retries");
+        return retries.filter(Tree.Scalar.class::isInstance).isPresent()
+                ? Optional.empty()
+                : job.map(retries.isPresent() ? "retries" : "faultTolerance");
+    }
+
     /// {@return the job with its rules about retries and failures}
-    static JobSpec read(Fields job, JobSpec spec) {
+    static JobSpec read(Fields job, Optional<Fields> detailed, JobSpec spec) {
         FailureRules common = spec.realm() == Realm.REAL ? FailureRules.USUAL : FailureRules.NONE;
         // Workers that share a list do not need each other.
         FailureRules usual = job.has("map") ? common.goingOn() : common;
@@ -42,7 +50,6 @@ final class RetryFields {
                             USUAL.exitCodes());
             return spec.withRetries(rules).withFailures(usual);
         }
-        Optional<Fields> detailed = job.map(retries.isPresent() ? "retries" : "faultTolerance");
         if (detailed.isEmpty()) {
             return spec.withRetries(USUAL).withFailures(usual);
         }

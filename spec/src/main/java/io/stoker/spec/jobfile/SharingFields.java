@@ -24,14 +24,21 @@ final class SharingFields {
 
     private SharingFields() {}
 
-    static JobSpec read(Fields fields, JobSpec job) {
-        JobSpec result = TopologyFields.read(fields, elastic(fields, preemption(fields, job)));
+    static JobSpec read(Fields fields, JobSpec job, Optional<WorkerRetryFields> perWorker) {
+        JobSpec result = preemption(fields, job);
+        if (perWorker.isEmpty()) {
+            result = TopologyFields.read(fields, elastic(fields, result, Optional.empty()));
+        } else {
+            result = TopologyFields.read(fields, result);
+            result = elastic(fields, result, Optional.of(perWorker.get().groupOf(result)));
+        }
         requireSizes(fields, result);
         Optional<Fields> checkpoint = fields.map("checkpoint");
         return checkpoint.isPresent() ? checkpoint(checkpoint.get(), result) : result;
     }
 
-    private static JobSpec elastic(Fields fields, JobSpec job) {
+    /// @param group that of `retries.scope: worker`, the default of `step` and thereby of `min`
+    private static JobSpec elastic(Fields fields, JobSpec job, Optional<Integer> group) {
         Optional<Fields> elastic = fields.map("elastic");
         if (elastic.isEmpty()) {
             return job;
@@ -42,10 +49,20 @@ final class SharingFields {
                     "min", "expected the minimum number of workers; max and step may be left out");
         }
         int max = (int) inner.whole("max", 1, JobSpec.MAX_WORKERS).orElse(job.workers());
-        int min = (int) inner.whole("min", 1, JobSpec.MAX_WORKERS).orElse(1);
-        int step = (int) inner.whole("step", 1, JobSpec.MAX_WORKERS).orElse(1);
+        int step = (int) inner.whole("step", 1, JobSpec.MAX_WORKERS).orElse(group.orElse(1));
+        int min =
+                (int)
+                        inner.whole("min", 1, JobSpec.MAX_WORKERS)
+                                .orElse(group.isPresent() ? step : 1);
         long pause = inner.durationMillis("pause").orElse(0);
         inner.finish();
+        if (!inner.has("step") && (min % step != 0 || max % step != 0)) {
+            fields.wrong(
+                    "elastic",
+                    "expected min and max to be multiples of retries.group = %d, found %d and %d"
+                            .formatted(step, min, max));
+            return job;
+        }
         ElasticRules rules =
                 fields.made(
                         "elastic",

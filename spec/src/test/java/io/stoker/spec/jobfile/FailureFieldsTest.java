@@ -7,9 +7,12 @@ import io.stoker.model.FailureRules;
 import io.stoker.model.FailureRules.Action;
 import io.stoker.model.FailureRules.Rule;
 import io.stoker.model.JobSpec;
+import io.stoker.model.WorkerRetries;
 import io.stoker.spec.document.Format;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FailureFieldsTest {
 
@@ -86,5 +89,45 @@ class FailureFieldsTest {
                 .contains("by which the rule is chosen");
         assertThat(problems("retries: {hangTimeout: 1s}\n"))
                 .contains("expected 5 s or more, found 1000 ms");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    ''       | ''                                          | 1 | 0
+                    group: 2 | elastic: {max: 8}                           | 2 | 2
+                    ''       | elastic: {min: 4, step: 2}                  | 2 | 4
+                    ''       | topology: {segment: 4}                      | 4 | 0
+                    ''       | topology: {segment: 2};elastic: {min: 4}    | 2 | 4
+                    """)
+    void groupStepAndSegmentDefaultToEachOther(String keys, String rest, int group, int min) {
+        JobSpec job =
+                accepted(
+                        "workers: 8\nretries: {scope: worker, joinTimeout: 5s, %s}\n%s"
+                                .formatted(keys, rest.replace(';', '\n')));
+
+        assertThat(WorkerRetries.of(job)).contains(new WorkerRetries(group, 0, 5_000));
+        assertThat(job.elastic().minWorkers()).isEqualTo(min);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    scope: rank                      | ''                | retries/scope          | rank
+                    group: 2                         | ''                | retries/group          | add `scope: worker`
+                    scope: worker, group: 3          | ''                | retries/group          | workers = 8, found 3
+                    scope: worker, replaceTimeout: 0 | ''                | retries/replaceTimeout | 1s to 24h
+                    scope: worker, joinTimeout: 2d   | ''                | retries/joinTimeout    | 2d
+                    scope: worker, group: 2          | elastic: {min: 3} | elastic                | retries.group = 2
+                    scope: worker                    | launcher: batch   | retries/scope          | a batch script
+                    """)
+    void refusesWorkerRetriesThatCannotWork(String keys, String rest, String field, String text) {
+        assertThat(problems("workers: 8\nretries: {%s}\n%s".formatted(keys, rest)))
+                .contains(field, text)
+                .containsOnlyOnce("FileProblem");
     }
 }

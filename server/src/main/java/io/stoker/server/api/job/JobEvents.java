@@ -10,6 +10,7 @@ import io.stoker.model.Checkpoints;
 import io.stoker.model.Event;
 import io.stoker.model.JobState;
 import io.stoker.model.Promise;
+import io.stoker.model.ReplacementEvent;
 import io.stoker.model.SaveReason;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
@@ -18,15 +19,18 @@ import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.http.Json;
 import io.stoker.server.http.StoredText;
+import io.stoker.server.view.Ranks;
 import io.stoker.server.view.Views;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.function.LongFunction;
 
 /// The events of jobs, as sentences and fields.
 final class JobEvents {
     private static final int MAX_NODE_IDS = 64;
+    private static final int MAX_NAMED_RANKS = 4;
 
     private JobEvents() {}
 
@@ -42,6 +46,7 @@ final class JobEvents {
 
     static EventText describe(Event.JobEvent event, Views views) {
         String job = Names.job(views, event.jobId());
+        LongFunction<Ranks> ranks = epoch -> Ranks.of(views, event.jobId(), epoch);
         return switch (event) {
             case Event.JobSubmitted e -> submitted(e);
             case Event.TaskDiverged e ->
@@ -70,29 +75,21 @@ final class JobEvents {
                     promise("%s will end by %s: its deadline is guaranteed", job, e.promise());
             case Event.DeadlineAtRisk e -> atRisk(job, e.promise());
             case Event.GangPlaced e -> placed(job, e);
-            case Event.GangGrown e ->
-                    of("%s grows by %s", job, EventText.count(e.joining().size(), "worker"))
-                            .with("epoch", e.epoch())
-                            .with("joining", e.joining().stream().map(Allocation::rank).toList());
-            case Event.GangShrunk e ->
-                    of("%s shrinks by %s", job, EventText.count(e.leaving().size(), "worker"))
-                            .with("epoch", e.epoch())
-                            .with("leaving", e.leaving());
+            case Event.GangGrown e -> grown(job, e, ranks.apply(e.epoch()));
+            case Event.GangShrunk e -> shrunk(job, e, ranks.apply(e.epoch()));
+            case ReplacementEvent e -> ReplacementEvents.describe(job, e);
             case Event.WorkerStarted e ->
-                    worker(of("rank %d of %s runs", e.rank(), job), e.epoch(), e.rank());
+                    did(job, "runs", ranks.apply(e.epoch()), e.epoch(), e.rank());
             case Event.JobStarted e ->
                     of("%s runs, attempt %d", job, e.attempt()).with("attempt", e.attempt());
-            case Event.WorkerExited e -> exited(job, e);
-            case Event.CheckpointReported e -> reported(job, e);
+            case Event.WorkerExited e -> exited(job, e, ranks.apply(e.epoch()));
+            case Event.CheckpointReported e -> reported(job, e, ranks.apply(e.epoch()));
             case Event.CheckpointAsked e -> asked(job, e.asked());
             case Event.CheckpointMissed e -> missed(job, e.asked());
-            case Event.StragglerFound e -> straggler(job, e);
+            case Event.StragglerFound e -> straggler(job, e, ranks.apply(e.epoch()));
             case Event.AttemptEnded e -> ended(job, e);
             case Event.AllocationReleased e ->
-                    worker(
-                            of("rank %d of %s released its GPUs", e.rank(), job),
-                            e.epoch(),
-                            e.rank());
+                    did(job, "released its GPUs", ranks.apply(e.epoch()), e.epoch(), e.rank());
             case Event.JobRequeued e -> requeued(job, e);
             case Event.JobFinished e -> finished(job, e);
             case Event.JobForgotten e ->
@@ -207,25 +204,54 @@ final class JobEvents {
                 .with("endsBy", Json.time(promise.endAt()));
     }
 
-    private static EventText worker(EventText text, long epoch, int rank) {
-        return text.with("epoch", epoch).with("rank", rank);
+    private static EventText grown(String job, Event.GangGrown e, Ranks ranks) {
+        List<Integer> joining = e.joining().stream().map(Allocation::rank).toList();
+        return resized(ranks.replaceable() ? "%s starts %s" : "%s grows by %s", job, joining, ranks)
+                .with("epoch", e.epoch())
+                .with("joining", joining);
     }
 
-    private static EventText exited(String job, Event.WorkerExited e) {
+    private static EventText shrunk(String job, Event.GangShrunk e, Ranks ranks) {
+        return resized(
+                        ranks.replaceable() ? "%s removes %s" : "%s shrinks by %s",
+                        job,
+                        e.leaving(),
+                        ranks)
+                .with("epoch", e.epoch())
+                .with("leaving", e.leaving());
+    }
+
+    private static EventText resized(
+            String format, String job, List<Integer> members, Ranks ranks) {
+        return of(
+                format,
+                job,
+                ranks.replaceable() && members.size() <= MAX_NAMED_RANKS
+                        ? String.join(", ", members.stream().map(ranks::name).toList())
+                        : EventText.count(members.size(), "worker"));
+    }
+
+    private static EventText did(String job, String what, Ranks ranks, long epoch, int member) {
+        return worker(of("%s of %s %s", ranks.name(member), job, what), ranks, epoch, member);
+    }
+
+    private static EventText worker(EventText text, Ranks ranks, long epoch, int member) {
+        text.with("epoch", epoch).with("rank", ranks.rank(member));
+        return ranks.replaceable() ? text.with("memberNumber", member) : text;
+    }
+
+    private static EventText exited(String job, Event.WorkerExited e, Ranks ranks) {
         WorkerExit exit = e.exit();
-        EventText text =
-                of(
-                        "rank %d of %s exited with %d%s",
-                        e.rank(), job, exit.code(), tail(exit.message()));
-        return worker(text, e.epoch(), e.rank())
+        String what = "exited with " + exit.code() + tail(exit.message());
+        return did(job, what, ranks, e.epoch(), e.rank())
                 .with("exitCode", exit.code())
                 .with("cause", exit.cause().name())
                 .warning(exit.code() != 0);
     }
 
-    private static EventText reported(String job, Event.CheckpointReported e) {
+    private static EventText reported(String job, Event.CheckpointReported e, Ranks ranks) {
         CheckpointReport report = e.report();
-        return worker(of("%s", sentence(job, e)), e.epoch(), e.rank())
+        return worker(of("%s", sentence(job, e, ranks)), ranks, e.epoch(), e.rank())
                 .with("outcome", Json.lower(report.outcome()))
                 .with("why", Json.lower(e.why()))
                 .with("complete", e.complete())
@@ -237,7 +263,7 @@ final class JobEvents {
     }
 
     /// @param job the job's number and name
-    private static String sentence(String job, Event.CheckpointReported e) {
+    private static String sentence(String job, Event.CheckpointReported e, Ranks ranks) {
         CheckpointReport report = e.report();
         String step = report.step() < 0 ? "" : " of step " + report.step();
         return switch (report.outcome()) {
@@ -259,7 +285,7 @@ final class JobEvents {
                                             e.complete() ? ", which is now complete" : "");
             case REFUSED ->
                     "rank %d of %s declined to save%s"
-                            .formatted(e.rank(), job, tail(report.message()));
+                            .formatted(ranks.rank(e.rank()), job, tail(report.message()));
             case FAILED ->
                     "a checkpoint of %s does not count%s".formatted(job, tail(report.message()));
             case UNANSWERED ->
@@ -285,12 +311,16 @@ final class JobEvents {
                 .with("until", Json.time(asked.untilAt()));
     }
 
-    private static EventText straggler(String job, Event.StragglerFound e) {
+    private static EventText straggler(String job, Event.StragglerFound e, Ranks ranks) {
         double step = e.stepMicros() / 1e6;
         double median = e.medianMicros() / 1e6;
         String format =
                 "rank %d of %s is slow: %.3g s for its part of a step, where the gang's median is %.3g s";
-        return worker(of(format, e.rank(), job, step, median), e.epoch(), e.rank())
+        return worker(
+                        of(format, ranks.rank(e.rank()), job, step, median),
+                        ranks,
+                        e.epoch(),
+                        e.rank())
                 .with("stepSeconds", step)
                 .with("medianSeconds", median)
                 .warning(true);

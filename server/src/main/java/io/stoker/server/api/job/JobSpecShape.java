@@ -18,6 +18,7 @@ import io.stoker.model.StopRules;
 import io.stoker.model.TimeRules;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.WorkerRetries;
 import io.stoker.model.WorkerSize;
 import io.stoker.model.Workload;
 import io.stoker.model.cost.WaitFor;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A job's specification as the API shows it.
@@ -145,6 +147,7 @@ public final class JobSpecShape {
     private static JobSpecification.Retries retries(JobSpec spec) {
         RetryRules rules = spec.retries();
         FailureRules failures = spec.failures();
+        Optional<WorkerRetries> perWorker = WorkerRetries.of(spec);
         return new JobSpecification.Retries(
                 rules.maxRetries(),
                 rules.firstBackoffMillis() / 1000.0,
@@ -159,7 +162,11 @@ public final class JobSpecShape {
                 Json.secondsOrNull(failures.hangMillis()),
                 failures.noProgressRestarts(),
                 failures.rules().stream().map(JobSpecShape::rule).toList(),
-                Json.secondsOrNull(LostAfter.millis(spec)));
+                Json.secondsOrNull(LostAfter.millis(spec)),
+                perWorker.isPresent() ? "worker" : "gang",
+                perWorker.map(WorkerRetries::group).orElse(null),
+                Json.secondsOrNull(perWorker.map(WorkerRetries::replaceMillis).orElse(0L)),
+                Json.secondsOrNull(perWorker.map(WorkerRetries::joinMillis).orElse(0L)));
     }
 
     private static JobSpecification.RetryRule rule(FailureRules.Rule rule) {
