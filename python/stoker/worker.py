@@ -20,6 +20,17 @@ _answered: dict[str, Any] = {}
 
 
 @dataclass(frozen=True)
+class Peer:
+    """A worker under `retries.scope: worker`. `rank` is its `STOKER_RANK`, and `replaces` a member or -1."""
+
+    member: int
+    rank: int
+    address: str
+    port: int
+    replaces: int = -1
+
+
+@dataclass(frozen=True)
 class Gang:
     """A job's workers. A rank is a position and may change; a member's number is never reused."""
 
@@ -30,6 +41,11 @@ class Gang:
     nodes: tuple[str, ...] = ("localhost",)
     master_address: str = "127.0.0.1"
     master_port: int = 29500
+    generation: int = 0
+    min_workers: int = 1
+    group: int = 1
+    finishing: bool = False
+    peers: tuple[Peer, ...] = ()
 
 
 def gang() -> Gang:
@@ -37,8 +53,26 @@ def gang() -> Gang:
     now = _read("STOKER_GANG_FILE")
     if not now:
         return Gang()
-    members, nodes = tuple(now["members"]), tuple(now["nodes"])
-    return Gang(now["rank"], now["worldSize"], now["member"], members, nodes, now["masterAddress"], now["masterPort"])
+    return Gang(
+        now["rank"],
+        now["worldSize"],
+        now["member"],
+        tuple(now["members"]),
+        tuple(now["nodes"]),
+        now["masterAddress"],
+        now["masterPort"],
+        now.get("generation", 0),
+        now.get("minWorkers", 1),
+        now.get("group", 1),
+        now.get("finishing", False),
+        tuple(Peer(p["member"], p["rank"], p["address"], p["port"], p["replaces"]) for p in now.get("peers", ())),
+    )
+
+
+def joined() -> None:
+    """Reports that this worker has the training state. Every worker calls it, not only a replacement."""
+    if gang().peers:
+        _report("joined")
 
 
 def progress(step: SupportsInt, of: SupportsInt | None = None, **metrics: SupportsFloat) -> None:

@@ -19,12 +19,17 @@ public final class PythonPackage {
             List.of(
                     "_archive",
                     "_client",
+                    "_collectives",
                     "_config",
                     "_discovery",
                     "_errors",
                     "_git",
+                    "_gradients",
                     "_job",
+                    "_rendezvous",
+                    "_state",
                     "_transport",
+                    "torch",
                     "worker",
                     "__init__");
 

@@ -1,0 +1,71 @@
+"""Sends a training state to other ranks. The receiver builds only tensors, plain values and containers."""
+
+from __future__ import annotations
+
+import io
+import pickle
+from typing import Any
+
+import torch
+
+from ._collectives import Group
+from ._errors import StokerError
+
+_CLASSES = {
+    "builtins": ("complex", "dict", "float", "int", "list", "range", "set"),
+    "collections": ("Counter", "OrderedDict", "defaultdict", "deque"),
+    "torch": ("Size", "device"),
+}
+_DTYPES = {str(value): value for value in vars(torch).values() if type(value) is torch.dtype}
+
+
+def send(group: Group, state: object) -> None:
+    tensors: dict[int, torch.Tensor] = {}
+
+    class Writer(pickle.Pickler):
+        def persistent_id(self, value: Any) -> Any:
+            if isinstance(value, torch.Tensor):
+                tensors[id(value)] = value
+                return "tensor", id(value), str(value.dtype), list(value.shape)
+            if isinstance(value, torch.dtype):
+                return "dtype", str(value)
+            if type(value).__module__ == "numpy" and getattr(value, "shape", None) == ():
+                return "number", value.item()  # A schedule may compute the learning rate with NumPy.
+            return None
+
+    outline = io.BytesIO()
+    Writer(outline).dump(state)
+    group.broadcast(torch.tensor([outline.tell()], device="cpu"))
+    group.broadcast(torch.frombuffer(bytearray(outline.getvalue()), dtype=torch.uint8))
+    for tensor in tensors.values():
+        _broadcast_bytes(group, tensor.detach().cpu().contiguous())
+
+
+def receive(group: Group) -> Any:
+    """Returns a complete copy in host memory, so that a transfer that fails changes nothing."""
+    tensors: dict[int, torch.Tensor] = {}
+
+    class Reader(pickle.Unpickler):
+        def find_class(self, module: str, name: str) -> Any:
+            if name not in _CLASSES.get(module, ()):
+                raise StokerError(f"state_dict: expected tensors, plain values and containers, found {module}.{name}")
+            return super().find_class(module, name)
+
+        def persistent_load(self, reference: Any) -> Any:
+            kind, key, *layout = reference
+            if kind == "tensor":
+                return tensors.setdefault(key, torch.empty(layout[1], dtype=_DTYPES[layout[0]], device="cpu"))
+            return _DTYPES[key] if kind == "dtype" else key
+
+    outline = bytearray(int(group.broadcast(torch.tensor([0], device="cpu"))))
+    group.broadcast(torch.frombuffer(outline, dtype=torch.uint8))
+    state = Reader(io.BytesIO(outline)).load()
+    for tensor in tensors.values():
+        _broadcast_bytes(group, tensor)
+    return state
+
+
+def _broadcast_bytes(group: Group, tensor: torch.Tensor) -> None:
+    """Gloo does not know every dtype."""
+    if tensor.numel():
+        group.broadcast(tensor.as_strided([tensor.numel()], [1]).view(torch.uint8))
