@@ -12,6 +12,7 @@ import io.stoker.model.Command;
 import io.stoker.model.Draws;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
@@ -20,6 +21,8 @@ import io.stoker.model.Realm;
 import io.stoker.model.StateImage;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.WorkerRetries;
+import io.stoker.model.Workload;
 import io.stoker.simulator.failure.FailureProfile;
 import io.stoker.simulator.failure.SeenFailures;
 import io.stoker.simulator.failure.SteadyFailures;
@@ -149,6 +152,29 @@ class WorldRunTest {
         assertThat(twice.measures().get(Measure.INTERRUPTED))
                 .isGreaterThan(1.3 * asItIs.measures().get(Measure.INTERRUPTED));
         assertThat(saving.measures().get(Measure.WORK_LOST)).isLessThan(0.1 * lost);
+    }
+
+    @Test
+    void aRecordedJobReplacesItsWorkers() {
+        apply(new Command.RaiseFeatureLevel(NOW, FeatureLevel.NEWEST));
+        for (int i = 0; i < 8; i++) {
+            NodeSpec node = NodeSpec.simulated("n" + i, 1, "H100").withRealm(Realm.REAL);
+            apply(new Command.RegisterNode(NOW, node.withLease(10_000), "boot", List.of()));
+        }
+        JobSpec job =
+                WorkerRetries.DEFAULT.applyTo(
+                        JobSpec.named("train")
+                                .withWorkload(new Workload.Exec(List.of("train")))
+                                .withWorkers(4)
+                                .withWorker(WorkerRequest.gpus(1)));
+        Load load = _ -> List.of(new LaterJob(NOW + 1, job, OptionalLong.of(36_000_000)));
+        Outset outset = Outset.of(machine.state().image(), NOW, load).with(failing());
+
+        Outlook outlook = new WhatIf(outset, List.of()).with(List.of(), 1);
+
+        assertThat(outlook.measures().get(Measure.INTERRUPTED)).isZero();
+        assertThat(outlook.measures().get(Measure.WORK_LOST)).isPositive();
+        assertThat(outlook.measures().get(Measure.WORK_DONE)).isBetween(36_005.0, 36_300.0);
     }
 
     private void oneNode() {

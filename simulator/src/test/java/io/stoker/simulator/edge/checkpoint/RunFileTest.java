@@ -92,6 +92,7 @@ class RunFileTest {
         "pool.yaml, workload.jobs=100",
         "octet.yaml, health=act",
         "octet.yaml, seed=3",
+        "recovery-mix.yaml, workload.jobs=20 retries.scope=worker replacement.stall=30s",
         "fair-queues.yaml, workload.jobs=200",
         "elastic-vs-fixed.yaml, workload.jobs=200",
         "energy.yaml, workload.jobs=200 place=fgd",

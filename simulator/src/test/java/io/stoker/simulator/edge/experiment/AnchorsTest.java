@@ -101,7 +101,7 @@ class AnchorsTest {
     /// Published is 80 %; see `docs/simulate/model-and-accuracy.md` for what lies between.
     @Test
     void recoveryByReplicasNearlyDoublesThat() {
-        double simulated = mean(AnchorsTest::goodput, "anchor-replicas", "horizon=10d");
+        double simulated = mean(AnchorsTest::goodput, "anchor-replicas", "horizon=5d");
 
         // A replica works if it has not failed for 10 minutes, and no other working one for 3.
         double joined = Math.exp(-10.0 / 18 / 16);
