@@ -14,6 +14,8 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.ReplacementEvent;
+import io.stoker.model.WorkerImage;
 import io.stoker.model.Workload;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.server.http.StoredText;
@@ -249,7 +251,12 @@ final class SimulatedBackend implements Backend, Observer {
                                                 .formatted(jobId)));
         cluster.fleet()
                 .inject(
-                        live.workers().getLast().allocation().nodeId(),
+                        live.workers().stream()
+                                .filter(WorkerImage::member)
+                                .toList()
+                                .getLast()
+                                .allocation()
+                                .nodeId(),
                         -1,
                         FaultKind.NODE_DOWN,
                         repair.toMillis());
@@ -265,7 +272,14 @@ final class SimulatedBackend implements Backend, Observer {
                     case Event.JobStarted e -> "attempt %d runs".formatted(e.attempt());
                     case Event.AttemptEnded e when e.cause() != Cause.SUCCESS ->
                             "attempt %d ended: %s".formatted(e.attempt(), e.message());
-                    case Event.GangShrunk e ->
+                    case ReplacementEvent.ReplacementRequested e ->
+                            "replaces rank %d: %s"
+                                    .formatted(
+                                            e.replacement().rank(),
+                                            StoredText.plain(e.replacement().reason()));
+                    case ReplacementEvent.WorkerReplaced e ->
+                            "rank %d has joined".formatted(e.replacement().rank());
+                    case Event.GangShrunk e when job(e.jobId()).spec().elastic().active() ->
                             "continues without " + Plural.of(e.leaving().size(), "worker");
                     case Event.JobFinished e -> {
                         submitted.put(e.jobId(), cluster.state().jobImage(e.jobId()));

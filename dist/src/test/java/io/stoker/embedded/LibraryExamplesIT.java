@@ -50,13 +50,16 @@ class LibraryExamplesIT {
     @Test
     void faultToleranceSavesMostOfTheLostWork() throws Exception {
         List<Double> lost =
-                Pattern.compile("2 attempts, .* ([0-9.]+) of them lost")
+                Pattern.compile("(?:2 attempts|replace: .* 1 attempt), .* ([0-9.]+) of them lost")
                         .matcher(run("Faults"))
                         .results()
                         .map(match -> Double.valueOf(match.group(1)))
                         .toList();
         assertThat(lost.getFirst()).as("32 GPUs for 8 hours").isCloseTo(256, within(2.0));
-        assertThat(lost.getLast()).isLessThan(lost.getFirst() / 2);
+        assertThat(lost.get(1)).isLessThan(lost.getFirst() / 2);
+        assertThat(lost.get(2))
+                .as("a start, a lease, a start and a load")
+                .isCloseTo(32 * (30 + 8 + 30 + 120) / 3_600.0, within(0.1));
     }
 
     @Test
