@@ -57,6 +57,12 @@ class RecoveryIT {
         assertThat((long) row.get("mostStepsLost")).isBetween(0L, 11L);
     }
 
+    /// The benchmark itself fails if a survivor restarts or repeats more than one step.
+    @Test
+    void aGangGoesOnAfterAKilledRank() throws Exception {
+        assertThat(onlyRow("recover", "gangKills=1").get("what")).isEqualTo("killed rank, restart");
+    }
+
     /// Here nobody kills the controller: `UpIT` does.
     @Test
     void everyJobEndsOnceWhateverIsKilled() throws Exception {

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Kills a worker again and again and times the way back to its checkpoint; or freezes the agent
 /// above it and times until the job runs elsewhere. Fails when more work is lost than what was done
-/// since the last checkpoint.
+/// since the last checkpoint. With `gangKills` or `gangFreezes` it runs [GangFaults] instead.
 public final class RecoverBenchmark implements Benchmark {
 
     private static final int MOST_RETRIES = 1_000;
@@ -40,7 +40,7 @@ public final class RecoverBenchmark implements Benchmark {
 
     @Override
     public String summary() {
-        return "from `kill -9` of a worker to its next attempt; with freeze=N, from a frozen agent";
+        return "from `kill -9` of a worker to its next attempt; with freeze=N, from a frozen agent; gangKills=N and gangFreezes=N compare replacement with restart";
     }
 
     @Override
@@ -48,6 +48,8 @@ public final class RecoverBenchmark implements Benchmark {
         SortedMap<String, String> defaults = new TreeMap<>();
         defaults.put("kills", "200");
         defaults.put("freeze", "0");
+        defaults.put("gangKills", "0");
+        defaults.put("gangFreezes", "0");
         defaults.put("saveEvery", "10");
         defaults.put("stepMillis", "30");
         defaults.put("stoker", "./stoker");
@@ -69,6 +71,14 @@ public final class RecoverBenchmark implements Benchmark {
                     "saveEvery, stepMillis: expected 1 or more, found %d and %d"
                             .formatted(saveEvery, stepMillis));
         }
+        int gangKills = parameters.whole("gangKills");
+        int gangFreezes = parameters.whole("gangFreezes");
+        if (gangKills > 0 || gangFreezes > 0) {
+            try (LiveCluster cluster = LiveCluster.start(parameters.text("stoker"), 0)) {
+                var rows = GangFaults.measure(cluster, parameters, gangKills, gangFreezes);
+                return result(parameters, cluster, rows, 3 * (gangKills + gangFreezes));
+            }
+        }
         // Enough for all rounds; what is left ends with the folder.
         var pace = new CountingWork.Pace(MOST_STEPS, stepMillis, saveEvery, MOST_RETRIES);
         try (CountingWork work = new CountingWork(pace);
@@ -78,20 +88,27 @@ public final class RecoverBenchmark implements Benchmark {
                     freeze > 0
                             ? freeze(cluster, work, parameters, freeze)
                             : kill(cluster, work, kills, saveEvery, stepMillis);
-            double cpu = cluster.cpuSeconds();
-            int rounds = freeze > 0 ? freeze : kills;
-            return new BenchResult(
-                    name(),
-                    parameters.asMap(),
-                    rounds / cpu,
-                    rows.stream()
-                            .mapToDouble(row -> (double) Objects.requireNonNull(row.get("sum")))
-                            .max()
-                            .orElse(0),
-                    cpu,
-                    OptionalDouble.empty(),
-                    rows);
+            return result(parameters, cluster, rows, freeze > 0 ? freeze : kills);
         }
+    }
+
+    private BenchResult result(
+            Parameters parameters,
+            LiveCluster cluster,
+            List<Map<String, Object>> rows,
+            int rounds) {
+        double cpu = cluster.cpuSeconds();
+        return new BenchResult(
+                name(),
+                parameters.asMap(),
+                rounds / cpu,
+                rows.stream()
+                        .mapToDouble(row -> (double) Objects.requireNonNull(row.get("sum")))
+                        .max()
+                        .orElse(0),
+                cpu,
+                OptionalDouble.empty(),
+                rows);
     }
 
     private static List<Map<String, Object>> kill(
@@ -163,8 +180,7 @@ public final class RecoverBenchmark implements Benchmark {
                 row("its job runs elsewhere", again, 10, mostLost));
     }
 
-    private static void awaitUp(HttpLink link, int wanted)
-            throws IOException, InterruptedException {
+    static void awaitUp(HttpLink link, int wanted) throws IOException, InterruptedException {
         long until = System.nanoTime() + SEEN_WITHIN_NANOS;
         long up;
         do {
@@ -174,7 +190,7 @@ public final class RecoverBenchmark implements Benchmark {
             Thread.sleep(LOOK_MILLIS);
             up = 0;
             for (JsonNode node : LiveCluster.json(link.get("/api/v1/nodes")).get("items")) {
-                boolean counts = node.at("/metadata/name").asText().matches("n[12]");
+                boolean counts = node.at("/metadata/name").asText().matches("n[123]");
                 up += counts && node.at("/status/state").asText().equals("UP") ? 1 : 0;
             }
         } while (up != wanted);
@@ -191,7 +207,7 @@ public final class RecoverBenchmark implements Benchmark {
         }
     }
 
-    private static Map<String, Object> row(
+    static Map<String, Object> row(
             String what, double[] seconds, double goalSeconds, long mostLost) {
         Distribution all = Distribution.of(seconds);
         double most = Arrays.stream(seconds).max().orElseThrow();

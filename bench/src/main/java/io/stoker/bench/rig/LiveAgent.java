@@ -62,16 +62,18 @@ public final class LiveAgent implements AutoCloseable {
 
     /// Stops the agent from running, and not its workers.
     public void freeze() throws IOException, InterruptedException {
-        signal("-STOP");
+        signal("-STOP", process.pid());
     }
 
     /// Lets a frozen agent go on.
     public void thaw() throws IOException, InterruptedException {
-        signal("-CONT");
+        signal("-CONT", process.pid());
     }
 
-    private void signal(String signal) throws IOException, InterruptedException {
-        String pid = Long.toString(process.pid());
+    /// Sends a signal such as `-STOP` to an agent or one of its workers.
+    public static void signal(String signal, long processId)
+            throws IOException, InterruptedException {
+        String pid = Long.toString(processId);
         int code = new ProcessBuilder("kill", signal, pid).start().waitFor();
         if (code != 0) {
             throw new IOException("kill %s %s: exit code %d".formatted(signal, pid, code));

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /// A real `stoker up` on loopback ports of its own, in a throw-away directory. Closing it stops the
@@ -131,6 +132,11 @@ public final class LiveCluster implements AutoCloseable {
         return "127.0.0.1:" + agentsPort;
     }
 
+    /// {@return the directory that closing deletes}
+    public Path folder() {
+        return folder;
+    }
+
     public HttpLink connect() throws IOException {
         return new HttpLink(port);
     }
@@ -213,12 +219,25 @@ public final class LiveCluster implements AutoCloseable {
 
     /// Waits until the nodes have so many GPU slots together.
     public void awaitSlots(int wanted) throws IOException, InterruptedException {
+        awaitGpus(
+                "total",
+                count -> count >= wanted,
+                "nodes with %d slots, found fewer".formatted(wanted));
+    }
+
+    /// Waits until no job holds a GPU slot.
+    public void awaitIdle() throws IOException, InterruptedException {
+        awaitGpus("allocated", count -> count == 0, "all slots to be free");
+    }
+
+    private void awaitGpus(String field, IntPredicate wanted, String expected)
+            throws IOException, InterruptedException {
         try (HttpLink link = connect()) {
             long start = System.nanoTime();
-            while (json(link.get("/api/v1/cluster")).at("/gpus/total").asInt() < wanted) {
+            while (!wanted.test(
+                    json(link.get("/api/v1/cluster")).requiredAt("/gpus/" + field).asInt())) {
                 if (System.nanoTime() - start > READY_WITHIN_NANOS) {
-                    throw new IOException(
-                            "expected nodes with %d slots, found fewer".formatted(wanted));
+                    throw new IOException("expected " + expected);
                 }
                 Thread.sleep(10);
             }
