@@ -115,6 +115,18 @@ def notebooks_outlive_an_attempt() -> None:
     assert seconds["useful"] > 0 and seconds["lost"] == 0, seconds
 
 
+def replaced_worker() -> None:
+    script = """case $STOKER_RANK.$STOKER_GENERATION in
+0.0) until stoker job $STOKER_JOB_ID | grep -q 'Job.*RUNNING'; do sleep 0.2; done; exit 1 ;;
+0.*) stoker-notify joined; id -un > $STOKER_OUTPUT_DIR/who ;;
+*) stoker-notify joined; until stoker-notify wait-membership | grep '"replaces":0'; do :; done ;;
+esac"""
+    keys = "{workers: 2, gpus: 0, cpus: 0.1, upload: ., run: sh w.sh, outputs: [who], retries: {scope: worker, max: 0}}"
+    folder = project("replaced", {"w.sh": script, "job.yaml": keys})
+    run(folder, "job=$(stoker submit job.yaml); stoker wait $job; stoker cp $job:who .")
+    assert (folder / "who").read_text() == "ada\n"
+
+
 def dashboard_link() -> None:
     code = output("bob", "dashboard", "--print").split("#sign-in=")[1]
     body = json.dumps({"code": code}).encode()
@@ -153,5 +165,6 @@ CHECKS = (
     login_at_a_terminal,
     python_package,
     workflow,
+    replaced_worker,
     dashboard_link,
 )

@@ -28,7 +28,9 @@ class JobOutputs extends JobPanel {
   }
 
   render() {
-    const ranks = new Map(this.job.status.workers.map(({ node, rank }) => [node, rank]));
+    // The server's default comes first: the newest worker of rank 0.
+    const workers = [...this.job.status.workers].reverse().sort((a, b) => a.rank - b.rank || Number(b.member) - Number(a.member));
+    const ranks = new Map(workers.map(({ node, rank, memberNumber }) => [node, memberNumber === undefined ? `${rank}` : `m${memberNumber}`]));
     const { value, problem } = this.folder;
     return html`<section class="panel"><header><h2>Outputs</h2><span class="grow mono clip-text">${this.path.join('/')}</span>
         ${this.path.length ? html`<button class="small" @click=${() => this.open(this.path.slice(0, -1))}>Up</button>` : nothing}

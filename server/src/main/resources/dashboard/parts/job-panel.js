@@ -4,7 +4,7 @@ import { Part } from '../core/part.js';
  * @typedef {object} Job
  * @property {{id: number}} metadata
  * @property {{user: string, queue: string, priority: number, time: {limitSeconds: ?number}}} spec
- * @property {{state: string, workers: {rank: number, node: string}[]}} status
+ * @property {{state: string, workers: {rank: number, node: string, memberNumber?: number, member: boolean}[]}} status
  */
 
 /** A part of a job's page. The page sets `job` before it connects the part. */

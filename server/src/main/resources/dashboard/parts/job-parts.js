@@ -1,7 +1,7 @@
 // The tables and the bar of attempts on a job's page.
 import { html } from '../core/part.js';
 import { link } from '../core/router.js';
-import { between, duration, now } from '../core/format.js';
+import { between, duration, now, trim } from '../core/format.js';
 import { clockMark } from './marks.js';
 
 const MOST_ROWS = 200;
@@ -18,10 +18,30 @@ export function attemptsTable(attempts) {
       <td class="muted">${a.message}</td></tr>`)}</tbody></table>`;
 }
 
+const member = (number) => (number === undefined ? '' : html` <span class="faint" title="member number">m${number}</span>`);
+
+export function replacementsPanel(attempts = []) {
+  const rows = attempts.flatMap((a) => a.replacements?.items ?? []).reverse().slice(0, MOST_ROWS);
+  if (!rows.length) return '';
+  const sum = (name) => attempts.reduce((all, a) => all + (a.replacements?.[name] ?? 0), 0);
+  return html`<section class="panel"><header><h2>Replacements</h2><span class="grow"></span>
+    <span>${sum('count')} · ${trim(sum('lostGpuSeconds'))} GPU-s lost · waited ${duration(sum('waitedSeconds'))}</span></header>
+    <div class="body flush"><div class="table-wrap capped"><table>
+      <thead><tr><th>Began</th><th class="num">Rank</th><th>Nodes</th><th>State</th><th class="num">Took</th><th class="num">Lost GPU-s</th><th>Cause</th></tr></thead>
+      <tbody>${rows.map((r) => html`<tr><td>${clockMark(time(r.requestedAt))}</td><td class="num">${r.rank}</td>
+        <td class="mono">${r.node}${r.successorNode ? ` → ${r.successorNode}` : ''}</td><td>${r.state}</td>
+        <td class="num">${r.lostGpuSeconds === null ? between(time(r.requestedAt), 0) : duration(r.seconds)}</td>
+        <td class="num">${r.lostGpuSeconds === null ? '–' : trim(r.lostGpuSeconds)}</td>
+        <td class="clip" title=${r.message}>${r.message || words(r.cause)}</td></tr>`)}</tbody></table></div></div></section>`;
+}
+
+// Replaced workers have a panel of their own.
+export const presentWorkers = (workers = []) => workers.filter((w) => w.memberNumber === undefined || (w.member && w.state !== 'SPARE') || w.holding).sort((a, b) => a.rank - b.rank);
+
 export function workersTable(workers) {
   return html`<table><thead><tr><th class="num">Rank</th><th>Node</th><th>GPUs</th><th>State</th><th class="num">Ran</th><th>Ended by</th></tr></thead>
     <tbody>${workers.slice(0, MOST_ROWS).map((w) => html`<tr>
-      <td class="num">${w.rank}</td><td class="mono"><a href=${link('nodes', '', { q: w.node })}>${w.node}</a></td>
+      <td class="num">${w.rank}${member(w.memberNumber)}</td><td class="mono"><a href=${link('nodes', '', { q: w.node })}>${w.node}</a></td>
       <td class="mono">${w.gpus.length ? w.gpus.join(',') : '–'}${w.milliEach && w.milliEach < 1000 ? ` (${w.milliEach / 1000})` : ''}</td>
       <td>${w.state.toLowerCase()}</td><td class="num">${w.startedAt ? between(time(w.startedAt), time(w.exitedAt)) : '–'}</td>
       <td class="clip" title=${w.message}>${words(w.cause)}${w.exitCode === null ? '' : ` code ${w.exitCode}`} <span class="muted">${w.message}</span></td></tr>`)}

@@ -65,7 +65,8 @@ class LogView extends Part {
     const generation = this.generation;
     this.busy = true;
     try {
-      if (this.single() && !this.search) await this.readOne(generation);
+      // Only the lines of a rank go on across a replacement.
+      if (this.single() && !this.search && !this.attempts?.[0]?.replacements) await this.readOne(generation);
       else await this.readAll(generation);
       // After the job ended, one more read has seen everything, unless it says that there is more.
       if (generation === this.generation) this.settled = !this.live && !this.more;

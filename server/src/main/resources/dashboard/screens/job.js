@@ -6,7 +6,7 @@ import { link } from '../core/router.js';
 import { isLive } from '../core/states.js';
 import { dollars, duration, gpusOfMilli, mib, plural, trim } from '../core/format.js';
 import { clockMark, dateMark, jobMark, problemMark, realmMark, whyMark } from '../parts/marks.js';
-import { attemptsTable, workersTable, timeline } from '../parts/job-parts.js';
+import { attemptsTable, presentWorkers, replacementsPanel, workersTable, timeline } from '../parts/job-parts.js';
 import { advice } from '../parts/advice.js';
 import { taskCounts } from '../parts/job-row.js';
 import { mayChange, mayReadFiles, mayReadLog, mayRelease } from '../core/roles.js';
@@ -59,6 +59,7 @@ class JobScreen extends Part {
         : html`<div class="empty">Reading job ${this.jobId}…</div>`;
     }
     const { status } = job;
+    const workers = presentWorkers(status.workers);
     const ran = job.spec.realm === 'real' && status.attempts?.length > 0;
     // Keyed, so that no part keeps the state of the job before.
     return keyed(job.metadata.id, html`${this.head(job)}
@@ -70,8 +71,9 @@ class JobScreen extends Part {
             <job-curves .jobId=${job.metadata.id} .progress=${status.progress}></job-curves></div></section>` : ''}
           ${status.attempts?.length ? html`<section class="panel"><header><h2>Attempts</h2><span class="grow"></span><span>${status.requeues ? plural(status.requeues, 'requeue') : ''}</span></header>
             <div class="body">${timeline(job)}</div><div class="table-wrap">${attemptsTable(status.attempts)}</div></section>` : ''}
-          ${status.workers?.length ? html`<section class="panel"><header><h2>Workers</h2><span class="grow"></span><span>${status.workers.length}</span></header>
-            <div class="body flush"><div class="table-wrap capped">${workersTable(status.workers)}</div></div></section>` : ''}
+          ${replacementsPanel(status.attempts)}
+          ${workers.length ? html`<section class="panel"><header><h2>Workers</h2><span class="grow"></span><span>${workers.length}</span></header>
+            <div class="body flush"><div class="table-wrap capped">${workersTable(workers)}</div></div></section>` : ''}
         </div>
         <div class="stack">
           ${this.whyPanel(job)}

@@ -124,6 +124,7 @@ public final class CheckpointKeeper implements AutoCloseable {
                         StoreSettings.DEFAULT.withLanes(lanes).withRetention(retention(settings)),
                         Thread.ofPlatform().daemon().name("stoker-chunks-", 0).factory(),
                         InstantSource.system());
+        store.replaceableWorkers(origin -> worker(origin).replaceableRank().isPresent());
         this.queue = new SavedQueue(settings.data().resolve("checkpoint-queue"));
         this.background =
                 new ScheduledThreadPoolExecutor(
@@ -306,11 +307,7 @@ public final class CheckpointKeeper implements AutoCloseable {
         // The job's directory was given to its user, who cannot replace it.
         int user = (int) Files.getAttribute(directory(saved.origin().jobId()), "unix:uid");
         Origin origin = saved.origin();
-        UserFiles files =
-                WorkerDirectory.of(
-                                settings.directories().workers(),
-                                new WorkerKey(origin.jobId(), origin.epoch(), origin.rank()))
-                        .files();
+        UserFiles files = worker(origin).files();
         if (files.account().isEmpty()) {
             files = UserFiles.ofOwner(directory(origin.jobId()));
         }
@@ -335,6 +332,12 @@ public final class CheckpointKeeper implements AutoCloseable {
         return saved.path().startsWith(directory)
                 ? directory.relativize(saved.path()).toString()
                 : String.valueOf(saved.path().getFileName());
+    }
+
+    private WorkerDirectory worker(Origin origin) {
+        return WorkerDirectory.of(
+                settings.directories().workers(),
+                new WorkerKey(origin.jobId(), origin.epoch(), origin.rank()));
     }
 
     private Path directory(long jobId) {

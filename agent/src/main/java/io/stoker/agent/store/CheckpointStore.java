@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /// The checkpoints that this node keeps. A checkpoint is either whole here or not there: its
 /// manifest is written last, and names everything by its hash. Safe for use by several threads.
@@ -47,6 +48,7 @@ public final class CheckpointStore {
     private final Object ending = new Object();
     private final Object signing = new Object();
     private final Tally tally = new Tally();
+    private volatile Predicate<Origin> replaceable = _ -> false;
 
     CheckpointStore(
             Disk disk,
@@ -399,11 +401,26 @@ public final class CheckpointStore {
         long now = clock.millis() - (ClockSteps.SYSTEM.extend(keepMillis) - keepMillis);
         for (long job : shelves.jobs()) {
             List<Kept> outdated =
-                    settings.retention().outdated(kept(job), shelves.endedAt(job), now);
+                    settings.retention()
+                            .outdated(kept(job), shelves.endedAt(job), now, this::status);
             if (!outdated.isEmpty()) {
                 shelves.drop(job, outdated);
             }
         }
+    }
+
+    /// Names the workers that a controller may remove from their gang before this node hears of it.
+    public void replaceableWorkers(Predicate<Origin> value) {
+        replaceable = value;
+    }
+
+    private Retention.Status status(Kept kept) {
+        if (!signature(kept.id()).isEmpty()) {
+            return Retention.Status.SIGNED;
+        }
+        return replaceable.test(kept.origin())
+                ? Retention.Status.REFUSABLE
+                : Retention.Status.UNSIGNED;
     }
 
     private boolean makeRoom(long bytes) throws IOException {
@@ -411,7 +428,10 @@ public final class CheckpointStore {
         long goal = settings.retention().mostBytes() - bytes;
         List<Kept> expendable =
                 settings.retention()
-                        .expendable(shelves.all(), job -> shelves.endedAt(job).isPresent());
+                        .expendable(
+                                shelves.all(),
+                                job -> shelves.endedAt(job).isPresent(),
+                                this::status);
         for (Kept one : expendable) {
             if (shelves.usedBytes() <= goal) {
                 break;

@@ -4,11 +4,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 
 /// Which checkpoints a node keeps.
@@ -30,6 +33,16 @@ public record Retention(int newest, long endedMillis, long mostBytes) {
                     .thenComparingLong(one -> one.origin().step())
                     .thenComparing(one -> one.id().toString());
 
+    /// What the controller has made of a checkpoint.
+    enum Status {
+        /// It has signed it.
+        SIGNED,
+        /// Not yet.
+        UNSIGNED,
+        /// Not yet, and it will not if it has removed the worker from its gang.
+        REFUSABLE
+    }
+
     public Retention {
         if (newest < 1 || endedMillis < 0 || mostBytes < 0) {
             throw new IllegalArgumentException(
@@ -41,18 +54,22 @@ public record Retention(int newest, long endedMillis, long mostBytes) {
     /// {@return the checkpoints of one job that go now}
     ///
     /// @param endedAt when the job was over, if it is
-    List<Kept> outdated(Collection<Kept> ofJob, OptionalLong endedAt, long nowMillis) {
+    List<Kept> outdated(
+            Collection<Kept> ofJob,
+            OptionalLong endedAt,
+            long nowMillis,
+            Function<Kept, Status> status) {
         if (endedAt.isPresent() && nowMillis >= endedAt.getAsLong() + endedMillis) {
             return List.copyOf(ofJob);
         }
-        return allButNewest(ofJob, newest);
+        return allButNewest(ofJob, newest, status);
     }
 
     /// {@return the checkpoints that may go when there is no room for another, in the order in
     /// which they do: those of jobs that are over, then those that a newer one replaces}
     ///
     /// @param over whether a job is over
-    List<Kept> expendable(Collection<Kept> all, LongPredicate over) {
+    List<Kept> expendable(Collection<Kept> all, LongPredicate over, Function<Kept, Status> status) {
         List<Kept> ended = new ArrayList<>();
         Map<Long, List<Kept>> live = new TreeMap<>();
         for (Kept one : all) {
@@ -64,7 +81,7 @@ public record Retention(int newest, long endedMillis, long mostBytes) {
             }
         }
         List<Kept> replaced = new ArrayList<>();
-        live.values().forEach(ofJob -> replaced.addAll(allButNewest(ofJob, 1)));
+        live.values().forEach(ofJob -> replaced.addAll(allButNewest(ofJob, 1, status)));
         Comparator<Kept> byTime = Comparator.comparingLong(Kept::savedAtMillis);
         ended.sort(byTime.thenComparing(OLDEST_FIRST));
         replaced.sort(byTime.thenComparing(OLDEST_FIRST));
@@ -72,16 +89,32 @@ public record Retention(int newest, long endedMillis, long mostBytes) {
         return ended;
     }
 
-    private static List<Kept> allButNewest(Collection<Kept> ofJob, int newest) {
-        Map<Origin.Series, List<Kept>> bySeries = new LinkedHashMap<>();
-        for (Kept one : ofJob) {
-            bySeries.computeIfAbsent(one.origin().series(), _ -> new ArrayList<>()).add(one);
-        }
+    private static List<Kept> allButNewest(
+            Collection<Kept> ofJob, int newest, Function<Kept, Status> status) {
+        // One that may be refused never takes the place of a signed one.
+        Map<Map.Entry<Origin.Series, Boolean>, Integer> newerOfSeries = new HashMap<>();
+        // The series of a replaced worker gets no newer ones: other workers' signed ones end it.
+        Map<List<Integer>, Set<List<Long>>> newerOfPart = new HashMap<>();
         List<Kept> others = new ArrayList<>();
-        for (List<Kept> series : bySeries.values()) {
-            series.sort(OLDEST_FIRST);
-            others.addAll(series.subList(0, Math.max(0, series.size() - newest)));
+        for (Kept one : ofJob.stream().sorted(OLDEST_FIRST.reversed()).toList()) {
+            Origin origin = one.origin();
+            Status own = status.apply(one);
+            Set<List<Long>> signed =
+                    newerOfPart.computeIfAbsent(
+                            List.of(origin.part(), origin.parts()), _ -> new HashSet<>());
+            List<Long> point =
+                    List.of(
+                            origin.epoch(),
+                            origin.step() < 0 ? one.savedAtMillis() : origin.step());
+            int place =
+                    newerOfSeries.merge(
+                            Map.entry(origin.series(), own == Status.REFUSABLE), 1, Integer::sum);
+            if (place > newest || signed.size() >= newest && !signed.contains(point)) {
+                others.add(one);
+            } else if (own == Status.SIGNED) {
+                signed.add(point);
+            }
         }
-        return others;
+        return others.reversed();
     }
 }

@@ -3,6 +3,7 @@ package io.stoker.agent.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.agent.store.Retention.Status;
 import io.stoker.agent.store.chunk.ContentId;
 import java.util.List;
 import java.util.OptionalLong;
@@ -31,7 +32,8 @@ class RetentionTest {
                         saved(1, 1, 1, 100, 11),
                         saved(1, 1, 1, 200, 21));
 
-        List<Kept> outdated = TWO_AND_AN_HOUR.outdated(job, OptionalLong.empty(), 40);
+        List<Kept> outdated =
+                TWO_AND_AN_HOUR.outdated(job, OptionalLong.empty(), 40, _ -> Status.UNSIGNED);
 
         assertThat(outdated).containsExactly(job.getFirst());
     }
@@ -44,7 +46,8 @@ class RetentionTest {
                         .map(one -> new Kept(new ContentId(1, 1, 0, one.part()), one, "", 10, 100))
                         .toList();
 
-        assertThat(TWO_AND_AN_HOUR.outdated(job, OptionalLong.empty(), 40)).isEmpty();
+        assertThat(TWO_AND_AN_HOUR.outdated(job, OptionalLong.empty(), 40, _ -> Status.UNSIGNED))
+                .isEmpty();
     }
 
     @Test
@@ -55,7 +58,10 @@ class RetentionTest {
                         saved(1, 1, 0, 1_000, 20),
                         saved(1, 2, 0, 910, 15));
 
-        assertThat(steps(TWO_AND_AN_HOUR.outdated(job, OptionalLong.empty(), 40)))
+        assertThat(
+                        steps(
+                                TWO_AND_AN_HOUR.outdated(
+                                        job, OptionalLong.empty(), 40, _ -> Status.UNSIGNED)))
                 .containsExactly(900L);
     }
 
@@ -63,8 +69,14 @@ class RetentionTest {
     void dropsEverythingOfAJobSomeTimeAfterItsEnd() {
         List<Kept> job = List.of(saved(1, 1, 0, 100, 10), saved(1, 1, 0, 200, 20));
 
-        assertThat(TWO_AND_AN_HOUR.outdated(job, OptionalLong.of(50), 3_600_049)).isEmpty();
-        assertThat(TWO_AND_AN_HOUR.outdated(job, OptionalLong.of(50), 3_600_050)).isEqualTo(job);
+        assertThat(
+                        TWO_AND_AN_HOUR.outdated(
+                                job, OptionalLong.of(50), 3_600_049, _ -> Status.UNSIGNED))
+                .isEmpty();
+        assertThat(
+                        TWO_AND_AN_HOUR.outdated(
+                                job, OptionalLong.of(50), 3_600_050, _ -> Status.UNSIGNED))
+                .isEqualTo(job);
     }
 
     @Test
@@ -76,7 +88,7 @@ class RetentionTest {
                         saved(2, 1, 0, 300, 30),
                         saved(2, 1, 0, 400, 40));
 
-        assertThat(steps(TWO_AND_AN_HOUR.expendable(all, job -> job == 2)))
+        assertThat(steps(TWO_AND_AN_HOUR.expendable(all, job -> job == 2, _ -> Status.UNSIGNED)))
                 .containsExactly(300L, 400L, 100L);
     }
 
@@ -84,5 +96,30 @@ class RetentionTest {
     void refusesToKeepNothing() {
         assertThatThrownBy(() -> new Retention(0, 1, 1))
                 .hasMessageContaining("expected to keep a checkpoint or more");
+    }
+
+    @Test
+    void whatARemovedWorkerSavesPrunesNoSignedCheckpoint() {
+        List<Kept> job = Stream.of(1, 2, 3, 4).map(step -> saved(1, 1, 0, step, step)).toList();
+
+        List<Kept> outdated =
+                TWO_AND_AN_HOUR.outdated(
+                        job,
+                        OptionalLong.empty(),
+                        40,
+                        one -> one.origin().step() == 1 ? Status.SIGNED : Status.REFUSABLE);
+
+        assertThat(steps(outdated)).containsExactly(2L);
+    }
+
+    @Test
+    void checkpointsOfReplacedWorkersDoNotPileUp() {
+        List<Kept> job = Stream.of(1, 2, 3, 4).map(n -> saved(1, 1, n, n, n)).toList();
+
+        assertThat(
+                        steps(
+                                TWO_AND_AN_HOUR.outdated(
+                                        job, OptionalLong.empty(), 40, _ -> Status.SIGNED)))
+                .containsExactly(1L, 2L);
     }
 }

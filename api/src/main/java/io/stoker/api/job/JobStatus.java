@@ -28,7 +28,9 @@ public record JobStatus(
                 String state,
         @Doc("the state in lower case; `preempted` or `moving` while such a job waits again")
                 String display,
-        @Doc("`SCALING` while workers join or leave; `CHECKPOINTING` while a checkpoint is awaited")
+        @Doc(
+                        "`SCALING` while workers join or leave; `CHECKPOINTING` while a checkpoint is awaited; "
+                                + "`REPLACING` while a worker is replaced; `WAITING` while the gang cannot go on without it")
                 List<String> flags,
         @Nullable EstimatedStart estimate,
         @Doc("why it waits") @Nullable Reason reason,
@@ -96,12 +98,34 @@ public record JobStatus(
             int milliEach,
             @Doc("`ORDERED`, `RUNNING`, `STOPPING` or `EXITED`") String state,
             boolean holding,
-            @Doc("false once it has left an elastic gang") boolean member,
+            @Doc("false once it has left its gang") boolean member,
             @Timestamp @Nullable String startedAt,
             @Timestamp @Nullable String exitedAt,
             @Nullable Integer exitCode,
             @Doc("as the job's, or `RESIZED`") @Nullable String cause,
-            String message) {}
+            String message,
+            @Doc("under `retries.scope: worker`; unique in the attempt, while `rank` is reused")
+                    @Omitted
+                    @Nullable Integer memberNumber) {
+        public Worker(
+                int rank,
+                String node,
+                int nodeId,
+                List<Integer> gpus,
+                int milliEach,
+                String state,
+                boolean holding,
+                boolean member,
+                @Nullable String startedAt,
+                @Nullable String exitedAt,
+                @Nullable Integer exitCode,
+                @Nullable String cause,
+                String message) {
+            this(
+                    rank, node, nodeId, gpus, milliEach, state, holding, member, startedAt,
+                    exitedAt, exitCode, cause, message, null);
+        }
+    }
 
     public record Attempt(
             int number,
@@ -111,7 +135,40 @@ public record JobStatus(
             @Timestamp @Nullable String endedAt,
             @Nullable String cause,
             String message,
-            List<String> nodes) {}
+            List<String> nodes,
+            @Doc("under `retries.scope: worker`") @Omitted @Nullable Replacements replacements) {
+        public Attempt(
+                int number,
+                long epoch,
+                @Nullable String placedAt,
+                @Nullable String startedAt,
+                @Nullable String endedAt,
+                @Nullable String cause,
+                String message,
+                List<String> nodes) {
+            this(number, epoch, placedAt, startedAt, endedAt, cause, message, nodes, null);
+        }
+    }
+
+    public record Replacements(
+            int count,
+            double lostGpuSeconds,
+            @Doc("how long the gang had too few workers to go on") double waitedSeconds,
+            @Doc("the newest 100, with those in progress last") List<Replacement> items) {}
+
+    public record Replacement(
+            int rank,
+            @Values({"stopping", "pending", "joining", "replaced", "cancelled"}) String state,
+            @Doc("of the old worker") int memberNumber,
+            String node,
+            @Doc("the new worker's member number") @Nullable Integer successor,
+            @Nullable String successorNode,
+            @Doc("as the job's; `MIGRATED` for a move, `RESIZED` when its group lost a worker")
+                    String cause,
+            String message,
+            @Timestamp @Nullable String requestedAt,
+            double seconds,
+            @Doc("null while in progress") @Nullable Double lostGpuSeconds) {}
 
     public record Checkpoint(
             @Nullable Long step,

@@ -1,6 +1,7 @@
 package io.stoker.api.job;
 
 import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.Timestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,14 @@ public record LogLines(
                     @Timestamp
                     String at,
             String text,
-            @Doc("whether the rank's next line continues it") boolean open) {}
+            @Doc("whether the rank's next line continues it") boolean open,
+            @Doc("under `retries.scope: worker`; unique in the attempt, while `rank` is reused")
+                    @Omitted
+                    @Nullable Integer memberNumber) {
+        public Line(int rank, String at, String text, boolean open) {
+            this(rank, at, text, open, null);
+        }
+    }
 
     public record MissingRank(int rank, String node, String message) {}
 }

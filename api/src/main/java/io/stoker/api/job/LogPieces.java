@@ -1,6 +1,7 @@
 package io.stoker.api.job;
 
 import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,5 +27,19 @@ public record LogPieces(
             @Doc("the `offset` from which to follow") long nextOffset,
             long size,
             String text,
-            String message) {}
+            String message,
+            @Doc("under `retries.scope: worker`; when it changes, offsets start again") @Omitted
+                    @Nullable Integer memberNumber) {
+        public Piece(
+                int rank,
+                String node,
+                boolean known,
+                long offset,
+                long nextOffset,
+                long size,
+                String text,
+                String message) {
+            this(rank, node, known, offset, nextOffset, size, text, message, null);
+        }
+    }
 }

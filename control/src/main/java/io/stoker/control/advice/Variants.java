@@ -12,6 +12,7 @@ import io.stoker.model.ReservationImage;
 import io.stoker.model.TimeRules;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.WorkerRetries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,6 +67,9 @@ final class Variants {
                 changes.add(new Change("queue", queue, moved));
             }
         }
+        // A job file with such a change would be refused.
+        WorkerRetries.of(spec)
+                .ifPresent(rules -> changes.removeIf(one -> rules.problem(one.spec()).isPresent()));
         return changes;
     }
 

@@ -2,10 +2,12 @@ package io.stoker.server.agents;
 
 import com.google.protobuf.ByteString;
 import io.stoker.model.AttemptImage;
+import io.stoker.model.Checkpoints;
 import io.stoker.model.JobImage;
 import io.stoker.model.SigningKey;
 import io.stoker.protocol.proto.KeptCheckpoint;
 import io.stoker.server.view.AccessBook;
+import io.stoker.server.view.Ranks;
 import io.stoker.server.view.Views;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -36,7 +38,9 @@ final class CheckpointOrigins {
         if (job.isEmpty() || !job.get().spec().checkpoint().path().isEmpty()) {
             return Optional.empty();
         }
-        boolean own = job.get().attempts().stream().anyMatch(one -> savedOn(one, told, nodeId));
+        boolean own =
+                job.get().attempts().stream().anyMatch(one -> savedOn(one, told, nodeId))
+                        && !isRefused(job.get(), told);
         if (told.getId().isEmpty()) {
             return own ? Optional.of(told) : Optional.empty();
         }
@@ -44,6 +48,28 @@ final class CheckpointOrigins {
         return own || MessageDigest.isEqual(signature, told.getSignature().toByteArray())
                 ? Optional.of(told.toBuilder().setSignature(ByteString.copyFrom(signature)).build())
                 : Optional.empty();
+    }
+
+    /// Of a removed member only what the journal took counts, or what was signed before it left.
+    private static boolean isRefused(JobImage job, KeptCheckpoint told) {
+        Ranks ranks = Ranks.of(job, told.getEpoch());
+        if (!ranks.removed(told.getRank())) {
+            return false;
+        }
+        if (told.getStep() < 0) {
+            return told.getSavedAtMillis() > ranks.workers().get(told.getRank()).leftAt();
+        }
+        Checkpoints known = job.checkpoints();
+        // Of a checkpoint in parts, only the last report is remembered.
+        return known.heard().stream()
+                        .filter(one -> one.epoch() == told.getEpoch() && one.report().saved())
+                        .filter(one -> one.rank() == told.getRank() || told.getParts() > 1)
+                        .noneMatch(one -> one.report().step() == told.getStep())
+                && known.partial()
+                        .filter(one ->
+                                one.epoch() == told.getEpoch() && one.step() == told.getStep())
+                        .filter(one -> told.getPart() >= 0 && one.there().contains(told.getPart()))
+                        .isEmpty();
     }
 
     private static boolean savedOn(AttemptImage attempt, KeptCheckpoint told, int nodeId) {

@@ -32,6 +32,7 @@ final class JobMeters {
     final Counter interruptions;
     final Counter restarts;
     final Counter resizes;
+    final Counter replacements;
     final Counter allocatedSeconds;
     final Counter goodput;
     final Counter badput;
@@ -152,6 +153,14 @@ final class JobMeters {
                         "stoker_elastic_resizes_total",
                         "Running gangs that grew or shrank",
                         "direction");
+        replacements =
+                counter(
+                        registry,
+                        "stoker_worker_replacements_total",
+                        "Replacements of single workers that have ended",
+                        "queue",
+                        "cause",
+                        "outcome");
         restarts =
                 counter(
                         registry,
@@ -261,6 +270,7 @@ final class JobMeters {
         decisions.initLabelValues("reject");
         // A series that appears with its first event hides that event from `rate`.
         recovery.initLabelValues("restart");
+        recovery.initLabelValues("replace");
     }
 
     /// Removes the series of a deleted queue.

@@ -13,7 +13,12 @@ import io.stoker.model.GpuSpec;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeImage;
+import io.stoker.model.Replacement;
+import io.stoker.model.ReplacementEvent;
+import io.stoker.model.Roster;
 import io.stoker.model.WorkerImage;
+import io.stoker.model.WorkerState;
+import io.stoker.server.view.Ranks;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.Views.Recorded;
 import java.util.HashMap;
@@ -24,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /// Counts what happens to jobs, nodes and GPUs. Soft state: counters start at 0 with the process,
 /// as Prometheus expects. Fed by the brain's thread.
@@ -112,6 +118,9 @@ final class JobMetrics implements Views.EventListener {
             case Event.GangPlaced e -> placed(at, e);
             case Event.GangGrown e -> grown(at, e);
             case Event.GangShrunk e -> shrunk(at, e);
+            case ReplacementEvent.WorkerReplaced e -> replaced(e.jobId(), e.replacement(), true);
+            case ReplacementEvent.ReplacementCancelled e ->
+                    replaced(e.jobId(), e.replacement(), false);
             case Event.WorkerStarted e -> workerStarted(at, e);
             case Event.JobStarted e -> started(at, e.jobId());
             case Event.AttemptEnded e -> attemptEnded(at, e);
@@ -184,7 +193,10 @@ final class JobMetrics implements Views.EventListener {
     }
 
     private void grown(long at, Event.GangGrown e) {
-        meters.resizes.labelValues("grow").inc();
+        Roster roster = Ranks.of(views, e.jobId(), e.epoch()).roster();
+        if (e.joining().stream().allMatch(one -> roster.entry(one.rank()).replaces() < 0)) {
+            meters.resizes.labelValues("grow").inc();
+        }
         AttemptTrack attempt = attempts.get(e.epoch());
         if (attempt != null) {
             for (Allocation worker : e.joining()) {
@@ -196,7 +208,17 @@ final class JobMetrics implements Views.EventListener {
     }
 
     private void shrunk(long at, Event.GangShrunk e) {
-        meters.resizes.labelValues("shrink").inc();
+        Roster roster = Ranks.of(views, e.jobId(), e.epoch()).roster();
+        boolean replaced =
+                !e.leaving().stream().allMatch(roster::hasJoined)
+                        || Stream.concat(
+                                        roster.open().stream(),
+                                        roster.closed().stream()
+                                                .filter(one -> one.closedAt() >= at))
+                                .anyMatch(one -> e.leaving().contains(one.member()));
+        if (!replaced) {
+            meters.resizes.labelValues("shrink").inc();
+        }
         AttemptTrack attempt = attempts.get(e.epoch());
         if (attempt != null) {
             for (int rank : e.leaving()) {
@@ -205,6 +227,23 @@ final class JobMetrics implements Views.EventListener {
                     hold.leftAt = at;
                 }
             }
+        }
+    }
+
+    private void replaced(long jobId, Replacement one, boolean joined) {
+        Cause cause = one.exit().cause();
+        if (jobs.get(jobId) instanceof JobTrack job) {
+            meters.replacements
+                    .labelValues(
+                            job.queue,
+                            cause == Cause.RESIZED ? "group" : word(cause),
+                            joined ? "replaced" : "cancelled")
+                    .inc();
+        }
+        if (joined && cause.blame() == Cause.Blame.INFRASTRUCTURE) {
+            meters.recovery
+                    .labelValues("replace")
+                    .observe(seconds(one.closedAt() - one.requestedAt()));
         }
     }
 
@@ -308,7 +347,17 @@ final class JobMetrics implements Views.EventListener {
                 .inc(gpuSeconds(hold, at - began));
         meters.badput.labelValues(job.queue, "startup").inc(gpuSeconds(hold, ran - began));
         meters.badput.labelValues(job.queue, "draining").inc(gpuSeconds(hold, at - ended));
-        double work = gpuSeconds(hold, ended - ran);
+        Ranks ranks = Ranks.of(views, e.jobId(), e.epoch());
+        boolean spare =
+                e.rank() < ranks.workers().size()
+                        && ranks.workers().get(e.rank()).state() == WorkerState.SPARE;
+        long idle = spare ? ended - ran : ranks.roster().idleMillis(e.rank(), ran, ended);
+        if (idle > 0) {
+            meters.badput
+                    .labelValues(job.queue, spare ? "spare" : "replacement")
+                    .inc(gpuSeconds(hold, idle));
+        }
+        double work = gpuSeconds(hold, ended - ran - idle);
         if (attempt.endedAt == 0) {
             attempt.workOfLeavers += work; // Only the attempt's end says what it was worth.
         } else {

@@ -11,6 +11,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Workload;
+import io.stoker.server.view.Ranks;
 import io.stoker.server.view.Views;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -141,7 +142,7 @@ final class SlurmWords {
     static String nodes(JobImage job, Views views) {
         List<String> names =
                 attempt(job).stream()
-                        .flatMap(attempt -> attempt.workers().stream())
+                        .flatMap(attempt -> Ranks.of(job, attempt).placed().stream())
                         .map(worker -> views.node(worker.allocation().nodeId()))
                         .flatMap(Optional::stream)
                         .map(node -> node.spec().name())
@@ -283,7 +284,8 @@ final class SlurmWords {
 
     static Optional<String> batchHost(JobImage job, Views views) {
         return attempt(job)
-                .flatMap(one -> views.node(one.workers().getFirst().allocation().nodeId()))
+                .map(one -> Ranks.of(job, one).current().getFirst())
+                .flatMap(first -> views.node(first.allocation().nodeId()))
                 .map(node -> node.spec().name());
     }
 

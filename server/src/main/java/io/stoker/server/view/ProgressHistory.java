@@ -87,6 +87,13 @@ final class ProgressHistory {
         }
     }
 
+    /// A worker that has left must not stay the first or the slowest.
+    synchronized void forget(long jobId, int rank) {
+        if (jobs.get(jobId) instanceof Job job) {
+            job.workers.remove(rank);
+        }
+    }
+
     private void draw(long at, Job job, Words words) {
         int grown = 0;
         if (words.step() >= 0) {

@@ -5,17 +5,22 @@ import io.stoker.model.JobImage;
 import io.stoker.model.Roster;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerRetries;
+import io.stoker.model.WorkerState;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The ranks of an attempt as users know them. The state numbers workers as members; under
 /// `retries.scope: worker` a successor has a new member number and its predecessor's rank.
 ///
 /// @param replaceable whether the job has that scope
-public record Ranks(boolean replaceable, Roster roster) {
-    private static final Ranks PLAIN = new Ranks(false, Roster.NONE);
+public record Ranks(boolean replaceable, Roster roster, List<WorkerImage> workers) {
+    private static final Ranks PLAIN = new Ranks(false, Roster.NONE, List.of());
 
     public static Ranks of(JobImage job, AttemptImage attempt) {
-        return new Ranks(WorkerRetries.of(job.spec()).isPresent(), attempt.roster());
+        return new Ranks(
+                WorkerRetries.of(job.spec()).isPresent(), attempt.roster(), attempt.workers());
     }
 
     /// {@return the ranks of an attempt; member numbers when it is not kept any more}
@@ -47,5 +52,44 @@ public record Ranks(boolean replaceable, Roster roster) {
     /// {@return such as `rank 0`, or `rank 0 (member 4)` where the two differ}
     public String name(int member) {
         return "rank " + rank(member) + (rank(member) == member ? "" : " (member " + member + ")");
+    }
+
+    /// {@return for each rank in order its worker, or the last one if it is vacant} During a move
+    /// that is the old worker.
+    public List<WorkerImage> current() {
+        if (!replaceable) {
+            return workers;
+        }
+        var byRank = new TreeMap<Integer, WorkerImage>();
+        for (WorkerImage worker : workers) {
+            if (worker.state() != WorkerState.SPARE) {
+                byRank.merge(rank(worker), worker, (old, next) -> old.member() ? old : next);
+            }
+        }
+        return List.copyOf(byRank.values());
+    }
+
+    /// {@return the worker that `3` names by its rank, or `m3` by its member number}
+    public Optional<WorkerImage> find(String name) {
+        return name.startsWith("m")
+                ? workers.stream()
+                        .filter(one -> name.equals("m" + one.allocation().rank()))
+                        .findFirst()
+                : current().stream()
+                        .filter(one -> name.equals(Integer.toString(rank(one))))
+                        .findFirst();
+    }
+
+    /// {@return whether the gang went on without a member, whose reports no longer count}
+    public boolean removed(int member) {
+        return replaceable
+                && member >= 0
+                && member < workers.size()
+                && !workers.get(member).member();
+    }
+
+    /// {@return the workers whose nodes count as the job's}
+    public List<WorkerImage> placed() {
+        return replaceable ? workers.stream().filter(WorkerImage::member).toList() : workers;
     }
 }

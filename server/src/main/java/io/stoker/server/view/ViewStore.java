@@ -96,6 +96,9 @@ public final class ViewStore implements Views {
             drains.forget(e.nodeId());
         } else if (event instanceof Event.NodeRemoved e) {
             forgetNode(e.nodeId());
+        } else if (event instanceof Event.GangShrunk e) {
+            Ranks ranks = Ranks.of(this, e.jobId(), e.epoch());
+            e.leaving().forEach(member -> progress.forget(e.jobId(), ranks.rank(member)));
         }
     }
 
@@ -232,7 +235,18 @@ public final class ViewStore implements Views {
 
     /// Takes what a worker said about its progress.
     public void progress(long at, JobProgress.Words words) {
-        progress.hear(at, words);
+        Ranks ranks = Ranks.of(this, words.jobId(), words.epoch());
+        if (!ranks.removed(words.rank())) {
+            progress.hear(
+                    at,
+                    new JobProgress.Words(
+                            words.jobId(),
+                            words.epoch(),
+                            ranks.rank(words.rank()),
+                            words.step(),
+                            words.of(),
+                            words.scalars()));
+        }
     }
 
     @Override

@@ -55,6 +55,7 @@ final class ApiTour {
             new PoolTour(cluster).run();
             new HealthTour(cluster).run();
             history();
+            new ReplacementTour(cluster).run();
             calls = cluster.calls;
             streamed = cluster.streamed;
         }

@@ -79,8 +79,10 @@ class PrivateFieldsTest {
                         NodeSpec.simulated("n1", 8, "H100").withRealm(Realm.REAL),
                         FeatureLevel.NEWEST));
         owner = door.let("ada", AccessRole.SUBMITTER);
-        submit(LIST + "retries: 0");
+        submit(LIST + "workers: 2, retries: {max: 0, scope: worker}");
         fail(1, Cause.USER_ERROR);
+        // Rank 0 is replaced; the failure of the only survivor ends the job.
+        fail(1, 1, Cause.USER_ERROR);
         submit("run: 'echo m4rker-script', args: [m4rker-argument]");
         fail(2, Cause.NODE);
         submit("workload: {executor: fetch, url: m4rker-url}, held: true");
@@ -118,13 +120,17 @@ class PrivateFieldsTest {
     }
 
     private void fail(long job, Cause cause) {
+        fail(job, 0, cause);
+    }
+
+    private void fail(long job, int member, Cause cause) {
         long epoch = awaitRunning(job);
         cluster.ask(at ->
                 new Command.ReportWorkerExited(
                         at,
                         job,
                         epoch,
-                        0,
+                        member,
                         new WorkerExit(127, cause, "/m4rker/train: no such file")));
     }
 

@@ -95,7 +95,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// Waits until a job runs.
-    void untilRunning(long jobId) {
+    public void untilRunning(long jobId) {
         TestWaits.await()
                 .alias("job %d runs".formatted(jobId))
                 .until(
@@ -104,7 +104,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// Ends one worker of a job's live attempt.
-    void exit(long jobId, int rank, int code) {
+    public void exit(long jobId, int rank, int code) {
         long epoch = shell.views().job(jobId).orElseThrow().attempts().getLast().epoch();
         ask(at -> new Command.ReportWorkerExited(at, jobId, epoch, rank, WorkerExit.ofCode(code)));
     }

@@ -34,7 +34,7 @@ public final class ExecVerb extends NamedVerb {
     @Override
     public void declare(CommandSpec spec) {
         Options.words(spec, "JOB", "A running job.");
-        Options.text(spec, "N", "Rank of the worker; default the first.", "--rank");
+        Options.text(spec, "N", "A rank, or a member such as m4; default the first.", "--rank");
         Options.flag(
                 spec,
                 "Allocate a terminal; this is the default for an interactive shell.",

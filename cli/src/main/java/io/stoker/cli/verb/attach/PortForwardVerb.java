@@ -48,7 +48,7 @@ public final class PortForwardVerb extends NamedVerb {
                 spec,
                 "JOB [LOCAL:]PORT",
                 "PORT is a number or a name from the job's `ports`. LOCAL is the same number by default, and any free one for a name or 0.");
-        Options.text(spec, "N", "Rank of the worker; default the first.", "--rank");
+        Options.text(spec, "N", "A rank, or a member such as m4; default the first.", "--rank");
         Options.server(spec);
     }
 

@@ -41,7 +41,7 @@ public final class CpVerb extends NamedVerb {
                 spec,
                 "JOB:PATH LOCAL",
                 "A path in the job's outputs, or else in its own working folder; and where to put it.");
-        Options.text(spec, "N", "Rank of the worker; default the first.", "--rank");
+        Options.text(spec, "N", "A rank, or a member such as m4; default the first.", "--rank");
         Options.text(
                 spec,
                 "N",

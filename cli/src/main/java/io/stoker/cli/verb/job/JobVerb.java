@@ -25,6 +25,7 @@ import io.stoker.client.RecordJson;
 import io.stoker.client.Reply;
 import io.stoker.client.wire.ClientException;
 import io.stoker.model.files.JobFiles;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -70,11 +71,13 @@ public final class JobVerb extends NamedVerb {
                             && "real".equals(reply.value().spec().realm())) {
                         printer.line("outputs", outputs(jobs, id));
                     }
-                    if (status.reason() != null) {
+                    if (status.reason() != null
+                            || Cells.items(status.flags()).contains("REPLACING")) {
                         printer.section("Why");
                         WhyVerb.print(jobs.why(id).value(), session);
                     }
                     printer.workers(Cells.items(status.workers()));
+                    ReplacementTable.print(Cells.items(status.attempts()), session);
                     printer.attempts(Cells.items(status.attempts()));
                     printer.checkpoints(Cells.items(status.checkpoints()));
                     Query newest = Query.NONE.with("limit", 1_000);
@@ -194,12 +197,24 @@ public final class JobVerb extends NamedVerb {
                                     Table.Heading.left("STATE"),
                                     Table.Heading.right("EXIT"),
                                     Table.Heading.left("MESSAGE")));
-            for (JobStatus.Worker worker : workers) {
+            // Replaced workers have a table of their own.
+            List<JobStatus.Worker> present =
+                    workers.stream()
+                            .filter(one ->
+                                    one.memberNumber() == null
+                                            || one.member() && !one.state().equals("SPARE")
+                                            || one.holding())
+                            .sorted(Comparator.comparingInt(JobStatus.Worker::rank))
+                            .toList();
+            for (JobStatus.Worker worker : present) {
                 String gpus =
                         String.join(",", worker.gpus().stream().map(String::valueOf).toList());
                 table.row(
                         List.of(
-                                Integer.toString(worker.rank()),
+                                worker.rank()
+                                        + (worker.memberNumber() == null
+                                                ? ""
+                                                : " (m" + worker.memberNumber() + ")"),
                                 worker.node(),
                                 gpus.isEmpty() ? "-" : gpus,
                                 worker.state(),

@@ -31,6 +31,7 @@ final class LinePages {
     private final Query query;
     private final LineChoice choice;
     private final Set<String> notes = new HashSet<>();
+    private final Set<Integer> members = new HashSet<>();
     private String cursor = "";
     private boolean open;
     private boolean known;
@@ -115,6 +116,13 @@ final class LinePages {
 
     private void print(LogLines.Line line, boolean several) {
 
+        if (line.memberNumber() instanceof Integer member
+                && member != line.rank()
+                && members.add(member)) {
+            finishLine();
+            session.rawOut().flush();
+            session.say("-- rank %d is now member %d --".formatted(line.rank(), member));
+        }
         String text = line.text();
         if (session.terminal().outInteractive()) {
             text = UNFIT_FOR_TERMINALS.matcher(text).replaceAll("\ufffd");

@@ -37,7 +37,11 @@ public final class LogsVerb extends NamedVerb {
     public void declare(CommandSpec spec) {
         Options.words(spec, "JOB", "The job's id.");
         Options.flag(spec, "Follow the output until the job ends.", "-f", "--follow");
-        Options.text(spec, "N", "Only these ranks, such as 3 or 0-7,12; default all.", "--rank");
+        Options.text(
+                spec,
+                "N",
+                "Only these ranks, such as 3 or 0-7,12, or a member such as m4; default all.",
+                "--rank");
         Options.text(spec, "LINES", "Only the last lines of each rank.", "--tail");
         Options.text(
                 spec,

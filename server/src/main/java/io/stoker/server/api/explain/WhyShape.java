@@ -14,6 +14,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.scheduler.explain.Standing;
 import io.stoker.server.api.job.JobShape;
 import io.stoker.server.api.job.Reasons;
+import io.stoker.server.api.job.ReplacementShape;
 import io.stoker.server.history.JobTimes;
 import io.stoker.server.http.Json;
 import io.stoker.server.http.StoredText;
@@ -143,11 +144,16 @@ public final class WhyShape {
             case PENDING -> "waits";
             case SCHEDULED -> "has its GPUs on %s and starts".formatted(where);
             case RUNNING ->
-                    "runs on %s for %.1f s, attempt %d"
+                    "runs on %s for %.1f s, attempt %d%s"
                             .formatted(
                                     where,
                                     JobTimes.runMillis(job, now) / 1000.0,
-                                    job.attemptCount());
+                                    job.attemptCount(),
+                                    job.liveAttempt()
+                                            .map(live ->
+                                                    new ReplacementShape(live, views, now)
+                                                            .inProgress())
+                                            .orElse(""));
             case COMPLETED ->
                     "completed after %.1f s".formatted(JobTimes.runMillis(job, now) / 1000.0);
             case FAILED, CANCELLED, TIMED_OUT, DEADLINE_MISSED, REJECTED ->

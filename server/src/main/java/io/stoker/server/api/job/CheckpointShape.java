@@ -12,6 +12,7 @@ import io.stoker.model.JobImage;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.JobProgress;
+import io.stoker.server.view.Ranks;
 import io.stoker.server.view.StepTimes;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ final class CheckpointShape {
                 Json.lower(report.outcome()),
                 Json.lower(one.why()),
                 attempt(job, one.epoch()),
-                one.rank() == Checkpoints.GANG ? null : one.rank(),
+                one.rank() == Checkpoints.GANG ? null : Ranks.of(job, one.epoch()).rank(one.rank()),
                 Json.time(one.at()),
                 step(report.step()),
                 Json.orNull(report.path()),

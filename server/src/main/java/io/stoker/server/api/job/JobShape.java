@@ -20,6 +20,7 @@ import io.stoker.model.JobState;
 import io.stoker.model.NodeImage;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Promise;
+import io.stoker.model.Roster;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
 import io.stoker.server.api.resource.Names;
@@ -28,6 +29,7 @@ import io.stoker.server.history.JobTimes;
 import io.stoker.server.http.Json;
 import io.stoker.server.http.StoredText;
 import io.stoker.server.view.DecisionId;
+import io.stoker.server.view.Ranks;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -123,7 +125,7 @@ public final class JobShape {
                 costs.job(job),
                 job.tasks().map(tasks -> tasks(job, tasks)).orElse(null),
                 full ? workers(job) : null,
-                full ? job.attempts().stream().map(this::attempt).toList() : null,
+                full ? job.attempts().stream().map(one -> attempt(job, one)).toList() : null,
                 full ? CheckpointShape.newest(job, views) : null,
                 full ? CheckpointShape.awaited(job) : null,
                 full ? CheckpointShape.outcomes(job) : null,
@@ -132,8 +134,15 @@ public final class JobShape {
 
     private static List<String> flags(JobImage job) {
         List<String> flags = new ArrayList<>();
-        if (newest(job).filter(JobShape::scales).isPresent()) {
+        Roster roster = job.liveAttempt().map(AttemptImage::roster).orElse(Roster.NONE);
+        if (!roster.open().isEmpty()) {
+            flags.add("REPLACING");
+        } else if (job.spec().elastic().active()
+                && newest(job).filter(JobShape::scales).isPresent()) {
             flags.add("SCALING");
+        }
+        if (roster.isWaiting()) {
+            flags.add("WAITING");
         }
         if (job.checkpoints().asked().isPresent()) {
             flags.add("CHECKPOINTING");
@@ -220,12 +229,12 @@ public final class JobShape {
     }
 
     private List<JobStatus.Worker> workers(JobImage job) {
-        return newest(job).map(AttemptImage::workers).orElse(List.of()).stream()
-                .map(this::worker)
+        return newest(job).map(attempt -> Ranks.of(job, attempt)).stream()
+                .flatMap(ranks -> ranks.workers().stream().map(one -> worker(ranks, one)))
                 .toList();
     }
 
-    private JobStatus.Worker worker(WorkerImage worker) {
+    private JobStatus.Worker worker(Ranks ranks, WorkerImage worker) {
         Allocation allocation = worker.allocation();
         List<Integer> gpus = new ArrayList<>();
         for (long mask = allocation.gpuMask(); mask != 0; mask &= mask - 1) {
@@ -233,7 +242,7 @@ public final class JobShape {
         }
         Optional<WorkerExit> exit = worker.exit();
         return new JobStatus.Worker(
-                allocation.rank(),
+                ranks.rank(worker),
                 Names.node(views, allocation.nodeId()),
                 allocation.nodeId(),
                 gpus,
@@ -245,10 +254,11 @@ public final class JobShape {
                 Json.time(worker.exitedAt()),
                 exit.map(WorkerExit::code).orElse(null),
                 exit.map(one -> one.cause().name()).orElse(null),
-                exit.map(WorkerExit::message).orElse(""));
+                exit.map(WorkerExit::message).orElse(""),
+                ranks.member(allocation.rank()));
     }
 
-    private JobStatus.Attempt attempt(AttemptImage attempt) {
+    private JobStatus.Attempt attempt(JobImage job, AttemptImage attempt) {
         return new JobStatus.Attempt(
                 attempt.number(),
                 attempt.epoch(),
@@ -257,21 +267,21 @@ public final class JobShape {
                 Json.time(attempt.endedAt()),
                 attempt.cause().map(Cause::name).orElse(null),
                 attempt.message(),
-                List.copyOf(nodeNames(Optional.of(attempt))));
+                List.copyOf(nodeNames(attempt.workers())),
+                Ranks.of(job, attempt).replaceable()
+                        ? new ReplacementShape(attempt, views, now).all()
+                        : null);
     }
 
-    private Set<String> nodeNames(Optional<AttemptImage> attempt) {
+    private Set<String> nodeNames(List<WorkerImage> workers) {
         Set<String> names = new LinkedHashSet<>();
-        attempt.ifPresent(one ->
-                one.workers()
-                        .forEach(worker ->
-                                names.add(Names.node(views, worker.allocation().nodeId()))));
+        workers.forEach(worker -> names.add(Names.node(views, worker.allocation().nodeId())));
         return names;
     }
 
     /// {@return names of the nodes of its newest attempt}
     public Set<String> nodeNames(JobImage job) {
-        return nodeNames(newest(job));
+        return nodeNames(newest(job).map(one -> Ranks.of(job, one).placed()).orElse(List.of()));
     }
 
     /// {@return whether a GPU of its newest attempt has no hardware behind it}

@@ -11,6 +11,7 @@ import io.stoker.model.GpuSpec;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
 import io.stoker.model.WorkerImage;
+import io.stoker.server.view.Ranks;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.WorkerUse;
 import java.util.ArrayList;
@@ -68,7 +69,7 @@ record ProfileShape(JobImage job, Views views, long now) {
                 slowest.map(one ->
                                 new JobProfile.SlowestRank(
                                         one.rank(),
-                                        nodeOf(job.attempts().getLast(), one.rank())
+                                        nodeOfRank(one.rank())
                                                 .map(node -> node.spec().name())
                                                 .orElse(""),
                                         one.seconds(),
@@ -161,5 +162,11 @@ record ProfileShape(JobImage job, Views views, long now) {
                 .filter(place -> place.rank() == rank)
                 .findFirst()
                 .flatMap(place -> views.node(place.nodeId()));
+    }
+
+    private Optional<NodeImage> nodeOfRank(int rank) {
+        return Ranks.of(job, job.attempts().getLast())
+                .find(Integer.toString(rank))
+                .flatMap(worker -> views.node(worker.allocation().nodeId()));
     }
 }

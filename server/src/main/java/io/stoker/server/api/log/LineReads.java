@@ -6,6 +6,7 @@ import io.stoker.api.job.LogLines;
 import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.JobImage;
+import io.stoker.model.NodeState;
 import io.stoker.model.WorkerImage;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.http.Problem;
@@ -14,6 +15,7 @@ import io.stoker.server.http.Request;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.WorkerLines;
 import io.stoker.server.port.WorkerLines.Question;
+import io.stoker.server.view.Ranks;
 import io.stoker.spec.document.BeginTimes;
 import io.stoker.spec.document.BoundedPattern;
 import java.time.Instant;
@@ -50,27 +52,42 @@ final class LineReads {
     }
 
     /// What was read, and of whom something is missing.
-    private record Read(MergedLines merged, Map<WorkerImage, String> missing) {}
+    private record Read(Ranks ranks, MergedLines merged, Map<WorkerImage, String> missing) {
+        int rankCount() {
+            return (int) merged.next().keySet().stream().map(ranks::rank).distinct().count();
+        }
+
+        /// A successor does not continue the last line of its predecessor.
+        boolean isOpen(MergedLines.RankLine one) {
+            return one.line().open() && !ranks.removed(one.rank());
+        }
+    }
 
     Reply read(Request request, JobImage job) {
         LogReads.requireNoArray(job);
         Optional<AttemptImage> attempt = LogReads.attempt(request.query(), job);
         Read read =
                 attempt.isEmpty()
-                        ? new Read(new MergedLines(List.of(), new TreeMap<>(), false), Map.of())
+                        ? new Read(
+                                Ranks.of(job, 0),
+                                new MergedLines(List.of(), new TreeMap<>(), false),
+                                Map.of())
                         : read(request.query(), job, attempt.get());
         return request.prefers("text/plain") ? text(job, read) : json(job, attempt, read);
     }
 
     private Read read(Request.Query query, JobImage job, AttemptImage attempt) {
         SortedMap<Integer, Long> cursor = cursor(query.value("cursor").orElse(""));
-        List<WorkerImage> chosen = workers(query, job, attempt);
-        List<WorkerImage> workers = chosen.subList(0, Math.min(chosen.size(), MOST_RANKS));
+        Ranks ranks = Ranks.of(job, attempt);
+        String named = query.value("rank").orElse("all");
+        List<WorkerImage> chosen = workers(named, job, ranks);
+        RankLogs logs = RankLogs.of(ranks, named, chosen.stream().limit(MOST_RANKS).toList());
+        List<WorkerImage> workers = logs.workers();
         long sinceAt = sinceAt(query);
         String pattern = pattern(query);
         int tail = cursor.isEmpty() ? tail(query) : 0;
         int mostBytes = Math.clamp(MOST_BYTES_IN_ALL / workers.size(), LEAST_BYTES, MOST_BYTES);
-        boolean whole = query.flag("follow") && workers.size() > 1;
+        boolean whole = query.flag("follow") && chosen.size() > 1;
         Map<WorkerImage, Asked> asked = new LinkedHashMap<>();
         for (WorkerImage worker : workers) {
             int rank = worker.allocation().rank();
@@ -83,21 +100,23 @@ final class LineReads {
                             pattern,
                             tail,
                             mostBytes,
-                            whole);
+                            whole && !(ranks.removed(rank) && worker.exit().isPresent()));
             asked.put(worker, new Asked(question, controller.readLines(question)));
         }
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         SortedMap<Integer, WorkerLines> lines = new TreeMap<>();
         Map<WorkerImage, String> missing = new LinkedHashMap<>();
         asked.forEach((worker, one) -> {
-            WorkerLines answer = await(one.answer(), one.question(), until);
+            long untilNanos = isLeftBehind(ranks, worker) ? System.nanoTime() : until;
+            WorkerLines answer = await(one.answer(), one.question(), untilNanos);
             lines.put(worker.allocation().rank(), answer);
             if (!answer.problem().isEmpty()) {
                 missing.put(worker, answer.problem());
-            } else if (!answer.known()) {
+            } else if (!answer.known() && !(ranks.replaceable() && worker.startedAt() == 0)) {
                 missing.put(worker, "its node has no log of it");
             }
         });
+        logs.omitted().ifPresent(one -> missing.put(one, RankLogs.note(one)));
         if (chosen.size() > MOST_RANKS) {
             missing.put(
                     chosen.get(MOST_RANKS),
@@ -107,7 +126,18 @@ final class LineReads {
                                     MOST_RANKS,
                                     Math.min(chosen.size(), 2 * MOST_RANKS) - 1));
         }
-        return new Read(MergedLines.of(lines), missing);
+        return new Read(ranks, MergedLines.of(lines), missing);
+    }
+
+    /// The silent node of a replaced worker must not delay the lines of the others.
+    private boolean isLeftBehind(Ranks ranks, WorkerImage worker) {
+        return ranks.removed(worker.allocation().rank())
+                && controller
+                        .views()
+                        .node(worker.allocation().nodeId())
+                        .filter(node ->
+                                node.state() == NodeState.SUSPECT || node.state() == NodeState.LOST)
+                        .isPresent();
     }
 
     /// A question on its way to a node.
@@ -160,25 +190,25 @@ final class LineReads {
         return text.toString();
     }
 
-    private static List<WorkerImage> workers(
-            Request.Query query, JobImage job, AttemptImage attempt) {
-        String asked = query.value("rank").orElse("all");
-        List<WorkerImage> workers = attempt.workers();
-        if (!asked.equals("all")) {
-            RankSet ranks =
+    private static List<WorkerImage> workers(String asked, JobImage job, Ranks ranks) {
+        List<WorkerImage> workers = ranks.current();
+        if (asked.matches("m\\d+")) {
+            workers = ranks.find(asked).stream().toList();
+        } else if (!asked.equals("all")) {
+            RankSet named =
                     RankSet.read(asked)
                             .orElseThrow(() ->
                                     Problem.parameter(
                                             "rank",
                                             "expected all, or ranks such as 3 or 0-7,12, found "
                                                     + asked));
-            workers = workers.stream().filter(one -> ranks.has(one.allocation().rank())).toList();
+            workers = workers.stream().filter(one -> named.has(ranks.rank(one))).toList();
         }
         if (workers.isEmpty()) {
             throw Problem.parameter(
                     "rank",
                     "job %d has the ranks 0 to %d, found %s"
-                            .formatted(job.id(), attempt.workers().size() - 1, asked));
+                            .formatted(job.id(), ranks.current().size() - 1, asked));
         }
         if (workers.size() > MOST_RANKS && !asked.equals("all")) {
             throw Problem.parameter(
@@ -232,12 +262,12 @@ final class LineReads {
     }
 
     private Reply text(JobImage job, Read read) {
-        boolean prefixed = job.spec().workers() > 1 && read.merged().next().size() > 1;
+        boolean prefixed = job.spec().workers() > 1 && read.rankCount() > 1;
         StringBuilder text = new StringBuilder();
         for (MergedLines.RankLine one : read.merged().lines()) {
-            text.append(prefixed ? "[" + one.rank() + "] " : "")
+            text.append(prefixed ? "[" + read.ranks().rank(one.rank()) + "] " : "")
                     .append(one.line().text())
-                    .append(one.line().open() && !prefixed ? "" : "\n");
+                    .append(read.isOpen(one) && !prefixed ? "" : "\n");
         }
         Reply.Full reply = Reply.text("text/plain; charset=utf-8", text.toString());
         return read.missing().isEmpty()
@@ -250,30 +280,33 @@ final class LineReads {
     private Reply json(JobImage job, Optional<AttemptImage> attempt, Read read) {
         MergedLines merged = read.merged();
         List<LogLines.MissingRank> missing = new ArrayList<>();
-        read.missing().forEach((worker, why) -> missing.add(missing(worker.allocation(), why)));
+        read.missing()
+                .forEach((worker, why) ->
+                        missing.add(missing(read.ranks(), worker.allocation(), why)));
         return Reply.json(
                 new LogLines(
                         V1,
                         "LogLines",
                         job.id(),
                         attempt.map(AttemptImage::number).orElse(null),
-                        merged.lines().stream().map(LineReads::line).toList(),
+                        merged.lines().stream().map(one -> line(read, one)).toList(),
                         missing,
-                        merged.next().size(),
+                        read.rankCount(),
                         cursor(merged.next()),
                         merged.more()));
     }
 
-    private static LogLines.Line line(MergedLines.RankLine one) {
+    private static LogLines.Line line(Read read, MergedLines.RankLine one) {
         return new LogLines.Line(
-                one.rank(),
+                read.ranks().rank(one.rank()),
                 Instant.ofEpochMilli(one.line().at()).toString(),
                 one.line().text(),
-                one.line().open());
+                read.isOpen(one),
+                read.ranks().member(one.rank()));
     }
 
-    private LogLines.MissingRank missing(Allocation worker, String why) {
+    private LogLines.MissingRank missing(Ranks ranks, Allocation worker, String why) {
         return new LogLines.MissingRank(
-                worker.rank(), Names.node(controller.views(), worker.nodeId()), why);
+                ranks.rank(worker.rank()), Names.node(controller.views(), worker.nodeId()), why);
     }
 }

@@ -11,6 +11,7 @@ import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.Controller.LogPiece;
+import io.stoker.server.view.Ranks;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +35,10 @@ record LogDownload(Controller controller) {
                                         "attempt", "job %d has not started".formatted(job.id())));
         // Asked before the reply begins, so that a caller without permission gets a refusal.
         Map<Allocation, CompletableFuture<LogPiece>> heads = new LinkedHashMap<>();
-        for (WorkerImage worker : LogReads.workers(request.query(), job, attempt)) {
+        Ranks ranks = Ranks.of(job, attempt);
+        String asked = request.query().value("rank").orElse("all");
+        RankLogs logs = RankLogs.of(ranks, asked, LogReads.workers(request.query(), job, attempt));
+        for (WorkerImage worker : logs.workers()) {
             heads.put(worker.allocation(), read(job, attempt, worker.allocation(), 0, 1));
         }
         if (heads.values().stream().noneMatch(head -> head.join().known())) {
@@ -49,22 +53,20 @@ record LogDownload(Controller controller) {
                         .formatted(
                                 job.id(),
                                 attempt.number(),
-                                request.query()
-                                        .value("rank")
-                                        .filter(rank -> !rank.equals("all"))
-                                        .map(rank -> "-rank-" + rank)
-                                        .orElse(""));
+                                asked.equals("all") ? "" : "-rank-" + asked);
         return Reply.attachment(
                 name,
                 out -> {
+                    if (logs.omitted().isPresent()) {
+                        note(out, RankLogs.note(logs.omitted().get()));
+                    }
                     for (var head : heads.entrySet()) {
                         Allocation worker = head.getKey();
                         LogPiece first = head.getValue().join();
                         if (heads.size() > 1) {
                             note(
                                     out,
-                                    "rank "
-                                            + worker.rank()
+                                    ranks.name(worker.rank())
                                             + (first.known() ? "" : ": not available"));
                         }
                         copy(

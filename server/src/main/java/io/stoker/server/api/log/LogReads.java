@@ -15,6 +15,7 @@ import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.Controller.LogPiece;
+import io.stoker.server.view.Ranks;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,10 +60,11 @@ final class LogReads {
         Optional<AttemptImage> attempt = attempt(request.query(), job);
         List<Piece> pieces =
                 attempt.isEmpty() ? List.of() : pieces(request.query(), job, attempt.get());
+        Ranks ranks = Ranks.of(job, attempt.map(AttemptImage::epoch).orElse(0L));
         return request.prefers("text/plain")
                         || !request.header("accept").orElse("").contains("application/json")
-                ? text(job, pieces)
-                : json(job, attempt, pieces);
+                ? text(job, ranks, pieces)
+                : json(job, attempt, ranks, pieces);
     }
 
     static void requireNoArray(JobImage job) {
@@ -135,24 +137,24 @@ final class LogReads {
 
     static List<WorkerImage> workers(Request.Query query, JobImage job, AttemptImage attempt) {
         String rank = query.value("rank").orElse("all");
+        Ranks ranks = Ranks.of(job, attempt);
+        List<WorkerImage> workers = ranks.current();
         if (rank.equals("all")) {
-            if (attempt.workers().size() > MOST_RANKS) {
+            if (workers.size() > MOST_RANKS) {
                 throw Problem.parameter(
                         "rank",
                         "job %d has %d ranks and at most %d are read at once; name one with rank=0"
-                                .formatted(job.id(), attempt.workers().size(), MOST_RANKS));
+                                .formatted(job.id(), workers.size(), MOST_RANKS));
             }
-            return attempt.workers();
+            return workers;
         }
-        return attempt.workers().stream()
-                .filter(worker -> Integer.toString(worker.allocation().rank()).equals(rank))
-                .findFirst()
+        return ranks.find(rank)
                 .map(List::of)
                 .orElseThrow(() ->
                         Problem.parameter(
                                 "rank",
                                 "expected all or 0 to %d, found %s"
-                                        .formatted(attempt.workers().size() - 1, rank)));
+                                        .formatted(workers.size() - 1, rank)));
     }
 
     private static Piece piece(Asked asked, Optional<Long> tail) {
@@ -238,7 +240,7 @@ final class LogReads {
         return data.length;
     }
 
-    private static Reply text(JobImage job, List<Piece> pieces) {
+    private static Reply text(JobImage job, Ranks ranks, List<Piece> pieces) {
         boolean prefixed = pieces.size() > 1 || job.spec().workers() > 1 && pieces.size() != 1;
         StringBuilder text = new StringBuilder();
         for (Piece piece : pieces) {
@@ -250,7 +252,7 @@ final class LogReads {
                     .lines()
                     .forEach(line ->
                             text.append('[')
-                                    .append(piece.rank())
+                                    .append(ranks.rank(piece.rank()))
                                     .append("] ")
                                     .append(line)
                                     .append('\n'));
@@ -266,7 +268,8 @@ final class LogReads {
                 : reply;
     }
 
-    private Reply json(JobImage job, Optional<AttemptImage> attempt, List<Piece> pieces) {
+    private Reply json(
+            JobImage job, Optional<AttemptImage> attempt, Ranks ranks, List<Piece> pieces) {
         return Reply.json(
                 new LogPieces(
                         V1,
@@ -274,18 +277,19 @@ final class LogReads {
                         job.id(),
                         attempt.map(AttemptImage::number).orElse(null),
                         attempt.map(AttemptImage::epoch).orElse(null),
-                        pieces.stream().map(this::json).toList()));
+                        pieces.stream().map(piece -> json(ranks, piece)).toList()));
     }
 
-    private LogPieces.Piece json(Piece piece) {
+    private LogPieces.Piece json(Ranks ranks, Piece piece) {
         return new LogPieces.Piece(
-                piece.rank(),
+                ranks.rank(piece.rank()),
                 Names.node(controller.views(), piece.nodeId()),
                 piece.known(),
                 piece.offset(),
                 piece.nextOffset(),
                 piece.size(),
                 piece.text(),
-                piece.message());
+                piece.message(),
+                ranks.member(piece.rank()));
     }
 }

@@ -36,7 +36,7 @@ public final class LogRoutes implements ResourceApi {
                                 request -> logs.read(request, JobNumbers.job(request, views)))
                         .needs(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)
-                        .query("rank", "string", "a rank, or all (default)")
+                        .query("rank", "string", "a rank, a member such as m4, or all (default)")
                         .query("attempt", "integer", "which attempt, default the newest")
                         .query("epoch", "integer", "which attempt, by its epoch")
                         .query("offset", "integer", "bytes from the start, negative from the end")
@@ -50,7 +50,10 @@ public final class LogRoutes implements ResourceApi {
                                 request -> download.reply(request, JobNumbers.job(request, views)))
                         .needs(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)
-                        .query("rank", "string", "a rank, or all (default) of at most 64")
+                        .query(
+                                "rank",
+                                "string",
+                                "a rank, a member such as m4, or all (default) of at most 64")
                         .query("attempt", "integer", "which attempt, default the newest"),
                 Route.get(
                                 "/api/v1/jobs/{id}/lines",
@@ -62,7 +65,7 @@ public final class LogRoutes implements ResourceApi {
                         .query(
                                 "rank",
                                 "string",
-                                "ranks such as 3 or 0-7,12, or all (default); at most 64")
+                                "ranks such as 3 or 0-7,12, a member such as m4, or all (default); at most 64")
                         .query("attempt", "integer", "which attempt, default the newest")
                         .query("since", "string", "how long ago, such as 10m, or a time")
                         .query(

@@ -192,7 +192,7 @@ public final class NodeShape {
                         new Gpu.Holder(
                                 place.job().id(),
                                 place.job().spec().name(),
-                                held.rank(),
+                                place.job().attempts().getLast().roster().rankOf(held.rank()),
                                 held.milliEach()));
             }
         }

@@ -27,6 +27,7 @@ import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.TunnelRequest;
+import io.stoker.server.view.Ranks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -88,7 +89,10 @@ public final class TunnelRoutes implements ResourceApi {
                                 this::outputs)
                         .needs(AccessRole.SUBMITTER)
                         .from(Route.Source.LEADER)
-                        .query("rank", "integer", "the worker; default the first")
+                        .query(
+                                "rank",
+                                "string",
+                                "a rank, or a member such as m4; default the first")
                         .replies(JobOutputs.class),
                 outputsRoute("list", "The files in a folder of a job's outputs", this::list)
                         .replies(OutputListing.class),
@@ -113,7 +117,7 @@ public final class TunnelRoutes implements ResourceApi {
                 .needs(AccessRole.SUBMITTER)
                 .from(Route.Source.LEADER)
                 .query("path", "string", "relative to its outputs; default all of them")
-                .query("rank", "integer", "the worker; default the first")
+                .query("rank", "string", "a rank, or a member such as m4; default the first")
                 .query("attempt", "integer", "one of the job's last attempts; default the newest");
     }
 
@@ -126,7 +130,7 @@ public final class TunnelRoutes implements ResourceApi {
                 .needs(AccessRole.SUBMITTER)
                 .from(Route.Source.LEADER)
                 .audited()
-                .query("rank", "integer", "the worker; default the first");
+                .query("rank", "string", "a rank, or a member such as m4; default the first");
     }
 
     static void requireUpgrade(Request request) {
@@ -158,7 +162,7 @@ public final class TunnelRoutes implements ResourceApi {
                                                                 : files
                                                                         ? "it has not run, so it has no files"
                                                                         : "exec, attach and port-forward need a running job"))));
-        Allocation worker = worker(request, attempt);
+        Allocation worker = worker(request, Ranks.of(job, attempt), files);
         String argument =
                 files
                         ? String.join(
@@ -282,7 +286,7 @@ public final class TunnelRoutes implements ResourceApi {
 
     private JobOutputs ask(TunnelRequest target, long seconds) {
         return new JobOutputs(
-                target.rank(),
+                rank(target),
                 Names.node(controller.views(), target.nodeId()),
                 answer(target, seconds).text());
     }
@@ -300,7 +304,7 @@ public final class TunnelRoutes implements ResourceApi {
         }
     }
 
-    private static ProblemException unreachable(TunnelRequest target, @Nullable Throwable cause) {
+    private ProblemException unreachable(TunnelRequest target, @Nullable Throwable cause) {
         String why =
                 cause instanceof IOException known
                         ? known.getMessage()
@@ -311,7 +315,7 @@ public final class TunnelRoutes implements ResourceApi {
         return new ProblemException(
                 Problem.of(
                         noFile ? ProblemCode.UNKNOWN_FILE : ProblemCode.WORKER_UNREACHABLE,
-                        "job %d, rank %d: %s".formatted(target.jobId(), target.rank(), why)));
+                        "job %d, rank %d: %s".formatted(target.jobId(), rank(target), why)));
     }
 
     private Reply open(Request request, String kind) {
@@ -334,21 +338,38 @@ public final class TunnelRoutes implements ResourceApi {
         }
     }
 
-    private static Allocation worker(Request request, AttemptImage attempt) {
-        List<Allocation> workers =
-                attempt.workers().stream()
-                        .filter(one -> one.member() && one.state() != WorkerState.SPARE)
-                        .map(WorkerImage::allocation)
-                        .toList();
-        Optional<Long> rank = request.query().number("rank");
-        return workers.stream()
-                .filter(one -> rank.isEmpty() || one.rank() == rank.get())
-                .findFirst()
+    /// The files of a replaced worker stay on its node.
+    private static Allocation worker(Request request, Ranks ranks, boolean files) {
+        Predicate<WorkerImage> usable =
+                one ->
+                        one.state() != WorkerState.SPARE
+                                && (one.member() || files && ranks.replaceable());
+        List<WorkerImage> workers = ranks.current().stream().filter(usable).toList();
+        Optional<String> name =
+                request.query()
+                        .value("rank")
+                        .filter(text -> text.matches("m\\d+"))
+                        .or(() -> request.query().number("rank").map(String::valueOf));
+        if (name.isEmpty()) {
+            return workers.getFirst().allocation();
+        }
+        Optional<WorkerImage> found = ranks.find(name.get());
+        return found.filter(usable)
+                .map(WorkerImage::allocation)
                 .orElseThrow(() ->
                         Problem.parameter(
                                 "rank",
-                                "expected 0 to %d, found %d"
-                                        .formatted(workers.getLast().rank(), rank.orElse(0L))));
+                                found.isPresent() && ranks.replaceable()
+                                        ? "%s has no running worker; `stoker job` shows its replacement"
+                                                .formatted(name.get())
+                                        : "expected 0 to %d, found %s"
+                                                .formatted(
+                                                        ranks.rank(workers.getLast()),
+                                                        name.get())));
+    }
+
+    private int rank(TunnelRequest target) {
+        return Ranks.of(controller.views(), target.jobId(), target.epoch()).rank(target.rank());
     }
 
     /// Owns the tunnel; an interrupt closes it.
