@@ -24,6 +24,8 @@ final class Machine {
     /// Some run longer than any lease, or nobody would see what outlives one.
     private static final long MEAN_LONG_RUN_MILLIS = 25_000;
 
+    private static final long REPLACING_RUN_MILLIS = 6_000;
+
     /// Longer than the guard of the lease needs to look.
     private static final long WAKING_MILLIS = 600;
 
@@ -116,6 +118,10 @@ final class Machine {
                         : draws.happens(0.3)
                                 ? new WorkerExit(137, Cause.OUT_OF_MEMORY, "out of memory")
                                 : WorkerExit.ofCode(1 + draws.below(3));
+        // A gang replaces workers only until one has finished.
+        if (exit.cause() == Cause.SUCCESS && !order.gang().membership().peers().isEmpty()) {
+            runMillis += REPLACING_RUN_MILLIS;
+        }
         kernel.after(runMillis, () -> end(work, exit));
     }
 
@@ -176,7 +182,7 @@ final class Machine {
                         "/checkpoint",
                         1_000,
                         50,
-                        key.rank() % parts,
+                        work.order().gang().rankOf(key.rank()) % parts,
                         parts,
                         "");
         watcher.saved(key, step);

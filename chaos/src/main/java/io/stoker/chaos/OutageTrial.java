@@ -3,12 +3,15 @@ package io.stoker.chaos;
 import io.stoker.chaos.Happening.Kind;
 import io.stoker.model.Cause;
 import io.stoker.model.Draws;
+import io.stoker.model.GpuRequest;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeState;
+import io.stoker.model.Roster;
 import io.stoker.model.StateImage;
 import io.stoker.model.TimeRules;
+import io.stoker.model.WorkerRetries;
 import io.stoker.model.Workload;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,20 +41,30 @@ final class OutageTrial {
         return seed % EVERY == 0;
     }
 
-    static JobSpec job(int number) {
-        return JobSpec.named("job" + number)
-                .withWorkload(new Workload.Exec(List.of("train")))
-                .withTime(new TimeRules(FIRST_LIMIT_MILLIS, 0, 0, 24 * HOUR_MILLIS));
+    /// In every other one, the first job is a gang on three nodes whose workers could be replaced.
+    private static boolean hasGang(long seed) {
+        return seed % (2 * EVERY) == 0;
+    }
+
+    static JobSpec job(long seed, int number) {
+        JobSpec job =
+                JobSpec.named("job" + number)
+                        .withWorkload(new Workload.Exec(List.of("train")))
+                        .withTime(new TimeRules(FIRST_LIMIT_MILLIS, 0, 0, 24 * HOUR_MILLIS));
+        return hasGang(seed) && number == 0
+                ? WorkerRetries.DEFAULT.applyTo(
+                        job.withWorkers(3).withWorker(job.worker().withGpus(GpuRequest.whole(3))))
+                : job;
     }
 
     static Trial of(long seed) {
         Draws draws = Draws.stream(seed, "outages");
         int controllers = draws.happens(0.5) ? 1 : 3;
-        int nodes = 1 + draws.below(MAX_NODES);
+        int nodes = Math.max(1 + draws.below(MAX_NODES), hasGang(seed) ? 3 : 1);
         int jobs = 3 * nodes;
         List<Happening> steps = new ArrayList<>();
         for (int job = 0; job < jobs; job++) {
-            steps.add(new Happening(10_000, Kind.SUBMIT, job, 0, 0));
+            steps.add(new Happening(job == 0 ? 9_000 : 10_000, Kind.SUBMIT, job, 0, 0));
         }
         // Node 0 can learn of the extensions only when it reconnects.
         steps.add(new Happening(19_000, Kind.AGENT_STOPPED, 0, 0, 5_000));
@@ -60,7 +73,7 @@ final class OutageTrial {
         }
         long at = CALM_MILLIS;
         for (int outage = 0; outage < OUTAGES; outage++) {
-            at += add(steps, draws, at, controllers, nodes) + CALM_MILLIS;
+            at += add(steps, draws, at, controllers, nodes, hasGang(seed)) + CALM_MILLIS;
         }
         if (nodes > 1) {
             steps.add(new Happening(at, Kind.POWER_CUT, draws.below(nodes), 0, CALM_MILLIS));
@@ -73,7 +86,7 @@ final class OutageTrial {
 
     /// {@return how long the outage lasts}
     private static long add(
-            List<Happening> steps, Draws draws, long at, int controllers, int nodes) {
+            List<Happening> steps, Draws draws, long at, int controllers, int nodes, boolean gang) {
         int node = draws.below(nodes);
         long millis = draws.happens(0.05) ? HOUR_MILLIS : 10_000 + draws.below(100_000);
         long stopMillis = draws.happens(0.1) ? AGENT_STOP_MILLIS : draws.below(60_000);
@@ -98,7 +111,8 @@ final class OutageTrial {
             steps.add(new Happening(at, Kind.AGENT_STOPPED, node, 0, stopMillis));
             return stopMillis;
         }
-        if (kind == 2) {
+        // A gang cannot tell an agent that was killed from a node that has died.
+        if (kind == 2 && !gang) {
             steps.add(new Happening(at, Kind.AGENT_KILLED, node, 0, 3_000));
             return 3_000;
         }
@@ -128,6 +142,9 @@ final class OutageTrial {
             if (job.attempts().stream()
                     .anyMatch(one -> one.cause().equals(Optional.of(Cause.NODE)))) {
                 throw new Violation("outages: job %d was restarted".formatted(job.id()));
+            }
+            if (job.attempts().stream().anyMatch(one -> !one.roster().equals(Roster.NONE))) {
+                throw new Violation("outages: job %d lost a member".formatted(job.id()));
             }
             if (job.state() == JobState.TIMED_OUT
                     && job.spec().time().limitMillis() > FIRST_LIMIT_MILLIS) {

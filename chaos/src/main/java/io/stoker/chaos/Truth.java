@@ -46,6 +46,7 @@ final class Truth implements Machine.Watcher {
     private long lastAt;
     private final CheckpointTruth checkpoints = new CheckpointTruth();
     private final PlacementTruth placements = new PlacementTruth();
+    private final ReplacementTruth replacements = new ReplacementTruth();
 
     /// Workers that nobody could have ended yet, for their whole machine stood still.
     private final TreeSet<WorkerKey> excused = new TreeSet<>();
@@ -99,6 +100,7 @@ final class Truth implements Machine.Watcher {
             diary.note(() -> index + " " + told(event));
             follow(published.at(), event);
             placements.follow(event);
+            replacements.follow(event);
         }
         // What is over does not change: all of it is looked at now and then.
         List<String> broken =
@@ -232,6 +234,8 @@ final class Truth implements Machine.Watcher {
                 key.jobId());
         requireHeld(key);
         checkpoints.began(order);
+        replacements.began(
+                key, order.gang(), old -> processes.containsKey(old) && !excused.contains(old));
     }
 
     @Override

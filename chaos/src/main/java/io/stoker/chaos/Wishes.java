@@ -11,6 +11,7 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.RetryRules;
 import io.stoker.model.StopRules;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.WorkerRetries;
 import io.stoker.model.Workload;
 import java.util.List;
 
@@ -21,7 +22,11 @@ final class Wishes {
 
     static JobSpec job(long seed, int number) {
         if (OutageTrial.is(seed)) {
-            return OutageTrial.job(number);
+            return OutageTrial.job(seed, number);
+        }
+        Draws scope = Draws.stream(seed, "scope/" + number);
+        if (seed % 3 == 0 && scope.happens(0.15)) {
+            return replaced(number, scope);
         }
         Draws draws = Draws.stream(seed, "job/" + number);
         int workers = 1 + draws.below(3);
@@ -54,6 +59,24 @@ final class Wishes {
                                 List.of(new ArrayRules.Range(0, 1 + draws.below(5), 1)),
                                 draws.below(3)))
                 : spec;
+    }
+
+    /// A gang whose workers are replaced; it needs more than one node at times.
+    private static JobSpec replaced(int number, Draws draws) {
+        int group = 1 + draws.below(2);
+        int workers = group * (2 + draws.below(2));
+        return new WorkerRetries(group, 3_000, 20_000)
+                .applyTo(
+                        JobSpec.named("job" + number)
+                                .withWorkload(new Workload.Exec(List.of("train")))
+                                .withPriority(125 * draws.below(8))
+                                .withWorkers(workers)
+                                .withRetries(new RetryRules(draws.below(2), 500, 4_000))
+                                .withStop(new StopRules("USR1", 500 + draws.below(4_000)))
+                                .withElastic(
+                                        draws.happens(0.5)
+                                                ? new ElasticRules(group, workers, group, 1_000)
+                                                : ElasticRules.NONE));
     }
 
     /// Each has room for the largest gang, which has six GPUs.

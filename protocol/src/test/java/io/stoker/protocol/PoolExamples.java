@@ -13,7 +13,11 @@ import io.stoker.model.PoolCommand;
 import io.stoker.model.PoolSpec;
 import io.stoker.model.PoolStatus;
 import io.stoker.model.Realm;
+import io.stoker.model.RecoveryCommand.ExcludeSilentWorkers;
+import io.stoker.model.RecoveryCommand.ExpireReplacement;
 import io.stoker.model.RecoveryCommand.RecoverJob;
+import io.stoker.model.RecoveryCommand.ReplaceWorkers;
+import io.stoker.model.RecoveryCommand.ReportWorkerJoined;
 import io.stoker.model.Resource;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.SuspendedNode;
@@ -113,6 +117,23 @@ final class PoolExamples {
                                         new Recovery.Option(Recovery.Strategy.SHRINK, 90),
                                         new Recovery.Option(Recovery.Strategy.WAIT, 900))),
                         List.of(new Allocation(0, 3, 1, 1_000, 0, 0))));
+        addReplacements(at, all);
         return all;
+    }
+
+    private static void addReplacements(long at, Map<String, Command> all) {
+        all.put(
+                "ReplaceWorkers",
+                new ReplaceWorkers(
+                        at,
+                        7,
+                        8,
+                        List.of(2),
+                        List.of(new Allocation(4, 3, 1, 1_000, 0, 0)),
+                        List.of(4),
+                        "drained"));
+        all.put("ReportWorkerJoined", new ReportWorkerJoined(at, 7, 8, 0));
+        all.put("ExcludeSilentWorkers", new ExcludeSilentWorkers(at, 7, 8, 3));
+        all.put("ExpireReplacement", new ExpireReplacement(at, 7, 8, 2, -1, "no GPUs"));
     }
 }

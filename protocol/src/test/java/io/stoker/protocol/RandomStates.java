@@ -18,11 +18,14 @@ import io.stoker.model.Places;
 import io.stoker.model.Promise;
 import io.stoker.model.RateImage;
 import io.stoker.model.Reliability;
+import io.stoker.model.Replacement;
 import io.stoker.model.ReservationImage;
+import io.stoker.model.Roster;
 import io.stoker.model.SaveReason;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.StateImage;
 import io.stoker.model.UsageImage;
+import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
 import io.stoker.model.cost.Cost;
@@ -208,6 +211,28 @@ final class RandomStates extends RandomCluster {
                 maybe(() -> one(Cause.values())),
                 text(0, 40),
                 number(),
+                number(),
+                maybe(this::roster).orElse(Roster.NONE));
+    }
+
+    private Roster roster() {
+        return new Roster(
+                list(3, () -> new Roster.Joiner(whole(), whole(), whole(), number())),
+                list(2, () -> replacement(0)),
+                list(2, () -> replacement(number() | 1)),
+                list(2, () -> new Roster.Wait(number(), number())),
+                whole() % 2 == 0);
+    }
+
+    private Replacement replacement(long closedAt) {
+        return new Replacement(
+                whole(),
+                whole(),
+                new WorkerExit(whole(), one(Cause.values()), text(0, 40)),
+                whole(),
+                number(),
+                whole(),
+                closedAt,
                 number());
     }
 

@@ -23,7 +23,7 @@ public enum PlantedBug {
             gives("control.decide.AttemptDecisions", "exited", "exited", 0)),
     RETRY_DROPPED(
             "a job that failed is not tried again",
-            skips("control.decide.AttemptDecisions", "exit", "after")),
+            skips("control.decide.AttemptDecisions", "memberExited", "after")),
     ENDED_JOB_CANCELLED(
             "a job that has ended can be cancelled",
             gives("control.decide.JobDecisions", "cancel", "terminal", 0)),
@@ -158,6 +158,18 @@ public enum PlantedBug {
     LOST_AFTER_IGNORED(
             "a job that outlives its node's lease is started elsewhere at once",
             gives("control.decide.LeaseDecisions", "lost", "millis", 0L)),
+    RANK_GIVEN_AWAY_EARLY(
+            "a replacement starts while the worker that it replaces still runs",
+            gives("control.decide.ReplacementDecisions", "replaceable", "isStoppingInGroupOf", 0)),
+    RANK_NOT_KEPT(
+            "a replacement gets another rank than the worker that it replaces",
+            givesNothing("model.Order$Gang", "rankOf", "peers")),
+    REMOVED_WORKER_SAVES(
+            "a checkpoint of a worker that was removed from its gang counts",
+            gives("control.decide.CheckpointDecisions", "report", "left", 0)),
+    OUTAGE_REMOVES_MEMBERS(
+            "a leader that hears no node removes the first that it suspects",
+            gives("control.loop.LeaseLoop", "isHeard", "outlasted", 1)),
     PLANNER_SKIPS_A_RULE(
             "the planner skips the limits that the commit checks",
             "plan-refused",

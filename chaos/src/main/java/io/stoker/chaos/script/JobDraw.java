@@ -29,6 +29,26 @@ final class JobDraw {
         return String.join("; ", job.keys);
     }
 
+    /// A gang with `retries.scope: worker`.
+    static String replaced(Choices draw) {
+        var job = new JobDraw(draw, 600);
+        int group = draw.oneOf(1, 1, 2);
+        int workers = group == 1 ? 3 : 4;
+        job.keys.add("workers: " + workers);
+        job.keys.add("gpus: " + job.gpus());
+        job.add(Feature.ELASTIC, 0.6, "elastic: {min: 2, max: 4, step: " + group + "}");
+        job.add(
+                Feature.TOPOLOGY,
+                0.5,
+                "topology: {required: rack}",
+                "topology: {required: cluster, spares: 1}");
+        job.time(1_200);
+        job.options(0);
+        job.keys.removeIf(key -> key.startsWith("retries:"));
+        job.keys.add("retries: {scope: worker, group: " + group + "}");
+        return String.join("; ", job.keys);
+    }
+
     /// @param number of the job; it may depend on those with lower numbers
     static String any(Choices draw, int number) {
         int seconds = draw.busy ? 200 : draw.oneOf(45, 240, 500, 1_000);

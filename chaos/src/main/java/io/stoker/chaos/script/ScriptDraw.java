@@ -29,6 +29,7 @@ public final class ScriptDraw {
         }
         script.risk();
         script.teams();
+        script.replacements();
         script.steps.stream()
                 .sorted(Comparator.comparingLong(Step::seconds))
                 .map(Step::line)
@@ -116,6 +117,31 @@ public final class ScriptDraw {
                     new Step(
                             1 + draw.below(1_500),
                             draw.oneOf("disable u1 300", "join-team u2 900", "secret u1 900")));
+        }
+    }
+
+    /// Also drawn last: gangs whose workers are replaced, each with something that strikes it.
+    private void replacements() {
+        int gangs = draw.chance(0.35) ? 3 : 0;
+        for (int number = 0; number < gangs; number++) {
+            String job = "r" + number;
+            int at = 1 + draw.below(1 + 1_000 * number);
+            steps.add(new Step(at, "submit " + job + " " + JobDraw.replaced(draw)));
+            for (int strike = 0; strike < 3; strike++) {
+                steps.add(
+                        new Step(
+                                at + 10 + draw.below(500),
+                                draw.oneOf(
+                                        "out-of-memory " + job,
+                                        "straggle " + job,
+                                        "scale " + job + " 2",
+                                        "drain " + draw.anyNode() + " 300",
+                                        "break "
+                                                + draw.anyNode()
+                                                + " "
+                                                + draw.oneOf(FaultKind.values())
+                                                + " 200")));
+            }
         }
     }
 

@@ -228,11 +228,7 @@ public final class LeaseLoop implements Loop {
     /// Takes a silent node's workers out of the gangs that can go on without them, unless the
     /// silence may be this leader's own fault.
     private void excludeWorkers(long now, Node node, ClusterState state, Actions actions) {
-        Predicate<Integer> heard =
-                id ->
-                        state.node(id) instanceof Node other
-                                && other.state() == NodeState.UP
-                                && (!watched.get(id) || steady.outlasted(now, id, node.id()));
+        Predicate<Integer> heard = id -> isHeard(now, id, node.id(), state);
         // Without these witnesses the node is never found lost, and its ranks would stay vacant.
         if (state.leases().get(node.id()) instanceof NodeLease lease
                 && (lease.stopMillis() > 0
@@ -253,6 +249,12 @@ public final class LeaseLoop implements Loop {
                         actions.propose(
                                 new ExcludeSilentWorkers(
                                         now, one.job().id(), one.epoch(), node.id())));
+    }
+
+    private boolean isHeard(long now, int id, int silentId, ClusterState state) {
+        return state.node(id) instanceof Node node
+                && node.state() == NodeState.UP
+                && (!watched.get(id) || steady.outlasted(now, id, silentId));
     }
 
     private void askForNextCheck(Actions actions) {
