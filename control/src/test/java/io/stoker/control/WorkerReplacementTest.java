@@ -29,6 +29,8 @@ import io.stoker.model.recovery.Recovery;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each node has one GPU, and member n of a new gang runs on node n.
 class WorkerReplacementTest {
@@ -210,12 +212,17 @@ class WorkerReplacementTest {
         assertThat(stopped()).containsExactly(3);
     }
 
-    @Test
-    void aReplacementThatAlwaysCrashesBacksOffAndThenUsesARetry() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplacementThatAlwaysCrashesBacksOffAndThenUsesARetry(boolean afterJoining) {
         run(4, FIXED, 1);
         t.exit(id, 1, ERROR);
         for (int member = 4; member < 7; member++) {
             starts(member);
+            if (afterJoining) {
+                joins(member);
+                t.pass(20_000);
+            }
             t.exit(id, member, ERROR);
             t.pass((1_000L << (member - 4)) - 1);
             assertThat(lastStart().allocation().rank()).isEqualTo(member);

@@ -18,6 +18,7 @@ import io.stoker.model.WorkerRetries;
 import io.stoker.model.WorkerState;
 import io.stoker.scheduler.job.LostWork;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -89,8 +90,19 @@ final class ReplacementProgress {
                                     attempt.epoch(),
                                     at - roster.waits().getLast().fromAt()));
         }
+        var starting = new BitSet();
+        roster.open().stream()
+                .filter(one ->
+                        one.isPlaced()
+                                && attempt.at(one.successor()).state() == WorkerState.ORDERED)
+                .forEach(one -> starting.set(attempt.groupOf(one.member())));
         for (Replacement one : roster.open()) {
-            List<Event> events = next(state, attempt, one);
+            boolean joined =
+                    one.isPlaced()
+                            && (attempt.at(one.successor()).exited()
+                                    || !roster.reportsJoins()
+                                            && !starting.get(attempt.groupOf(one.member())));
+            List<Event> events = next(state, attempt, one, joined);
             if (!events.isEmpty()) {
                 return events;
             }
@@ -102,9 +114,10 @@ final class ReplacementProgress {
         return events;
     }
 
-    private static List<Event> next(ClusterState state, Attempt attempt, Replacement one) {
+    private static List<Event> next(
+            ClusterState state, Attempt attempt, Replacement one, boolean joined) {
         Worker old = attempt.at(one.member());
-        if (one.isPlaced() && !(one.isMove() && old.exited()) && countsAsJoined(attempt, one)) {
+        if (joined && !(one.isMove() && old.exited())) {
             return joined(attempt, one, state.lastAt());
         }
         if (attempt.exited() > 0 && (one.isMove() || mayFinishSmaller(attempt))) {
@@ -116,15 +129,6 @@ final class ReplacementProgress {
                         && (WorkerLoss.avoidsNode(old.job(), one.exit())
                                 || !ClaimDecisions.standing(state, old.job(), old.allocation()));
         return useless ? List.of(released(old)) : List.of();
-    }
-
-    private static boolean countsAsJoined(Attempt attempt, Replacement one) {
-        return attempt.at(one.successor()).exited()
-                || !attempt.roster().reportsJoins()
-                        && attempt.openInGroupOf(one.member()).stream()
-                                .allMatch(each ->
-                                        attempt.at(each.successor()).state()
-                                                != WorkerState.ORDERED);
     }
 
     /// An error or a missing output must not end as a success.

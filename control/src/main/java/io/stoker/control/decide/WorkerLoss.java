@@ -29,13 +29,14 @@ public final class WorkerLoss {
     /// Failed replacements of one rank in a row that end the attempt.
     private static final int MAX_FAILURES = 4;
 
-    /// How long a replacement must run before its failure begins a new series.
+    /// How long a replacement must be a member before its failure begins a new series.
     private static final long STABLE_MILLIS = 3_000;
 
-    /// The same for an error of a program that reports no joins, whose start may take long.
-    private static final long STABLE_WITHOUT_REPORT_MILLIS = 600_000;
+    /// The same for an error of the program, unless it is known to have made progress.
+    private static final long STABLE_AFTER_ERROR_MILLIS = 600_000;
 
-    /// How long such a program is assumed to need until a new worker has the state.
+    /// How long a program that reports no joins is assumed to need until a new worker has the
+    /// state.
     public static final long STATE_TRANSFER_MILLIS = 30_000;
 
     private static final int SIGKILL_CODE = 137;
@@ -173,11 +174,10 @@ public final class WorkerLoss {
         boolean savedSince =
                 job.checkpoints().newest().filter(one -> one.at() > entry.readyAt()).isPresent();
         long stable =
-                roster.reportsJoins() || savedSince || !isProgramError(exit)
+                roster.reportsJoins() && savedSince || !isProgramError(exit)
                         ? STABLE_MILLIS
-                        : STABLE_WITHOUT_REPORT_MILLIS;
-        if (entry.replaces() < 0
-                || roster.hasJoined(victim.rank()) && at - victim.startedAt() >= stable) {
+                        : STABLE_AFTER_ERROR_MILLIS;
+        if (entry.replaces() < 0 || entry.readyAt() <= at - stable) {
             return 0;
         }
         return 1

@@ -273,11 +273,15 @@ public final class ForecastRun {
         }
     }
 
-    /// A replacement is assumed to join as soon as it runs.
+    /// A replacement is assumed to join as soon as it runs, and to end with the others.
     private void joins(long jobId, long epoch, int member) {
-        if (ReplacementDecisions.live(brain.state(), jobId)
-                .filter(live -> member >= 0 && !live.roster().hasJoined(member))
-                .isPresent()) {
+        Attempt live = ReplacementDecisions.live(brain.state(), jobId).orElse(null);
+        if (live == null || member < 0) {
+            return;
+        }
+        if (live.exited() > 0) {
+            exited(jobId, epoch, member);
+        } else if (!live.roster().hasJoined(member)) {
             proposals.add(new ReportWorkerJoined(now, jobId, epoch, member));
         }
     }

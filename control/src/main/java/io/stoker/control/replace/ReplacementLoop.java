@@ -46,7 +46,7 @@ public final class ReplacementLoop implements Loop, SchedulingLoop.Urgent {
 
     private final WorkerMoves moves = new WorkerMoves();
 
-    /// By job, for each of its open replacements.
+    /// By job, for its open replacements.
     private final Map<Long, Map<Replacement, Timer>> open = new TreeMap<>();
 
     /// Jobs whose timers are out of date.
@@ -164,7 +164,12 @@ public final class ReplacementLoop implements Loop, SchedulingLoop.Urgent {
 
     private void setTimers(
             long now, Attempt attempt, Map<Replacement, Timer> before, ClusterState state) {
+        var seen = new TreeSet<Integer>();
         for (Replacement one : attempt.roster().open()) {
+            // Until a group is placed, one timer serves all of it.
+            if (!one.isPlaced() && !seen.add(attempt.groupOf(one.member()))) {
+                continue;
+            }
             Phase phase =
                     one.isPlaced()
                             ? Phase.JOIN

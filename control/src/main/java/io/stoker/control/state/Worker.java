@@ -59,10 +59,6 @@ public final class Worker {
         return joinedAt != 0;
     }
 
-    public long startedAt() {
-        return startedAt;
-    }
-
     WorkerImage image() {
         return new WorkerImage(
                 allocation,
