@@ -61,6 +61,11 @@ public record Roster(
         if (joiners.isEmpty() || joiner.member() < joiners.getFirst().member()) {
             return -1;
         }
+        // Member numbers are given out in sequence, so a search is rarely needed.
+        int guess = joiner.member() - joiners.getFirst().member();
+        if (guess < joiners.size() && joiners.get(guess).member() == joiner.member()) {
+            return guess;
+        }
         return Collections.binarySearch(joiners, joiner, Comparator.comparingInt(Joiner::member));
     }
 

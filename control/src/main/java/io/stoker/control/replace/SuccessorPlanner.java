@@ -6,9 +6,12 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
 import io.stoker.model.Command;
+import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
+import io.stoker.model.Realm;
 import io.stoker.model.RecoveryCommand.ReplaceWorkers;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.capacity.Target;
 import io.stoker.scheduler.elastic.ElasticGrowth;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.placement.ClaimedPlaces;
@@ -18,8 +21,11 @@ import io.stoker.scheduler.rule.RuleView;
 import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -36,6 +42,7 @@ final class SuccessorPlanner {
     private final ClaimedPlaces claimed;
     private final Set<Worker> reused = new LinkedHashSet<>();
     private final List<Command> commands = new ArrayList<>();
+    private final Map<Map.Entry<Realm, GpuRequest>, Boolean> hasSafeNode = new LinkedHashMap<>();
 
     SuccessorPlanner(ClusterState state, long now) {
         SchedulerState scheduling = state.scheduling();
@@ -68,6 +75,25 @@ final class SuccessorPlanner {
         JobSpec spec = attempt.job().spec();
         return attempt.holding() > attempt.size()
                 || free.target(spec.realm(), spec.worker().gpus()).fitting() > 0;
+    }
+
+    /// {@return false when only nodes at risk have room, as is usual in a full cluster}
+    boolean mayFitWithoutRisk(Attempt attempt) {
+        JobSpec spec = attempt.job().spec();
+        return !attempt.spares().isEmpty()
+                || hasSafeNode.computeIfAbsent(
+                        Map.entry(spec.realm(), spec.worker().gpus()),
+                        key -> mayHaveSafeNode(free.target(key.getKey(), key.getValue())));
+    }
+
+    private boolean mayHaveSafeNode(Target target) {
+        if (!target.wholeGpus()) {
+            return true;
+        }
+        var nodes = new BitSet();
+        target.forEachNode(nodes::set);
+        free.risky().forEach(nodes::clear);
+        return !nodes.isEmpty();
     }
 
     /// Plans the successors of one group.

@@ -103,11 +103,10 @@ public final class WorkerMoves {
     void plan(long now, ClusterState state, SuccessorPlanner planner) {
         moves.entrySet().removeIf(one -> !isWanted(one.getKey(), one.getValue().why, state));
         var planned = new LinkedHashSet<Worker>();
-        // The moves of a gang off nodes at risk all make the same search.
-        var withoutRoom = new LinkedHashSet<Attempt>();
+
         moves.forEach((worker, move) -> {
             Attempt attempt = worker.attempt();
-            if (move.why == Why.AT_RISK && withoutRoom.contains(attempt)) {
+            if (move.why == Why.AT_RISK && !planner.mayFitWithoutRisk(attempt)) {
                 return;
             }
             List<Integer> group =
@@ -122,8 +121,6 @@ public final class WorkerMoves {
                 dueAt = Math.min(dueAt, at);
             } else if (place(worker, move.why, group, state, planner)) {
                 group.forEach(member -> planned.add(attempt.at(member)));
-            } else if (move.why == Why.AT_RISK) {
-                withoutRoom.add(attempt);
             }
         });
     }

@@ -107,15 +107,17 @@ public final class Attempt {
 
     /// {@return the members, and for each vacant rank the worker that had it}
     public List<Worker> lastOfEachRank() {
-        Stream<Replacement> unfinished =
-                Stream.concat(
-                        roster.open().stream(),
-                        roster.closed().reversed().stream()
-                                .takeWhile(one -> one.closedAt() == endedAt));
+
         var last = new TreeMap<Integer, Worker>();
         members().forEach(one -> last.putIfAbsent(roster.rankOf(one.rank()), one));
-        unfinished.forEach(one -> last.putIfAbsent(one.rank(), at(one.member())));
+        unfinished().forEach(one -> last.putIfAbsent(one.rank(), at(one.member())));
         return List.copyOf(last.values());
+    }
+
+    private Stream<Replacement> unfinished() {
+        return Stream.concat(
+                roster.open().stream(),
+                roster.closed().reversed().stream().takeWhile(one -> one.closedAt() == endedAt));
     }
 
     private List<Worker> byRank(Stream<Worker> some) {
@@ -126,7 +128,11 @@ public final class Attempt {
 
     /// {@return one more than the highest `STOKER_RANK`, vacant ranks included}
     public int width() {
-        return roster.rankOf(lastOfEachRank().getLast().rank()) + 1;
+        int highest = unfinished().mapToInt(Replacement::rank).max().orElse(0);
+        for (Worker worker : workers) {
+            highest = worker.left() ? highest : Math.max(highest, roster.rankOf(worker.rank()));
+        }
+        return highest + 1;
     }
 
     /// {@return how many workers the gang has without the successors that have not joined}

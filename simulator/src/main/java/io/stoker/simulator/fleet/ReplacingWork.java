@@ -11,9 +11,7 @@ import io.stoker.simulator.physics.AttemptCost;
 import io.stoker.simulator.physics.WorkMeter;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /// The work of an attempt with `retries.scope: worker`. Its running workers are the members that
 /// have the training state. They make no progress while one of them is dead or unreachable, during
@@ -25,7 +23,8 @@ final class ReplacingWork extends PacedWork implements WorkMeter {
     private final long gangGpuMilli;
 
     private Membership membership = Membership.of(-1);
-    private final Map<Integer, Integer> rankByMember = new TreeMap<>();
+    private final BitSet members = new BitSet();
+    private int[] rankByMember = new int[0];
 
     /// Members that have stopped and are still in the membership.
     private final BitSet dead = new BitSet();
@@ -108,16 +107,18 @@ final class ReplacingWork extends PacedWork implements WorkMeter {
         }
         settle(now);
         membership = next;
-        rankByMember.clear();
-        next.peers().forEach(peer -> rankByMember.put(peer.member(), peer.rank()));
+        members.clear();
+        next.peers().forEach(peer -> members.set(peer.member()));
+        rankByMember = new int[members.length()];
+        next.peers().forEach(peer -> rankByMember[peer.member()] = peer.rank());
         for (SimulatedWorker worker : List.copyOf(running())) {
-            if (!rankByMember.containsKey(worker.rank)) {
+            if (!members.get(worker.rank)) {
                 remove(worker);
                 moved.ends(worker, RunTimes.FOREVER);
             }
         }
         for (int member : dead.stream().toArray()) {
-            if (!rankByMember.containsKey(member)) {
+            if (!members.get(member)) {
                 dead.clear(member);
                 stalledUntil = now + stallMillis;
             }
@@ -154,10 +155,10 @@ final class ReplacingWork extends PacedWork implements WorkMeter {
         settle(now);
         if (!worker.hasState && isOver()) {
             moved.ends(worker, now);
-        } else if (rankByMember.containsKey(worker.rank)) {
+        } else if (members.get(worker.rank)) {
             worker.hasState = true;
             running().add(worker);
-            formed |= running().size() == rankByMember.size();
+            formed |= running().size() == membership.peers().size();
             lookAgain(now, moved);
         }
     }
@@ -198,7 +199,7 @@ final class ReplacingWork extends PacedWork implements WorkMeter {
         int slow = 0;
         for (SimulatedWorker worker : running()) {
             SimulatedNode node = nodes.get(worker.node);
-            ranks.set(rankByMember.getOrDefault(worker.rank, 0));
+            ranks.set(rankByMember[worker.rank]);
             blocked |= !node.reachable;
             slow += (worker.gpuMask & node.slowGpus) == 0 ? 0 : 1;
         }

@@ -41,6 +41,9 @@ final class SimulatedWorker {
     /// When it ends by itself; means something only once it started.
     long endsAt;
 
+    /// When the newest timer for that end is due.
+    long timerAt;
+
     WorkerExit exit = WorkerExit.SUCCESS;
 
     /// What its gang has to do together; absent when it works for itself.
@@ -71,6 +74,7 @@ final class SimulatedWorker {
                         ? RunTimes.FOREVER
                         : checkpoint.startMillis(kept) + Math.max(0, run.millis() - kept);
         endsAt = 0;
+        timerAt = RunTimes.FOREVER;
         exit = run.exit();
         work = Optional.empty();
     }

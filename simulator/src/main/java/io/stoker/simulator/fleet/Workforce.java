@@ -460,7 +460,10 @@ final class Workforce {
 
     private void endsAt(SimulatedWorker worker, long at) {
         worker.endsAt = at;
-        if (at != RunTimes.FOREVER) {
+        // Each replacement postpones the end of all workers; a timer that is early sets itself
+        // again.
+        if (at < worker.timerAt || !(worker.work.orElse(null) instanceof ReplacingWork)) {
+            worker.timerAt = at;
             timers.callAt(at, TimerCode.of(TimerCode.EXITED, worker.generation, worker.slot));
         }
     }
@@ -471,6 +474,7 @@ final class Workforce {
         }
         if (timers.now() < worker.endsAt) {
             // A slow-down moved the end, or a wall clock fired a little early.
+            worker.timerAt = RunTimes.FOREVER;
             endsAt(worker, worker.endsAt);
             return;
         }
