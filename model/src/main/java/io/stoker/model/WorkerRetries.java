@@ -108,8 +108,10 @@ public record WorkerRetries(int group, long replaceMillis, long joinMillis) {
         if (job.launch().launcher() == LaunchRules.Launcher.BATCH) {
             return "a batch script";
         }
-        if (job.realm() == Realm.REAL && job.workload() instanceof Workload.Builtin) {
-            return "a built-in executor";
+        if (job.realm() == Realm.REAL
+                && job.workload() instanceof Workload.Builtin builtin
+                && builtin.executor().equals("ddp")) {
+            return "the built-in executor ddp";
         }
         if (!job.roles().isEmpty()) {
             return "a job with roles";

@@ -34,7 +34,9 @@ final class PlanCheck implements Check {
     public void effect(long now, Effect effect, ClusterState state) {
         if (effect instanceof Effect.Propose(Command command, long _)
                 && planned.isEmpty()
-                && (command instanceof Command.CommitPlan || command instanceof RecoveryCommand)) {
+                && (command instanceof Command.CommitPlan
+                        || command instanceof RecoveryCommand.RecoverJob
+                        || command instanceof RecoveryCommand.ReplaceWorkers)) {
             planned = Optional.of(command);
         } else if (effect instanceof Effect.Recorded result) {
             planned.ifPresent(plan -> result.refused().values().forEach(why -> refused(plan, why)));

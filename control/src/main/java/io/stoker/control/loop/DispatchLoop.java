@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Turns placements and ends into orders, and repeats those that nobody answered. Agents take an
 /// order twice without harm, because it carries its attempt's epoch.
@@ -50,6 +51,9 @@ public final class DispatchLoop implements Loop {
     /// Soft: jobs whose time limit may have changed while they were starting.
     private final Set<Long> retimed = new TreeSet<>();
 
+    /// Soft: shared by the starts of a large group, until any membership changes.
+    private @Nullable Musters lateStarts;
+
     private record Sent(Worker worker, WorkerState asked, long at) {
         boolean unanswered() {
             return worker.holding() && worker.state() == asked;
@@ -66,6 +70,7 @@ public final class DispatchLoop implements Loop {
         sent.clear();
         strayStops.clear();
         retimed.clear();
+        lateStarts = null;
         for (Node node : state.nodes()) {
             resend(now, node, state, actions);
         }
@@ -218,6 +223,7 @@ public final class DispatchLoop implements Loop {
             ClusterState state,
             Actions actions,
             List<Integer> changed) {
+        lateStarts = null;
         Job job = state.jobs().get(jobId);
         Attempt attempt = job == null ? null : job.attemptOf(epoch);
         if (attempt == null) {
@@ -246,19 +252,22 @@ public final class DispatchLoop implements Loop {
     }
 
     /// A node drops a change for a worker that it does not know yet.
-    private static void started(Event.WorkerStarted e, ClusterState state, Actions actions) {
-        ReplacementDecisions.live(state, e.jobId())
-                .filter(live -> live.resizedAt() != 0)
-                .ifPresent(live -> tell(live.at(e.rank()), Muster.of(state, live), actions));
+    private void started(Event.WorkerStarted e, ClusterState state, Actions actions) {
+        Attempt live = ReplacementDecisions.live(state, e.jobId()).orElse(null);
+        if (live != null && live.resizedAt() != 0) {
+            lateStarts = lateStarts == null ? new Musters(state) : lateStarts;
+            tell(live.at(e.rank()), lateStarts.of(live), actions);
+        }
     }
 
     /// When the first member has finished, late workers learn that they may find nobody to join.
-    private static void exited(Event.WorkerExited e, ClusterState state, Actions actions) {
+    private void exited(Event.WorkerExited e, ClusterState state, Actions actions) {
         Attempt live = ReplacementDecisions.live(state, e.jobId()).orElse(null);
         if (live != null
                 && live.epoch() == e.epoch()
                 && live.exited() == 1
                 && live.resizedAt() != 0) {
+            lateStarts = null;
             Muster muster = Muster.of(state, live);
             live.members().stream()
                     .filter(one -> one.late() && !one.exited())
