@@ -35,7 +35,7 @@ scale() {
   await "training with $1 workers" trains_with "$1"
 }
 submit() { # $1 steps, $2 milliseconds a step, then options
-  sed -E "s/STEPS: \"[0-9]+\"/STEPS: \"$1\"/; s/STEP_MILLIS: \"[0-9]+\"/STEP_MILLIS: \"$2\"/" "examples/$example/job.yaml" >"$folder/job.yaml"
+  sed -E "/^retries:/d; s/STEPS: \"[0-9]+\"/STEPS: \"$1\"/; s/STEP_MILLIS: \"[0-9]+\"/STEP_MILLIS: \"$2\"/" "examples/$example/job.yaml" >"$folder/job.yaml"
   "$stoker" submit "$folder/job.yaml" --workdir "$PWD/examples/$example" "${@:3}" >/dev/null || fail "the job was refused"
 }
 

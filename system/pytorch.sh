@@ -1,5 +1,5 @@
 #!/bin/bash
-# PyTorch 2.x, Lightning and submitit from conda-forge, unmodified, on CPUs with virtual GPUs.
+# PyTorch 2.x, Lightning and submitit from conda-forge, unmodified, and worker replacement; on CPUs with virtual GPUs.
 # usage: system/pytorch.sh [CHECK...]     all checks without a name
 # STOKER_TORCH_ENV names an environment to use instead of target/pytorch-env; STOKER_LAUNCHER another launcher.
 # tier: nightly
@@ -23,7 +23,7 @@ cluster=$work
 # shellcheck source=system/package/cluster.sh
 . system/package/cluster.sh
 clean_up() {
-  "$stoker" jobs -o name 2>/dev/null | xargs -r "$stoker" cancel >/dev/null 2>&1 || true
+  if [[ -v pids[up] ]]; then "$stoker" jobs -o name 2>/dev/null | xargs -r "$stoker" cancel >/dev/null 2>&1 || true; fi
   kill "${pids[@]}" 2>/dev/null || true
   wait
   rm -rf "$work"
@@ -35,10 +35,12 @@ next_port && raft=$port
 next_port && agents=$port
 export STOKER_SERVER=http://127.0.0.1:$http PATH=$torch/bin:$work/bin:$PATH OMP_NUM_THREADS=1
 export PYTHONDONTWRITEBYTECODE=1
-"$stoker" up --insecure-loopback --gpus 4 --lease 60s --data-dir "$work/data" --http "127.0.0.1:$http" \
-  --raft "127.0.0.1:$raft" --agents "127.0.0.1:$agents" >"$work/up.out" 2>&1 &
-pids[up]=$!
-await "the cluster" grep -q 'Stoker is up' "$work/up.out"
+start_cluster() {
+  "$stoker" up --insecure-loopback --gpus 4 --lease 60s --data-dir "$work/data" --http "127.0.0.1:$http" \
+    --raft "127.0.0.1:$raft" --agents "127.0.0.1:$agents" >"$work/up.out" 2>&1 &
+  pids[up]=$!
+  await "the cluster" grep -q 'Stoker is up' "$work/up.out"
+}
 mkdir "$work/bin"
 for name in sbatch srun sacct scancel scontrol; do
   printf '#!/bin/bash\nexec %q compat slurm -- %s "$@"\n' "$stoker" "$name" >"$work/bin/$name"
@@ -136,10 +138,21 @@ submitit_map_array() {
   timeout 150 python "$programs/sweep.py" >"$work/job.out" 2>&1 || fail "submitit: $(tail -n 5 logs/*.err)"
 }
 
-(($#)) || set -- lightning_default_launcher lightning_sbatch lightning_srun_requeue torchrun_elastic \
-  torchrun_save_and_requeue submitit_map_array
+# These checks start a cluster of their own, with three agents.
+failover() {
+  env -u STOKER_SERVER -u STOKER_LEASE STOKER_LAUNCHER="$stoker" PYTHONPATH="$programs/../../python" \
+    python -u "$programs/failover.py" "$@" || cluster=$PWD fail "worker replacement"
+}
+failover_times() { failover times overhead; }
+failover_cases() { failover example drain several_ranks_scale_and_restart plain_ddp torchrun; }
+failover_faults() { failover thirty_faults; }
+failover_protocol() { (cd "$programs/../../python" && FAULT_ROUNDS=50 python -m unittest tests/test_torch.py); }
+
+(($#)) || set -- failover_protocol failover_times failover_cases failover_faults lightning_default_launcher \
+  lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
 for check; do
   echo "-- $check (at $SECONDS s)"
+  [[ $check = failover_* || -v pids[up] ]] || start_cluster
   mkdir "$work/$check"
   cd "$work/$check"
   "$check"

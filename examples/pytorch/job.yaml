@@ -1,4 +1,4 @@
-# Data-parallel training with PyTorch that goes on while workers join and leave:
+# Data-parallel training with PyTorch that continues while workers fail, join and leave:
 #   stoker submit job.yaml --workdir .
 #   stoker scale JOB 8
 name: ddp-pytorch
@@ -6,6 +6,7 @@ kind: training
 workers: 4
 gpus: 1
 elastic: {min: 2, max: 8}
+retries: {scope: worker}
 launcher: ranks
 run: [/usr/bin/python3, train.py]             # the Python that has PyTorch (Debian: python3-torch)
 env: {STEPS: "6000", STEP_MILLIS: "10"}       # 10 ms stand for a larger model

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
-import io.stoker.protocol.net.FreePorts;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
 import java.io.IOException;
@@ -103,6 +102,8 @@ class ElasticTrainingIT {
         String file =
                 Files.readString(example.resolve("job.yaml"))
                         .replaceFirst("run: .*", "run: [" + String.join(", ", run) + "]")
+                        // Under scope gang a leaver finishes its step, so no loss goes unprinted.
+                        .replaceFirst("retries: .*", "")
                         .replaceFirst("workers: 4", "workers: " + first)
                         .replaceFirst("STEPS: \"\\d+\"", "STEPS: \"1000000\"")
                         .replaceFirst("STEP_MILLIS: \"\\d+\"", "STEP_MILLIS: \"2\"");
@@ -157,6 +158,7 @@ class ElasticTrainingIT {
         run("cancel", job);
         int last = losses.keySet().stream().reduce((before, after) -> after).orElseThrow();
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.directory(folder.toFile());
         builder.environment().putAll(variables);
         builder.environment().put("STEPS", Integer.toString(last));
         Process alone = builder.start();
@@ -203,20 +205,8 @@ class ElasticTrainingIT {
         resize(example, train, 3, 4, 2);
 
         assertSurvivorsWentOn(3, 4, 2);
-        assertSameLosses(1e-3, asIfAlone(), train);
-    }
-
-    /// What a gang of one finds in its environment.
-    private static Map<String, String> asIfAlone() throws IOException {
-        Path gang = Files.writeString(folder.resolve("gang"), "{\"member\":0,\"members\":[0]}");
-        Path notice = Files.writeString(folder.resolve("notice"), "{\"action\":\"continue\"}");
-        return Map.of(
-                "STOKER_GANG_FILE", gang.toString(),
-                "STOKER_NOTICE_FILE", notice.toString(),
-                "STOKER_NOTIFY", folder.resolve("notify").toString(),
-                "STOKER_CHECKPOINT_DIR", folder.toString(),
-                "STOKER_RESUME_FROM", "",
-                "MASTER_ADDR", "127.0.0.1",
-                "MASTER_PORT", Integer.toString(FreePorts.next()));
+        String library = example.resolve("../../python").toString();
+        assertSameLosses(
+                1e-3, Map.of("PYTHONPATH", library, "PYTHONDONTWRITEBYTECODE", "1"), train);
     }
 }
