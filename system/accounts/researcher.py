@@ -123,7 +123,7 @@ def replaced_worker() -> None:
 esac"""
     keys = "{workers: 2, gpus: 0, cpus: 0.1, upload: ., run: sh w.sh, outputs: [who], retries: {scope: worker, max: 0}}"
     folder = project("replaced", {"w.sh": script, "job.yaml": keys})
-    run(folder, "job=$(stoker submit job.yaml); stoker wait $job; stoker cp $job:who .")
+    run(folder, "job=$(stoker submit job.yaml --parsable); stoker wait $job; stoker cp $job:who .")
     assert (folder / "who").read_text() == "ada\n"
 
 

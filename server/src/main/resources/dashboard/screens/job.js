@@ -66,12 +66,12 @@ class JobScreen extends Part {
       <div class="job">
         <div class="stack">
           ${this.summary(job)}
+          ${replacementsPanel(status.attempts)}
           ${ran ? html`<job-use .job=${job}></job-use>` : ''}
           ${status.progress ? html`<section class="panel"><header><h2>Progress</h2></header><div class="body">
             <job-curves .jobId=${job.metadata.id} .progress=${status.progress}></job-curves></div></section>` : ''}
           ${status.attempts?.length ? html`<section class="panel"><header><h2>Attempts</h2><span class="grow"></span><span>${status.requeues ? plural(status.requeues, 'requeue') : ''}</span></header>
             <div class="body">${timeline(job)}</div><div class="table-wrap">${attemptsTable(status.attempts)}</div></section>` : ''}
-          ${replacementsPanel(status.attempts)}
           ${workers.length ? html`<section class="panel"><header><h2>Workers</h2><span class="grow"></span><span>${workers.length}</span></header>
             <div class="body flush"><div class="table-wrap capped">${workersTable(workers)}</div></div></section>` : ''}
         </div>
@@ -108,7 +108,7 @@ class JobScreen extends Part {
 
   summary(job) {
     const { metadata, spec, status } = job;
-    const labels = Object.entries(metadata.labels).filter(([name]) => !name.startsWith('stoker/'));
+    const labels = Object.entries(metadata.labels).filter(([name]) => !name.startsWith('stoker/') && name !== 'stoker.io/worker-retries');
     const fact = (name, value) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
     return html`<section class="panel"><header><h2>Summary</h2></header><div class="body"><dl class="facts">
       ${fact('Queue', spec.queue)}${fact('User', spec.user)}${fact('Kind', spec.kind)}${fact('Priority', priorityName(spec.priority))}
@@ -117,6 +117,7 @@ class JobScreen extends Part {
         spec.memoryMib && mib(spec.memoryMib)].filter(Boolean).join(', '))}
       ${fact('Waited', duration(status.waitSeconds))}${fact('Running time', duration(status.startedAt ? status.runSeconds : null))}
       ${fact('Attempt', `${status.attempt || '–'} · ${status.retries} of ${spec.retries.max} retries used`)}
+      ${spec.retries.group ? fact('Retry scope', `worker, group ${spec.retries.group}`) : ''}
       ${fact('Submitted', dateMark(status.submittedAt))}
       ${fact('Ended', status.finishedAt ? html`${clockMark(Date.parse(status.finishedAt))} ${status.cause ? status.cause.toLowerCase().replaceAll('_', ' ') : ''}${status.exitCode === null ? '' : `, code ${status.exitCode}`}` : 'not yet')}
       ${status.cost ? fact('Cost so far', `${dollars(status.cost.dollars)}${status.cost.dollarsPerHour ? `, ${dollars(status.cost.dollarsPerHour)}/h` : ''}`) : ''}

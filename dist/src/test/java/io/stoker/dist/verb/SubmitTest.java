@@ -428,4 +428,17 @@ class SubmitTest {
         assertThat(server.asked()).hasSize(2);
         assertThat(server.asked().get(1).key()).isEqualTo(server.asked().get(0).key());
     }
+
+    @Test
+    void theRetriesFlagKeepsTheOtherRetryRules() throws IOException {
+        Files.writeString(
+                folder.resolve("job.yaml"),
+                "run: x\nfaultTolerance: {scope: worker, maxRestarts: 1}\n");
+        server.on(POST, 201, Jobs.running(12));
+
+        shell.run("submit", "job.yaml", "--retries", "5");
+
+        assertThat(sent().at("retries").fields()).containsOnlyKeys("scope", "max");
+        assertThat(sent().at("retries.max").whole()).isEqualTo(5);
+    }
 }

@@ -6,6 +6,7 @@ import io.stoker.model.Roster;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerRetries;
 import io.stoker.model.WorkerState;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -90,6 +91,11 @@ public record Ranks(boolean replaceable, Roster roster, List<WorkerImage> worker
 
     /// {@return the workers whose nodes count as the job's}
     public List<WorkerImage> placed() {
-        return replaceable ? workers.stream().filter(WorkerImage::member).toList() : workers;
+        return replaceable
+                ? workers.stream()
+                        .filter(WorkerImage::member)
+                        .sorted(Comparator.comparingInt(this::rank))
+                        .toList()
+                : workers;
     }
 }

@@ -27,6 +27,7 @@ import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -252,7 +253,15 @@ public record JobRequest(
     }
 
     private static void put(Map<String, Json> target, String key, Json value) {
-        target.remove(synonym(key));
+        Json other = Objects.requireNonNullElse(target.remove(synonym(key)), Json.NULL);
+        if (key.equals("retries") && target.getOrDefault(key, other) instanceof Json.Obj written) {
+            // The flag is only the maximum; the file's other rules stay.
+            Map<String, Json> rules = new LinkedHashMap<>(written.fields());
+            rules.keySet().removeAll(List.of("maxRetries", "maxRestarts"));
+            rules.put("max", value);
+            target.put(key, new Json.Obj(rules));
+            return;
+        }
         Map<String, Json> resources =
                 new LinkedHashMap<>(target.getOrDefault("resources", Json.NULL).fields());
         if (resources.containsKey(key)) {

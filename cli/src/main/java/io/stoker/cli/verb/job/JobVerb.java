@@ -24,6 +24,7 @@ import io.stoker.client.Query;
 import io.stoker.client.RecordJson;
 import io.stoker.client.Reply;
 import io.stoker.client.wire.ClientException;
+import io.stoker.model.WorkerRetries;
 import io.stoker.model.files.JobFiles;
 import java.util.Comparator;
 import java.util.List;
@@ -112,6 +113,9 @@ public final class JobVerb extends NamedVerb {
             String slots = status.virtual() ? " (virtual GPU slots)" : "";
             line("request", status.request() + slots + ", " + spec.realm() + " nodes");
             line("size", size(spec.elastic(), status.size()));
+            if (spec.retries() != null && spec.retries().group() != null) {
+                line("retries", "scope worker, group " + spec.retries().group());
+            }
             line("priority", spec.priority());
             if (status.tasks() != null) {
                 line("array", spec.array());
@@ -211,10 +215,13 @@ public final class JobVerb extends NamedVerb {
                         String.join(",", worker.gpus().stream().map(String::valueOf).toList());
                 table.row(
                         List.of(
-                                worker.rank()
-                                        + (worker.memberNumber() == null
-                                                ? ""
-                                                : " (m" + worker.memberNumber() + ")"),
+                                worker.memberNumber() == null
+                                        ? Integer.toString(worker.rank())
+                                        : "  "
+                                                + worker.rank()
+                                                + " (m"
+                                                + worker.memberNumber()
+                                                + ")",
                                 worker.node(),
                                 gpus.isEmpty() ? "-" : gpus,
                                 worker.state(),
@@ -320,6 +327,7 @@ public final class JobVerb extends NamedVerb {
             return String.join(
                     ", ",
                     labels.entrySet().stream()
+                            .filter(label -> !label.getKey().equals(WorkerRetries.LABEL))
                             .map(label -> label.getKey() + "=" + label.getValue())
                             .toList());
         }
