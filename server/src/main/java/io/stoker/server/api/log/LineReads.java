@@ -307,6 +307,10 @@ final class LineReads {
 
     private LogLines.MissingRank missing(Ranks ranks, Allocation worker, String why) {
         return new LogLines.MissingRank(
-                ranks.rank(worker.rank()), Names.node(controller.views(), worker.nodeId()), why);
+                ranks.rank(worker.rank()),
+                Names.node(controller.views(), worker.nodeId()),
+                ranks.removed(worker.rank())
+                        ? "former member %d: %s".formatted(worker.rank(), why)
+                        : why);
     }
 }
