@@ -105,8 +105,9 @@ final class Launches {
     }
 
     private void restoreAndStart(WorkerKey key, Order.StartWorker order) {
-        checkpoints
-                .resumed(key.jobId(), key.epoch())
+        (order.joinsSurvivors()
+                        ? checkpoints.resumedAlone(key)
+                        : checkpoints.resumed(key.jobId(), key.epoch()))
                 .whenComplete((from, failed) -> {
                     // Preparing may have taken long, or the agent was frozen: by now the job may
                     // run elsewhere.

@@ -21,6 +21,7 @@ import io.stoker.model.Rejection;
 import io.stoker.model.Replacement;
 import io.stoker.model.Roster;
 import io.stoker.model.RunningWorker;
+import io.stoker.model.TimeRules;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRetries;
@@ -290,6 +291,14 @@ class WorkerReplacementTest {
     }
 
     @Test
+    void aReplacementGetsOnlyTheRestOfTheTimeLimit() {
+        run(4, FIXED.withTime(new TimeRules(60_000, 0, 0, 0)), 1);
+        t.pass(45_000);
+        t.exit(id, 0, KILLED);
+        assertThat(lastStart().spec().time().limitMillis()).isEqualTo(15_000);
+    }
+
+    @Test
     void aStragglerMovesOnce() {
         run(6, FIXED, 1);
         t.ask(new Command.ReportStraggler(t.now, id, t.epochOf(id), 2, 9, 1));
@@ -309,7 +318,7 @@ class WorkerReplacementTest {
         assertThat(toldTo(1).ranks()).containsExactly(1, 2, 3);
         var saved = new CheckpointReport(CheckpointReport.Outcome.SAVED, 5, "/c", 1, 1, 0, 1, "");
         assertThat(t.refusal(new Command.ReportCheckpoint(t.now, id, t.epochOf(id), 0, 1, saved)))
-                .isInstanceOf(Rejection.StaleEpoch.class);
+                .isInstanceOf(Rejection.WrongState.class);
         heartbeats(4, 1, 2, 3, 4);
         assertThat(t.ordersOf(Order.StartWorker.class)).isEmpty();
         heartbeats(1, 1, 2, 3, 4);

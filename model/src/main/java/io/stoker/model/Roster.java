@@ -53,8 +53,7 @@ public record Roster(
     /// {@return the entry of any member, also of one from the gang's start}
     public Joiner entry(int member) {
         var original = new Joiner(member, member, -1, 0);
-        int index =
-                joiners.isEmpty() || member < joiners.getFirst().member() ? -1 : indexOf(original);
+        int index = indexOf(original);
         return index < 0 ? original : joiners.get(index);
     }
 

@@ -90,6 +90,10 @@ public final class CheckpointKeeper implements AutoCloseable {
     private final Object telling = new Object();
 
     private final Map<Long, Return> returns = new ConcurrentHashMap<>();
+
+    /// What workers go on from that join a running gang.
+    private final Map<WorkerKey, List<CheckpointPlaces>> lateParts = new ConcurrentHashMap<>();
+
     private volatile Optional<PeerServer> server = Optional.empty();
 
     /// A job's checkpoint that is being put back for its workers on this node.
@@ -188,6 +192,7 @@ public final class CheckpointKeeper implements AutoCloseable {
     /// Moves the stored checkpoints of this job and all later ones into `target`.
     public void setAside(long jobId, Path target) throws IOException {
         returns.keySet().removeIf(job -> job >= jobId);
+        lateParts.keySet().removeIf(key -> key.jobId() >= jobId);
         store.setAside(jobId, target);
     }
 
@@ -357,6 +362,7 @@ public final class CheckpointKeeper implements AutoCloseable {
         background.execute(() -> {
             for (long job : jobs) {
                 returns.remove(job);
+                lateParts.keySet().removeIf(key -> key.jobId() == job);
                 try {
                     store.jobOver(job);
                 } catch (IOException later) {
@@ -377,7 +383,14 @@ public final class CheckpointKeeper implements AutoCloseable {
         long epoch = start.getEpoch();
         boolean joins =
                 running.stream().anyMatch(key -> key.jobId() == job && key.epoch() == epoch);
-        if (start.getResumeCount() > 0 && !joins) {
+        boolean late =
+                start.getMembership().getGeneration() > 0
+                        && start.getMembership().getPeersCount() > 0;
+        if (start.getResumeCount() > 0 && late) {
+            lateParts.put(
+                    new WorkerKey(job, epoch, start.getAllocation().getRank()),
+                    start.getResumeList());
+        } else if (start.getResumeCount() > 0 && !joins) {
             returns.compute(
                     job,
                     (_, known) ->
@@ -390,7 +403,13 @@ public final class CheckpointKeeper implements AutoCloseable {
     /// An attempt that was stopped may still be putting the same files back. It finishes first, and
     /// the next one finds them there.
     private Return begin(StartWorker start, Optional<Return> last) {
-        Supplier<Restored> task = () -> putBack(start.getJobId(), start.getResumeList());
+        Supplier<Restored> task =
+                () ->
+                        putBack(
+                                start.getJobId(),
+                                start.getResumeList(),
+                                directory(start.getJobId()),
+                                settings.othersSave());
         CompletableFuture<Restored> work =
                 last.isEmpty()
                         ? CompletableFuture.supplyAsync(task, restorers)
@@ -416,17 +435,39 @@ public final class CheckpointKeeper implements AutoCloseable {
                 : known.restored().thenApply(Optional::of);
     }
 
-    private Restored putBack(long jobId, List<CheckpointPlaces> parts) {
+    /// {@return the same for a worker that joins a running gang} Its copy is in its own folder,
+    /// because the others may be writing to the job's.
+    public CompletableFuture<Optional<Restored>> resumedAlone(WorkerKey key) {
+        List<CheckpointPlaces> parts = lateParts.remove(key);
+        if (parts == null) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        WorkerDirectory own = WorkerDirectory.of(settings.directories().workers(), key);
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        own.deleteLeftover();
+                    } catch (IOException failed) {
+                        throw new UncheckedIOException(failed);
+                    }
+                    return Optional.of(putBack(key.jobId(), parts, own.resumed(), true));
+                },
+                restorers);
+    }
+
+    /// @param closed whether new folders are closed to other users until the job's user gets them
+    private Restored putBack(
+            long jobId, List<CheckpointPlaces> parts, Path directory, boolean closed) {
         long start = System.nanoTime();
         try {
-            // Closed to other users until the job's user gets it.
-            Path directory =
-                    settings.othersSave()
-                            ? Files.createDirectories(
-                                    directory(jobId),
-                                    PosixFilePermissions.asFileAttribute(
-                                            PosixFilePermissions.fromString("rwx------")))
-                            : Files.createDirectories(directory(jobId));
+            if (closed) {
+                Files.createDirectories(
+                        directory,
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rwx------")));
+            } else {
+                Files.createDirectories(directory);
+            }
             for (CheckpointPlaces part : parts) {
                 if (store.find(Peers.id(part)).isEmpty()) {
                     peers.fetch(part);

@@ -14,6 +14,7 @@ import io.stoker.agent.os.DiskSpace;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Signals;
 import io.stoker.agent.os.Spawn;
+import io.stoker.agent.os.Trees;
 import io.stoker.agent.probe.ReplicaProbes;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.agent.sandbox.ContainerLaunch;
@@ -436,6 +437,9 @@ public final class ProcessWorkers implements AutoCloseable {
         gangs.forget(key);
         attempt(key, () -> listener.down(key, exit));
         attempt(key, () -> leftovers.remove(worker.cell()));
+        if (Files.exists(worker.directory().resumed())) {
+            Trees.deleteIfPossible(worker.directory().resumed());
+        }
     }
 
     /// Whatever fails at a worker's end, the rest is done: it would hold its GPUs for ever else.

@@ -11,7 +11,6 @@ import io.stoker.agent.launch.OutputFile;
 import io.stoker.agent.launch.RankStarter;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Spawn;
-import io.stoker.agent.os.Trees;
 import io.stoker.agent.probe.ReplicaProbes;
 import io.stoker.agent.sandbox.ApiToken;
 import io.stoker.agent.sandbox.ChosenFolders;
@@ -82,8 +81,8 @@ record WorkerLaunch(
             gangs.set(key, order.gang());
         }
         WorkerDirectory directory = WorkerDirectory.of(directories.workers(), key);
-        if (Files.exists(directory.path())) {
-            Trees.delete(directory.path());
+        if (restored.filter(one -> one.path().startsWith(directory.resumed())).isEmpty()) {
+            directory.deleteLeftover();
         }
         Allocation holds = order.allocation();
         WorkerDirectory.Spec spec =
@@ -363,8 +362,8 @@ record WorkerLaunch(
             throws IOException {
         Order.Recovery newest = order.recovery();
         String step = newest.step() < 0 ? "" : " of step " + newest.step();
-        if (restored.isPresent() && !order.joinsSurvivors()) {
-            if (restored.get().step() < newest.step()) {
+        if (restored.isPresent()) {
+            if (restored.get().step() < newest.step() && !order.joinsSurvivors()) {
                 directory.explain(
                         "its checkpoint%s was lost with node %s; it goes on from step %d"
                                 .formatted(step, newest.node(), restored.get().step()));
@@ -374,9 +373,7 @@ record WorkerLaunch(
         if (newest.path().isEmpty() || directory.files().exists(Path.of(newest.path()))) {
             return newest.path();
         }
-        if (order.joinsSurvivors()) {
-            return "";
-        }
+
         String why =
                 order.spec().checkpoint().path().isEmpty()
                         ? "its checkpoint%s was lost with node %s before another had a copy; it starts anew"

@@ -6,6 +6,7 @@ import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.ShellTimes;
+import io.stoker.agent.os.Trees;
 import io.stoker.model.Cause;
 import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -107,7 +109,25 @@ public record WorkerDirectory(Path path) {
             Files.createFile(notifications());
             Files.writeString(progress(), "{}\n");
         }
-        return List.of(work(), temporary(), notifications(), progress(), knownGang());
+        var all =
+                new ArrayList<>(
+                        List.of(work(), temporary(), notifications(), progress(), knownGang()));
+        if (Files.exists(resumed())) {
+            all.add(resumed());
+        }
+        return all;
+    }
+
+    /// {@return where a worker that joins a running gang gets its copy of the checkpoint}
+    public Path resumed() {
+        return path.resolve("resumed");
+    }
+
+    /// Deletes what an earlier start of this worker has left.
+    public void deleteLeftover() throws IOException {
+        if (Files.exists(path)) {
+            Trees.delete(path);
+        }
     }
 
     public Path notice() {

@@ -163,7 +163,7 @@ public enum PlantedBug {
             gives("control.decide.ReplacementDecisions", "replaceable", "isStoppingInGroupOf", 0)),
     RANK_NOT_KEPT(
             "a replacement gets another rank than the worker that it replaces",
-            givesNothing("model.Order$Gang", "rankOf", "peers")),
+            gives("model.Roster", "withSuccessor", "rank", 0)),
     REMOVED_WORKER_SAVES(
             "a checkpoint of a worker that was removed from its gang counts",
             gives("control.decide.CheckpointDecisions", "report", "left", 0)),

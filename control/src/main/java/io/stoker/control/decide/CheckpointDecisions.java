@@ -25,9 +25,11 @@ public final class CheckpointDecisions {
         if (job == null
                 || attempt == null
                 || attempt.number() != job.attemptCount()
-                || !attempt.hasWorker(c.rank())
-                || attempt.workerRetries().isPresent() && attempt.at(c.rank()).left()) {
+                || !attempt.hasWorker(c.rank())) {
             return Decision.refused(new Rejection.StaleEpoch(c.jobId(), c.epoch()));
+        }
+        if (attempt.workerRetries().isPresent() && attempt.at(c.rank()).left()) {
+            return refused(job, "member %d has left the gang".formatted(c.rank()));
         }
         Checkpoints known = job.checkpoints();
         if (known.knows(c.epoch(), c.rank(), c.number()) || known.has(c.epoch(), c.report())) {

@@ -12,7 +12,9 @@ import io.stoker.model.CheckpointReport.Outcome;
 import io.stoker.model.Checkpoints;
 import io.stoker.model.Event;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
+import io.stoker.model.Realm;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerState;
@@ -406,9 +408,21 @@ public final class DispatchLoop implements Loop {
                         worker.attempt().number(),
                         worker.attempt().epoch(),
                         allocation,
-                        JobFeature.forNodes(worker.job().spec()),
+                        JobFeature.forNodes(withTimeLeft(now, worker)),
                         muster.seenBy(worker),
                         muster.recovery()));
+    }
+
+    /// A node counts the time limit from the worker's own start.
+    private static JobSpec withTimeLeft(long now, Worker worker) {
+        JobSpec spec = worker.job().spec();
+        long limit = spec.time().limitMillis();
+        return limit == 0 || !worker.late() || spec.realm() != Realm.REAL
+                ? spec
+                : spec.withTime(
+                        spec.time()
+                                .withLimitMillis(
+                                        Math.max(1, limit - (now - worker.attempt().startedAt()))));
     }
 
     private void stop(long now, Worker worker, ClusterState state, Actions actions) {

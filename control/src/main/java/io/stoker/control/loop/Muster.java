@@ -135,7 +135,9 @@ record Muster(Order.Gang gang, Order.Gang afterMoves, Order.Recovery recovery) {
                 nodes.add(worker.allocation().nodeId());
             }
         }
-        Optional<Checkpoints.Saved> newest = job.checkpoints().newest();
+        // A program that reports joins takes the state from its peers.
+        boolean fromPeers = attempt.roster().reportsJoins() && attempt.resizedAt() != 0;
+        Optional<Checkpoints.Saved> newest = job.checkpoints().newest().filter(_ -> !fromPeers);
         return new Order.Recovery(
                 newest.map(Checkpoints.Saved::path).orElse(""),
                 newest.map(saved -> nameOf(state, saved.nodeId())).orElse(""),

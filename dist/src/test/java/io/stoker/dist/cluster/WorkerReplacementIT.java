@@ -189,6 +189,33 @@ class WorkerReplacementIT {
     }
 
     @Test
+    void aProgramThatReportsNoJoinsGetsACheckpointThatAnotherNodeSaved() throws IOException {
+        Files.writeString(
+                folder.resolve("worker.sh"),
+                """
+                if [ "$STOKER_GENERATION" != 0 ]; then grep -H . "$STOKER_RESUME_FROM"; exec rm run; fi
+                echo $$ > "$TMPDIR/pid"
+                if [ "$RANK" = 1 ]; then
+                  echo weights > "$STOKER_CHECKPOINT_DIR/state"
+                  stoker-notify checkpoint --step 7 --path "$STOKER_CHECKPOINT_DIR/state"
+                fi
+                while [ -e run ]; do sleep 0.2; done
+                """);
+        Files.writeString(
+                folder.resolve("job.yaml"),
+                "{run: [sh, worker.sh], workers: 2, gpus: 3, workdir: '%s', retries: {scope: worker}}"
+                        .formatted(folder));
+        stoker("submit", "job.yaml");
+        TestWaits.await()
+                .until(
+                        () -> stoker("job", "1"),
+                        text -> text.contains("runs, attempt 1") && text.contains("step 7"));
+        killRankZero();
+
+        assertThat(stoker("logs", "1", "--follow")).contains("/resumed/state:weights");
+    }
+
+    @Test
     void aReplacementThatAlwaysCrashesEndsTheAttempt() throws IOException {
         submit("workers: 2, retries: {scope: worker, max: 0, backoff: {first: 10ms}}");
         Files.createFile(folder.resolve("crash"));

@@ -124,8 +124,8 @@ final class CheckpointDispatch implements AutoCloseable {
 
     /// Starts a worker as soon as it is known what it goes on from.
     void start(Order.StartWorker order) {
-        if (order.joinsSurvivors()) {
-            // Its gang waits for it, and has a newer state than any checkpoint.
+        if (order.joinsSurvivors() && order.recovery().path().isEmpty()) {
+            // The job has no checkpoint, or the worker takes its state from the others.
             Optional.ofNullable(sessions.get(order.nodeId()))
                     .ifPresent(session -> session.order(order, List.of()));
             return;
@@ -144,7 +144,9 @@ final class CheckpointDispatch implements AutoCloseable {
             return;
         }
         boolean patient = waitedMillis < MOST_WAIT_MILLIS;
-        switch (copies.resume(order.jobId(), order.epoch(), order.nodeId(), patient)) {
+        switch (order.joinsSurvivors()
+                ? copies.resumeLate(order.jobId(), order.recovery().step(), order.nodeId(), patient)
+                : copies.resume(order.jobId(), order.epoch(), order.nodeId(), patient)) {
             case Resume.Wait() -> held.put(worker, one);
             case Resume.From(List<CheckpointPlaces> parts) -> {
                 Optional.ofNullable(sessions.get(order.nodeId()))

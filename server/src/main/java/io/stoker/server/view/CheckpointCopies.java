@@ -178,6 +178,24 @@ public final class CheckpointCopies {
         return from(parts, copies, nodeId);
     }
 
+    /// {@return what a worker goes on from that joins a running attempt: the newest of any attempt}
+    ///
+    /// @param step of the checkpoint that is waited for while a node still reads it
+    public synchronized Resume resumeLate(long jobId, long step, int nodeId, boolean mayWait) {
+        List<Copy> copies = copies(jobId);
+        if (mayWait
+                && copies.stream()
+                        .anyMatch(one -> !one.there() && one.checkpoint().getStep() == step)) {
+            return new Resume.Wait();
+        }
+        return from(
+                newestStored(copies)
+                        .map(one -> List.copyOf(byPart(one.getValue()).values()))
+                        .orElse(List.of()),
+                copies,
+                nodeId);
+    }
+
     /// {@return whether a node has said what it keeps}
     public synchronized boolean heard(int nodeId) {
         return shelves.containsKey(nodeId);
