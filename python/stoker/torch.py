@@ -193,6 +193,7 @@ class Training:
         began = time.monotonic()
         self._trainable = []
         if not self._in_job:
+            self._plan = Plan("", admitted=0, trainers=[0], source=0, receivers=[])
             self.step, self._regroup = 0, False
         while self._regroup:
             if not (host := self._await_plan()):

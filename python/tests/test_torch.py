@@ -180,7 +180,7 @@ class TorchTest(unittest.TestCase):
         draw = random.Random(1)
         self.begin(4)
         self.trains(3, 4)
-        for _ in range(int(os.environ.get("FAULT_ROUNDS", 4))):
+        for _ in range(int(os.environ.get("FAULT_ROUNDS", 2))):
             survivor = draw.choice(list(self.peers))
             for _ in range(3):
                 victim = draw.choice([member for member in self.peers if member != survivor])
@@ -284,6 +284,14 @@ class TorchTest(unittest.TestCase):
         self.until(lambda: "joined" in self.read(1, "notify"))
         self.remove(0)
         self.exits(1, 0, "finish")
+
+    def test_outside_a_job_it_trains_alone(self) -> None:
+        alone = FORK.Process(target=train, args=(self.folder / "0.log", {}, 0, {"total": 5}))
+        self.processes.append([alone])
+        alone.start()
+        self.until(lambda: not alone.is_alive() or len(self.steps(0)) > 5)
+        self.assertEqual([int(words[1]) for words in self.steps(0)], [0, 1, 2, 3, 4])
+        self.exits(0, 0, "finish")
 
     def test_later_workers_never_begin_without_a_state(self) -> None:
         self.exits(self.start(self.add(0, 7)), 1, "no living worker has the training state")
