@@ -9,7 +9,7 @@ import java.util.List;
 /// Reads `retries`: which jobs replace failed workers.
 ///
 /// ```yaml
-/// retries: {scope: worker, share: 1, minWorkers: 2, group: 1, replaceTimeout: 1m, joinTimeout: 10m}
+/// retries: {scope: worker, share: 0.5, group: 2, replaceTimeout: 1m, joinTimeout: 10m}
 /// ```
 final class RetriesReader {
 
