@@ -13,8 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /// A real job of two shell workers that finish each step together. They exchange their step numbers
-/// through a directory, follow the membership, and save checkpoints. Without the directory they
-/// end.
+/// through a directory, follow the membership, and save checkpoints. They end with the benchmark.
 final class SteppingGang implements AutoCloseable {
 
     static final int WORKERS = 2;
@@ -24,12 +23,12 @@ final class SteppingGang implements AutoCloseable {
 
     private static final String SCRIPT =
             """
-            dir=${0%/*} seconds=$1 every=$2 least=$3 step=0 seen= joined=
+            dir=${0%/*} seconds=$1 every=$2 least=$3 bench=$4 step=0 seen= joined=
             [ -z "$STOKER_RESUME_FROM" ] || read -r step < "$STOKER_RESUME_FROM"
             echo "$$ $STOKER_NODE" > "$dir/rank-$STOKER_RANK"
             IFS=,
             look() {
-              [ -d "$dir" ] || exit 0
+              [ -d "$dir" ] && [ -d "/proc/$bench" ] || exit 0
               read -r gang < "$STOKER_GANG_FILE"
               rest=${gang#*'"generation":'}; view=$STOKER_EPOCH.${rest%%[!0-9]*}
               rest=${gang#*'"member":'}; me=${rest%%[!0-9]*}
@@ -90,7 +89,8 @@ final class SteppingGang implements AutoCloseable {
                         script.toString(),
                         Double.toString(stepMillis / 1_000.0),
                         Integer.toString(saveEvery),
-                        Integer.toString(minWorkers)));
+                        Integer.toString(minWorkers),
+                        Long.toString(ProcessHandle.current().pid())));
         job.put("retries", Map.of("max", 1, "scope", scope));
         if (minWorkers < WORKERS) {
             job.put("elastic", Map.of("min", minWorkers, "max", WORKERS));
