@@ -141,6 +141,10 @@ final class Machine {
                 save(work);
             }
             case TERM -> {
+                if (!work.order().gang().membership().peers().isEmpty()) {
+                    // Also after it was removed from its gang.
+                    kernel.after(1, () -> saved(work));
+                }
                 if (!work.stubborn()) {
                     kernel.after(5 + work.number() % 100, () -> end(work, WorkerExit.ofCode(143)));
                 }

@@ -32,6 +32,10 @@ final class MutantLoader extends ClassLoader {
     /// never taken for what a trial found.
     void prepare() {
         for (Edit edit : edits) {
+            if (!own(ROOT + edit.type())) {
+                throw new IllegalStateException(
+                        "no bug can be planted in the shared class " + edit.type());
+            }
             try {
                 loadClass(ROOT + edit.type(), true);
             } catch (ClassNotFoundException gone) {

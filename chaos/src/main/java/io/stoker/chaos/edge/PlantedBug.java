@@ -163,7 +163,8 @@ public enum PlantedBug {
             gives("control.decide.ReplacementDecisions", "replaceable", "isStoppingInGroupOf", 0)),
     RANK_NOT_KEPT(
             "a replacement gets another rank than the worker that it replaces",
-            gives("model.Roster", "withSuccessor", "rank", 0)),
+            gives("control.loop.Muster", "membership", "rank", 0),
+            gives("control.state.Attempt", "byRank", "isEmpty", 1)),
     REMOVED_WORKER_SAVES(
             "a checkpoint of a worker that was removed from its gang counts",
             gives("control.decide.CheckpointDecisions", "report", "left", 0)),
