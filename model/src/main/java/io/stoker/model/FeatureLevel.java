@@ -50,8 +50,11 @@ public final class FeatureLevel {
     /// Workers are replaced and moved while their gang keeps running ([WorkerRetries]).
     public static final int REPLACEMENT = 10;
 
+    /// A job can take whole nodes and keep its workers on different nodes. The launcher `mpi`.
+    public static final int TOOLS = 11;
+
     /// The newest level that this version understands.
-    public static final int NEWEST = REPLACEMENT;
+    public static final int NEWEST = TOOLS;
 
     private FeatureLevel() {}
 
