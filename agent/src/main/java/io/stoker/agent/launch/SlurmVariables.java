@@ -46,6 +46,7 @@ public record SlurmVariables(
         ofJob(all, directory);
         ofTasks(all);
         ofNode(all, block, rack);
+        MpiLaunchers.put(all);
     }
 
     /// {@return the variables that name a job}

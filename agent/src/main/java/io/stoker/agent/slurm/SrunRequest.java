@@ -1,5 +1,6 @@
 package io.stoker.agent.slurm;
 
+import io.stoker.agent.launch.MpiLaunchers;
 import io.stoker.model.HostList;
 import io.stoker.model.LaunchRules;
 import io.stoker.spec.sbatch.Misuse;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 /// @param directory where they start, when it is not where the script is
 /// @param files what they read and where they print
 /// @param limitMillis how long the step may run, 0 for as long as its job
+/// @param startsRanks whether its tasks are no ranks, but start the ranks of an MPI program
 record SrunRequest(
         List<String> argv,
         Map<Integer, List<Integer>> tasks,
@@ -38,7 +40,8 @@ record SrunRequest(
         String export,
         Optional<String> directory,
         Streams files,
-        long limitMillis) {
+        long limitMillis,
+        boolean startsRanks) {
 
     /// The GPUs of a step.
     ///
@@ -95,7 +98,9 @@ record SrunRequest(
     static SrunRequest of(
             SrunOptions given, List<String> hosts, int perNode, Map<String, String> script)
             throws Misuse {
-        SrunOptions line = inherit(given, script);
+        boolean daemons = given.has("external-launcher") || MpiLaunchers.isDaemon(given.argv());
+        // The job's options are meant for ranks. A daemon needs all GPUs and all variables.
+        SrunOptions line = inherit(given, daemons ? Map.of() : script);
         if (line.argv().isEmpty()) {
             throw new Misuse("No command given to execute.");
         }
@@ -116,7 +121,7 @@ record SrunRequest(
                 given.has("ntasks-per-gpu") && gpus > 0
                         ? Math.clamp((long) tasksPerGpu * gpus, 1, Integer.MAX_VALUE)
                         : perNode;
-        List<Integer> counts = counts(line, workers.size(), usual);
+        List<Integer> counts = counts(line, workers.size(), daemons ? 1 : usual);
         List<List<Integer>> numbers =
                 TaskOrder.numbers(line.text("distribution").orElse("block"), counts, script);
         Map<Integer, List<Integer>> tasks = new TreeMap<>();
@@ -144,7 +149,8 @@ record SrunRequest(
                         line.text("output").orElse(""),
                         line.text("error").orElse(""),
                         line.text("open-mode").orElse("").matches("[tT].*")),
-                1_000 * line.limitSeconds());
+                1_000 * line.limitSeconds(),
+                daemons || MpiLaunchers.isLauncher(line.argv()));
     }
 
     private static SrunOptions inherit(SrunOptions line, Map<String, String> script) throws Misuse {

@@ -58,6 +58,7 @@ record StepPlan(
                             .setLabel(request.label())
                             .setUnbuffered(request.unbuffered())
                             .setRelayed(relayed)
+                            .setStartsRanks(request.startsRanks())
                             .setOutput(request.files().output())
                             .setError(request.files().error());
             Map<String, String> sent =

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// The variables that a step's tasks find: what the script exports, what Slurm tells of the step,
@@ -24,6 +25,9 @@ final class StepVariables {
     /// What tasks get from their worker when the script does not export it.
     private static final Set<String> ESSENTIAL =
             Set.of("PATH", "HOME", "USER", "LOGNAME", "LANG", "TMPDIR", "CUDA_DEVICE_ORDER");
+
+    private static final Pattern OF_RANK =
+            Pattern.compile("(LOCAL_)?(RANK|WORLD_SIZE)|PMIX?_(?!MCA_).*");
 
     private StepVariables() {}
 
@@ -75,7 +79,9 @@ final class StepVariables {
         if (step.cpusPerTask() > 0) {
             all.put("SLURM_CPUS_PER_TASK", Integer.toString(step.cpusPerTask()));
         }
-        all.putIfAbsent("WORLD_SIZE", tasks);
+        if (!step.startsRanks()) {
+            all.putIfAbsent("WORLD_SIZE", tasks);
+        }
         return all;
     }
 
@@ -86,6 +92,10 @@ final class StepVariables {
         all.keySet()
                 .removeIf(name ->
                         !asked.all() && !name.startsWith("SLURM_") && !name.startsWith("MASTER_"));
+        if (script.containsKey("SLURM_STEP_ID")) {
+            // A task calls `srun`: its own rank is not that of the new tasks.
+            all.keySet().removeIf(OF_RANK.asMatchPredicate());
+        }
         all.putAll(asked.named());
         return all;
     }
@@ -123,7 +133,9 @@ final class StepVariables {
         if (!all.getOrDefault("CUDA_VISIBLE_DEVICES", "").isEmpty()) {
             all.put("SLURM_STEP_GPUS", all.getOrDefault("CUDA_VISIBLE_DEVICES", ""));
         }
-        all.putIfAbsent("LOCAL_WORLD_SIZE", Integer.toString(part.getTasksCount()));
+        if (!part.getStartsRanks()) {
+            all.putIfAbsent("LOCAL_WORLD_SIZE", Integer.toString(part.getTasksCount()));
+        }
         String path = all.getOrDefault("PATH", "");
         if (!List.of(path.split(":")).contains(tools)) {
             all.put("PATH", tools + ":" + path);
@@ -160,10 +172,10 @@ final class StepVariables {
             if (bound) {
                 own.put("CUDA_VISIBLE_DEVICES", String.join(",", seen));
             }
-            if (!all.containsKey("RANK")) {
+            if (!part.getStartsRanks() && !all.containsKey("RANK")) {
                 own.put("RANK", number);
             }
-            if (!all.containsKey("LOCAL_RANK")) {
+            if (!part.getStartsRanks() && !all.containsKey("LOCAL_RANK")) {
                 own.put("LOCAL_RANK", Integer.toString(bound && !seen.isEmpty() ? 0 : i));
             }
             Map<String, String> fields = new TreeMap<>(all);

@@ -30,7 +30,7 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
             n:ntasks= N:nodes= :ntasks-per-node= :ntasks-per-gpu= c:cpus-per-task= :gpus-per-task=
             G:gpus= :gpus-per-node= :gres= :gpu-bind= :overlap w:nodelist= x:exclude= r:relative=
             l:label u:unbuffered K:kill-on-bad-exit? :export= D:chdir= i:input= o:output= e:error=
-            :open-mode= :tres-bind= m:distribution= t:time= :jobid= :mpi= V:version h:help :usage
+            :open-mode= :tres-bind= m:distribution= t:time= :jobid= :mpi= :external-launcher V:version h:help :usage
             """;
 
     /// Options that ask for what holds anyway, or that only count when a job is made.
@@ -75,7 +75,7 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
                     "use `--cpus-per-task` and `--gpus-per-task`",
                     "F:nodefile=",
                     "say `--nodelist`",
-                    "M:clusters= Z:no-allocate :uid= :gid= :external-launcher",
+                    "M:clusters= Z:no-allocate :uid= :gid=",
                     "a step runs in its own job, for the user of that job",
                     ":test-only",
                     "`stoker estimate` says when a job would start");
