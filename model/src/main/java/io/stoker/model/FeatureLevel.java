@@ -171,6 +171,9 @@ public final class FeatureLevel {
     }
 
     private static int of(JobSpec job) {
+        if (OnePerNode.of(job)) {
+            return TOOLS;
+        }
         if (job.labels().containsKey(WorkerRetries.LABEL)) {
             return REPLACEMENT;
         }

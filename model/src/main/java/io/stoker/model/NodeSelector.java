@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /// Which nodes a job may use, such as `zone=a,nvme|ssd,!hostname=n[3-5]`: commas separate
@@ -25,6 +26,9 @@ public final class NodeSelector {
     public static final String TAINTED = "stoker/tainted";
 
     public static final String HOSTNAME = "hostname";
+
+    /// The key under which a selector finds a node's number of GPUs.
+    public static final String GPU_COUNT = "stoker/gpu-count";
 
     /// The maximum in a job file.
     public static final int MAX_LENGTH = 4_096;
@@ -55,6 +59,9 @@ public final class NodeSelector {
             String value =
                     switch (key) {
                         case HOSTNAME -> node.name();
+                        case GPU_COUNT ->
+                                node.labels()
+                                        .getOrDefault(key, Integer.toString(node.gpus().size()));
                         case "rack" -> node.labels().getOrDefault(key, node.rack());
                         case "block" -> node.labels().getOrDefault(key, node.block());
                         default -> node.labels().get(key);
@@ -119,6 +126,15 @@ public final class NodeSelector {
             selector.all.add(any);
         }
         return selector;
+    }
+
+    /// A label that was written by hand may be no selector; it then matches no node.
+    public static Predicate<NodeSpec> matcher(String text) {
+        try {
+            return text.isEmpty() ? _ -> true : parse(text)::matches;
+        } catch (IllegalArgumentException malformed) {
+            return _ -> false;
+        }
     }
 
     private static void requireAtMost(int maximum, int found, String what) {

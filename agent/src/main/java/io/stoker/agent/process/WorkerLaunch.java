@@ -186,7 +186,7 @@ record WorkerLaunch(
                             checkpoints,
                             variables);
         }
-        Cell cell = cgroups.create(key.directoryName(), enclosure.limits(holds));
+        Cell cell = cgroups.create(key.directoryName(), enclosure.limits(order));
         SortedMap<String, String> outside = variables;
         if (image.isPresent()) {
             outside =

@@ -11,6 +11,7 @@ import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Allocation;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Order;
+import io.stoker.model.WholeNodes;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -138,10 +139,12 @@ public final class Enclosure {
         }
     }
 
-    /// {@return what a worker may use that holds this}
-    public Limits limits(Allocation holds) throws IOException {
+    /// {@return what a worker may use}
+    public Limits limits(Order.StartWorker order) throws IOException {
+        Allocation holds = order.allocation();
+        // A job of whole nodes is sized for the smallest of them.
         return new Limits(
-                holds.cpuMilli(),
+                WholeNodes.of(order.spec()).isPresent() ? 0 : holds.cpuMilli(),
                 holds.memoryMib(),
                 processes,
                 hidden(holds),

@@ -15,6 +15,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.MigDevice;
 import io.stoker.model.Order;
+import io.stoker.model.WholeNodes;
 import io.stoker.model.Workload;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -252,7 +253,10 @@ public record WorkerEnvironment(
             hosts.set(0, order.gang().masterAddress());
         }
         int asked = order.allocation().cpuMilli() / 1_000;
-        int cores = asked > 0 ? asked : Runtime.getRuntime().availableProcessors();
+        int cores =
+                asked > 0 && WholeNodes.of(order.spec()).isEmpty()
+                        ? asked
+                        : Runtime.getRuntime().availableProcessors();
         WorkerDirectory directory = new WorkerDirectory(places.directory());
         String starts =
                 directory.work().resolve(order.spec().workingDirectory().orElse("")).toString();

@@ -90,7 +90,11 @@ public record JobSubmission(
         @Nullable Preemption preemption,
         @Nullable Elastic elastic,
         @Doc("levels are `node`, `rack`, `block`, `row` and `cluster`") @Nullable Topology topology,
-        @Doc("named resources of each worker") @Nullable Map<String, Long> requests) {
+        @Doc("named resources of each worker") @Nullable Map<String, Long> requests,
+        @Doc("each worker on a different node") @Nullable Boolean onePerNode,
+        @Doc("all GPUs and cores of each node")
+                @AnyOf({Boolean.class, JobSubmission.WholeNodes.class})
+                @Nullable Object wholeNodes) {
     public JobSubmission(
             @Nullable String apiVersion,
             @Nullable String kind,
@@ -205,8 +209,15 @@ public record JobSubmission(
                 preemption,
                 elastic,
                 topology,
+                null,
+                null,
                 null);
     }
+
+    public record WholeNodes(
+            @Nullable Boolean gpus,
+            @Quantity @Nullable Object memoryPerCpu,
+            @Quantity @Nullable Object memoryPerGpu) {}
 
     public record Notify(
             @Nullable List<String> on, @Nullable String webhook, @Nullable String to) {}

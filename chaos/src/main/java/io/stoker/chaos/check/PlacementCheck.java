@@ -12,6 +12,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeState;
+import io.stoker.model.OnePerNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,6 +49,12 @@ final class PlacementCheck implements Check {
         Job job = Objects.requireNonNull(state.jobs().get(jobId));
         JobSpec spec = job.spec();
         long at = state.lastAt();
+        require(
+                !OnePerNode.of(spec)
+                        || workers.stream().map(Allocation::nodeId).distinct().count()
+                                == workers.size(),
+                "workers-share-a-node",
+                job);
         Capacity cluster = Capacity.of(state, at);
         for (Allocation worker : workers) {
             Node node = cluster.nodeOf(worker);

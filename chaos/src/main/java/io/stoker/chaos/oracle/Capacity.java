@@ -10,6 +10,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
+import io.stoker.model.OnePerNode;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.TopologyRules;
@@ -18,6 +19,8 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -151,12 +154,14 @@ public record Capacity(
             ranks.add(rank);
         }
         ranks.sort(Comparator.comparingInt(rank -> -spec.workerOf(rank).gpus().totalMilli()));
+        Set<String> used = new TreeSet<>();
         for (int rank : ranks) {
             if (free.stream()
                     .noneMatch(node ->
                             domain.test(node.spec)
                                     && mayUse(job, rank, node.spec)
                                     && !hasConflict(spec, node.spec)
+                                    && (!OnePerNode.of(spec) || used.add(node.spec.name()))
                                     && node.take(spec.workerOf(rank)))) {
                 return false;
             }

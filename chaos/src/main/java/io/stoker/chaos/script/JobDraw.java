@@ -102,6 +102,9 @@ final class JobDraw {
                                                 ? "required: rack"
                                                 : draw.oneOf(
                                                         "exclusive: node", "apart: {key: db}"))));
+        if (!roles && !elastic) {
+            add(Feature.TOPOLOGY, 0.4, "onePerNode: true", "onePerNode: true", "wholeNodes: true");
+        }
         time(elastic ? seconds * workers : seconds);
     }
 

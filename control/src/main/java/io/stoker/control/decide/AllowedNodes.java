@@ -139,13 +139,9 @@ final class AllowedNodes {
     }
 
     private static Stream<NodeSpec> selected(ClusterState state, JobSpec job) {
-        Stream<NodeSpec> nodes = state.nodesByName().values().stream().map(Node::spec);
-        String selector = NodeSelector.of(job);
-        try {
-            return selector.isEmpty() ? nodes : nodes.filter(NodeSelector.parse(selector)::matches);
-        } catch (IllegalArgumentException malformed) {
-            return Stream.empty();
-        }
+        return state.nodesByName().values().stream()
+                .map(Node::spec)
+                .filter(NodeSelector.matcher(NodeSelector.of(job)));
     }
 
     private static int least(JobSpec job) {

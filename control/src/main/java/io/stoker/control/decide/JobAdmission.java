@@ -1,5 +1,6 @@
 package io.stoker.control.decide;
 
+import io.stoker.control.node.NodeSizing;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.CarriedJobs;
 import io.stoker.model.Command;
@@ -34,6 +35,7 @@ public final class JobAdmission {
                     QueueChecks::tooManyWaiting,
                     ReservationDecisions::refuses,
                     AllowedNodes::tooFew,
+                    NodeSizing::sizeUnknown,
                     DependencyDecisions::unknown);
 
     private JobAdmission() {}
@@ -53,9 +55,10 @@ public final class JobAdmission {
         return firstRefusal(QUEUE_CHECKS, state, job);
     }
 
-    /// {@return the job as it is checked and submitted: with its queue's defaults}
+    /// {@return the job as it is checked and submitted: with its queue's defaults, and sized for
+    /// its nodes}
     public static JobSpec withDefaults(ClusterState state, JobSpec job) {
-        return QueueChecks.rules(state, job).withDefaults(job);
+        return NodeSizing.of(state, QueueChecks.rules(state, job).withDefaults(job)).job();
     }
 
     private static Optional<Rejection> firstRefusal(
@@ -80,6 +83,9 @@ public final class JobAdmission {
                         .ifPresent(warnings::add);
             }
             warnings.addAll(QueueChecks.warnings(state, job, command instanceof ServiceCommand));
+            Optional.of(NodeSizing.of(state, job).warning())
+                    .filter(text -> !text.isEmpty())
+                    .ifPresent(warnings::add);
             AllowedNodes.unsupported(state, job).ifPresent(warnings::add);
             AllowedNodes.ignoredInPods(state, job).ifPresent(warnings::add);
         }

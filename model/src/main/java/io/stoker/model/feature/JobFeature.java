@@ -11,9 +11,11 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.LostAfter;
 import io.stoker.model.NodeSelector;
+import io.stoker.model.OnePerNode;
 import io.stoker.model.Realm;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.ResultRules;
+import io.stoker.model.WholeNodes;
 import io.stoker.model.WorkerRetries;
 import io.stoker.model.WorkerSize;
 import io.stoker.model.Workload;
@@ -74,6 +76,8 @@ public enum JobFeature {
 
     REQUESTS("requests", field(JobFeature::hasRequests)),
     NODE_SELECTOR("nodeSelector", label(NodeSelector.LABEL)),
+    ONE_PER_NODE("onePerNode", label(OnePerNode.LABEL, OnePerNode::of)),
+    WHOLE_NODES("wholeNodes", label(WholeNodes.LABEL, job -> WholeNodes.of(job).isPresent())),
     NOTIFY(
             "notify",
             variables(

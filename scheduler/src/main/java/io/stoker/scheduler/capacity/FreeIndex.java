@@ -393,7 +393,12 @@ public final class FreeIndex {
 
     /// {@return where such workers have room, up to date}
     public RoomTable rooms(Realm realm, WorkerRequest request) {
-        return rooms.of(realm, request);
+        return rooms(realm, request, false);
+    }
+
+    /// @param onePerNode whether a node counts for one worker at most
+    public RoomTable rooms(Realm realm, WorkerRequest request, boolean onePerNode) {
+        return rooms.of(realm, request, onePerNode);
     }
 
     /// {@return how many such workers have room on a node now; 0 when it takes no work}

@@ -20,6 +20,7 @@ public final class NodeRoom {
     private long[] masks = NOWHERE;
     private final int[] freeMilli = new int[MOST_GPUS];
     private final int[] heldSlices = new int[MOST_GPUS];
+    private int maxWorkers = Integer.MAX_VALUE;
     private long whole;
     private long broken;
     private int freeCpuMilli;
@@ -58,6 +59,10 @@ public final class NodeRoom {
             freeMilli[gpu] = nodes.freeMilli(node, gpu);
             heldSlices[gpu] = mig ? nodes.specials.heldSlices(node, gpu) : 0;
         }
+    }
+
+    void limit(int workers) {
+        maxWorkers = workers;
     }
 
     /// Somebody leaves the node.
@@ -99,7 +104,7 @@ public final class NodeRoom {
                 fits += fitting(mask, gpus);
             }
         }
-        fits = atMost(fits, freeCpuMilli, request.cpuMilli());
+        fits = atMost(Math.min(fits, maxWorkers), freeCpuMilli, request.cpuMilli());
         fits = atMost(fits, freeMemoryMib, request.memoryMib());
         fits = atMost(fits, freeNetworkMbps, request.networkMbps());
         fits = freeNamed.fitting(request.named(), fits);

@@ -29,6 +29,7 @@ public final class RoomTable {
     private final Realm realm;
     private final WorkerRequest request;
     private final long[] barred;
+    private final boolean onePerNode;
     private long[][] masksOfClass = new long[0][];
 
     /// By node, in pages; a page that never had room is null.
@@ -43,8 +44,9 @@ public final class RoomTable {
             NodeClasses classes,
             Domains domains,
             Realm realm,
-            WorkerRequest request) {
-        this(nodes, classes, domains, realm, request, new long[0]);
+            WorkerRequest request,
+            boolean onePerNode) {
+        this(nodes, classes, domains, realm, request, onePerNode, new long[0]);
     }
 
     private RoomTable(
@@ -53,7 +55,9 @@ public final class RoomTable {
             Domains domains,
             Realm realm,
             WorkerRequest request,
+            boolean onePerNode,
             long[] barred) {
+        this.onePerNode = onePerNode;
         this.nodes = nodes;
         this.classes = classes;
         this.domains = domains;
@@ -64,7 +68,8 @@ public final class RoomTable {
 
     /// {@return the same room without some nodes, a bit a node; a table of its own}
     public RoomTable without(long[] hiddenNodes) {
-        RoomTable copy = new RoomTable(nodes, classes, domains, realm, request, hiddenNodes);
+        RoomTable copy =
+                new RoomTable(nodes, classes, domains, realm, request, onePerNode, hiddenNodes);
         copy.masksOfClass = masksOfClass;
         copy.fits = new int[fits.length][];
         for (int page = 0; page < fits.length; page++) {
@@ -87,6 +92,12 @@ public final class RoomTable {
             }
         }
         return copy;
+    }
+
+    /// Leaves out one more node, in a table from [#without] whose bits cover all nodes.
+    public void bar(int node) {
+        barred[node >>> 6] |= 1L << node;
+        put(node, 0);
     }
 
     public WorkerRequest request() {
@@ -212,6 +223,7 @@ public final class RoomTable {
     public void read(int node, NodeRoom into) {
         if (takesWork(node)) {
             into.read(nodes, node, classes.at(nodes.classOf[node]), masks(node));
+            into.limit(onePerNode ? 1 : Integer.MAX_VALUE);
         } else {
             into.none();
         }
@@ -231,6 +243,9 @@ public final class RoomTable {
         }
         if (request.memoryMib() > 0) {
             room = Math.min(room, Math.max(0, nodes.freeMemoryMib[node]) / request.memoryMib());
+        }
+        if (onePerNode) {
+            room = Neighbours.isBarred(node, barred) ? 0 : Math.min(room, 1);
         }
         return (int) (request.special() ? nodes.specials.most(node, request, room) : room);
     }

@@ -11,7 +11,7 @@ final class RoomTables {
     /// Tables that are kept; the one that was not used for longest goes first.
     private static final int MOST = 64;
 
-    private record Kind(Realm realm, WorkerRequest request) {}
+    private record Kind(Realm realm, WorkerRequest request, boolean onePerNode) {}
 
     private final NodeTable nodes;
     private final NodeClasses classes;
@@ -25,12 +25,12 @@ final class RoomTables {
     }
 
     /// {@return the table for such workers, up to date}
-    RoomTable of(Realm realm, WorkerRequest request) {
+    RoomTable of(Realm realm, WorkerRequest request, boolean onePerNode) {
         nodes.follow();
-        Kind kind = new Kind(realm, request);
+        Kind kind = new Kind(realm, request, onePerNode);
         RoomTable found = tables.get(kind);
         if (found == null) {
-            found = new RoomTable(nodes, classes, domains, realm, request);
+            found = new RoomTable(nodes, classes, domains, realm, request, onePerNode);
             tables.put(kind, found);
             if (tables.size() > MOST) {
                 tables.remove(tables.keySet().iterator().next());

@@ -3,6 +3,7 @@ package io.stoker.scheduler.deadline;
 import io.stoker.model.Allocation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
+import io.stoker.model.OnePerNode;
 import io.stoker.model.Role;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.capacity.Domains;
@@ -130,7 +131,7 @@ final class CertainFill {
 
     /// Nodes with the least room first, then by number.
     private boolean fill(Part part, int[] nodes, List<Allocation> place) {
-        RoomTable table = free.rooms(spec.realm(), part.worker());
+        RoomTable table = free.rooms(spec.realm(), part.worker(), OnePerNode.of(spec));
         List<Room> rooms = new ArrayList<>();
         for (int node : nodes) {
             int room = table.on(node);

@@ -94,7 +94,7 @@ final class MoveOffers {
         this.running = running;
         this.movable = movable;
         this.gang = gang;
-        this.rooms = free.rooms(gang.realm(), gang.worker());
+        this.rooms = free.rooms(gang.realm(), gang.worker(), gang.onePerNode());
         this.room = new NodeRoom(gang.worker());
         this.now = now;
         this.fitting = new int[free.nodeLimit()];

@@ -89,7 +89,10 @@ final class DomainFill {
 
     private static RoomTable rooms(
             FreeIndex free, Shape.Key gang, WorkerRequest request, long[] barred) {
-        RoomTable rooms = free.rooms(gang.realm(), request);
+        RoomTable rooms = free.rooms(gang.realm(), request, gang.onePerNode());
+        if (gang.onePerNode()) {
+            return rooms.without(Arrays.copyOf(barred, Math.ceilDiv(free.nodeLimit(), Long.SIZE)));
+        }
         return barred.length == 0 ? rooms : rooms.without(barred);
     }
 
@@ -387,5 +390,9 @@ final class DomainFill {
     private void take(int node, Part part, int rank, long within) {
         long mask = part.rooms().pick(node, within);
         places[rank] = free.take(rank, node, mask, part.rooms().request());
+        if (gang.onePerNode()) {
+            // A domain that could not be filled is not tried again, so this is never undone.
+            part.rooms().bar(node);
+        }
     }
 }

@@ -4,7 +4,9 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.queue.Shape;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /// The cluster as if nobody held anything and every node worked: for gangs whose workers want
 /// different things, which no count can answer for.
@@ -13,7 +15,10 @@ import java.util.List;
 /// would have waited for ever. Making one costs a step a node, asking what placing the gang costs.
 public final class EmptyCluster {
 
+    private static final int MAX_CACHED_GROUPS = 256;
+
     private final FreeIndex free = new FreeIndex();
+    private final Map<NodeGroups.Query, NodeGroups> groups = new LinkedHashMap<>();
     private final long roster;
 
     /// @param roster [FreeIndex#roster] of the cluster that it stands for
@@ -34,6 +39,14 @@ public final class EmptyCluster {
     /// {@return whether it still stands for the cluster with this roster}
     public boolean holdsFor(long newest) {
         return roster == newest;
+    }
+
+    /// {@return the nodes for one kind of worker} Only the first such query reads every node.
+    public NodeGroups groups(NodeGroups.Query query) {
+        if (groups.size() >= MAX_CACHED_GROUPS) {
+            groups.clear();
+        }
+        return groups.computeIfAbsent(query, _ -> new NodeGroups(free, query));
     }
 
     /// {@return whether all workers of the gang find a place beside each other}

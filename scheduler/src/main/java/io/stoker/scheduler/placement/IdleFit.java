@@ -78,7 +78,7 @@ public final class IdleFit {
     private static boolean fits(FreeIndex free, Shape.Key gang, BitSet nodes) {
         Level level = gang.topology().required().orElse(Level.CLUSTER);
         if (gang.roles().isEmpty() && level != Level.CLUSTER && level != Level.ISLAND) {
-            RoomTable rooms = free.rooms(gang.realm(), gang.worker());
+            RoomTable rooms = free.rooms(gang.realm(), gang.worker(), gang.onePerNode());
             for (int node = nodes.nextSetBit(0); node >= 0; node = nodes.nextSetBit(node + 1)) {
                 int domain = free.domains().numberOf(level, node);
                 if (domain == Domains.NONE

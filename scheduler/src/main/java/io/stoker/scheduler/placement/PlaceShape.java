@@ -4,6 +4,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.MigProfile;
+import io.stoker.model.OnePerNode;
 import io.stoker.model.WorkerRequest;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,11 @@ public final class PlaceShape {
                     || !answers(job.workerOf(rank), workers.get(rank))) {
                 return Optional.of("rank %d is not what was asked for".formatted(rank));
             }
+        }
+        if (OnePerNode.of(job)
+                && workers.stream().mapToInt(Allocation::nodeId).distinct().count()
+                        < workers.size()) {
+            return Optional.of("two of its workers share a node");
         }
         return Optional.empty();
     }

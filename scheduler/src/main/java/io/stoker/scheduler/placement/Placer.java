@@ -97,6 +97,9 @@ public final class Placer {
             if (why.isPresent() && shortage.anyOpen() && enough) {
                 return why.get();
             }
+            if (gang.onePerNode() && enough && fitted > 0) {
+                return new TooFewNodes(gang.workers(), fitted);
+            }
             return shortage.reason(gang.workers(), gang.worker(), fitted);
         }
     }
@@ -141,7 +144,7 @@ public final class Placer {
         if (wanted > 1 && gang.roles().isEmpty() && target.fitting() < wanted) {
             return new Outcome((int) target.fitting(), List.of());
         }
-        if (gang.together()) {
+        if (gang.needsDomains()) {
             return placeTogether(gang);
         }
         boolean alone = wanted > 1 && target.tiers().size() > 1 && gang.worker().gpus().count() > 0;
@@ -234,6 +237,9 @@ public final class Placer {
         if (workers.size() < gang.workers() && avoids(gang)) {
             fill(gang, tiers, workers);
         }
+        if (gang.onePerNode()) {
+            hide(workers.stream().map(Allocation::nodeId).toList(), false);
+        }
         if (workers.size() < gang.workers()) {
             free.rollback(mark);
             power.again();
@@ -264,7 +270,23 @@ public final class Placer {
         }
     }
 
+    /// The nodes that a gang with `onePerNode` takes stay hidden until the caller shows them.
     private void fill(Shape.Key gang, List<List<NodePool>> tiers, List<Allocation> workers) {
+        if (!gang.onePerNode()) {
+            fillByPolicy(gang, tiers, workers);
+            return;
+        }
+        for (int size = workers.size() + 1; size <= gang.workers(); size++) {
+            fillByPolicy(gang.withWorkers(size), tiers, workers);
+            if (workers.size() < size) {
+                return;
+            }
+            free.listing().hide(workers.getLast().nodeId(), true);
+        }
+    }
+
+    private void fillByPolicy(
+            Shape.Key gang, List<List<NodePool>> tiers, List<Allocation> workers) {
         switch (ofQueue.apply(gang.queue()).orElse(placement)) {
             case IndexedPlacement indexed -> fill(indexed, gang, tiers, workers);
             case ScoredPlacement scored -> scoredFill.fill(scored, gang, tiers, workers);

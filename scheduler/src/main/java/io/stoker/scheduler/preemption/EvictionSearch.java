@@ -89,7 +89,7 @@ final class EvictionSearch {
         this.now = now;
         this.wanted = wanted;
         this.gang = gang;
-        this.rooms = free.rooms(gang.realm(), gang.worker());
+        this.rooms = free.rooms(gang.realm(), gang.worker(), gang.onePerNode());
         this.mostSteps = mostSteps;
     }
 

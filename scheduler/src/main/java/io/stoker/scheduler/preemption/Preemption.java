@@ -354,6 +354,7 @@ public final class Preemption {
         WorkerRequest worker = shape.key().worker();
         boolean leastOtherwise =
                 shape.key().topology().isNone()
+                        && !shape.key().onePerNode()
                         && worker.networkMbps() == 0
                         && worker.scratchMib() == 0
                         && worker.named().isEmpty()

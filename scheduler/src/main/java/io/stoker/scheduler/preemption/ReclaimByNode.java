@@ -28,7 +28,7 @@ final class ReclaimByNode {
 
     /// @param borrowers the first to be stopped first
     static List<RunningGang> order(FreeIndex free, Shape.Key gang, List<RunningGang> borrowers) {
-        RoomTable rooms = free.rooms(gang.realm(), gang.worker());
+        RoomTable rooms = free.rooms(gang.realm(), gang.worker(), gang.onePerNode());
         Level level =
                 gang.topology()
                         .required()

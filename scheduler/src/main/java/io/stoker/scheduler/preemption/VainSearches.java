@@ -75,6 +75,7 @@ final class VainSearches {
     /// {@return whether there is room for `one` wherever there is for `other`}
     private static boolean wantsNoMore(Shape.Key one, Shape.Key other) {
         if (one.realm() != other.realm()
+                || one.onePerNode() && !other.onePerNode()
                 || !one.topology().isNone() && !one.topology().equals(other.topology())) {
             return false;
         }

@@ -3,6 +3,7 @@ package io.stoker.scheduler.queue;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.JobSpec;
+import io.stoker.model.OnePerNode;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Realm;
 import io.stoker.model.Role;
@@ -36,7 +37,8 @@ public final class Shape extends IndexedHeap.Item<Shape> {
             List<Role> roles,
             long array,
             ElasticRules elastic,
-            String scope) {
+            String scope,
+            boolean onePerNode) {
 
         /// @param perUser whether the queue tells its users apart; where it does not, `user` is ""
         public static Key of(JobSpec spec, List<Integer> avoidNodes, boolean perUser) {
@@ -55,7 +57,8 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                             // A budget admits a job without a run time while anything is left.
                             perUser && spec.time().estimateMillis() == 0
                                     ? Rules.scope(spec) + "untimed"
-                                    : Rules.scope(spec));
+                                    : Rules.scope(spec),
+                            OnePerNode.of(spec));
             // No search may find more places than a person has scaled the job to.
             int wanted = spec.elastic().wantedWorkers();
             return wanted > 0 && wanted < spec.workers() ? whole.withoutSpares(wanted) : whole;
@@ -99,7 +102,8 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     List.of(),
                     0,
                     ElasticRules.NONE,
-                    "");
+                    "",
+                    false);
         }
 
         /// {@return so many workers of the same kind, which may stand anywhere}
@@ -129,7 +133,8 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     roles,
                     array,
                     elastic,
-                    scope);
+                    scope,
+                    onePerNode);
         }
 
         /// {@return until when the job waits for its preferred domain and takes no larger one,
@@ -177,7 +182,8 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     roles,
                     array,
                     elastic,
-                    scope);
+                    scope,
+                    onePerNode);
         }
 
         public Key withWorkers(int size) {
@@ -202,12 +208,18 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     roles,
                     array,
                     elastic,
-                    scope);
+                    scope,
+                    onePerNode);
         }
 
         /// {@return whether where its workers stand depends on more than room for each: on each
         /// other, on other jobs, or on what each role needs}
         public boolean together() {
+            return onePerNode || needsDomains();
+        }
+
+        /// {@return whether it is placed domain by domain, whatever the placement policy}
+        public boolean needsDomains() {
             return !topology.isNone() || !roles.isEmpty();
         }
     }

@@ -3,6 +3,7 @@ package io.stoker.scheduler.recovery;
 import io.stoker.model.Allocation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
+import io.stoker.model.OnePerNode;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerRequest;
@@ -17,6 +18,7 @@ import io.stoker.scheduler.rule.Exclusions;
 import io.stoker.scheduler.rule.RuleView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -138,16 +140,25 @@ final class Candidates {
         var workers = new ArrayList<Allocation>(size);
         var taken = new ArrayList<Allocation>();
         Allocation anchor = gang.kept().getFirst();
+        var used = new BitSet();
+        gang.kept().forEach(place -> used.set(place.nodeId()));
         int mark = free.mark();
         for (int rank = 0; rank < size; rank++) {
             Allocation place =
                     rank < members && gang.survivors().get(rank) ? gang.place(rank) : extra.poll();
             if (place == null) {
-                place = spare(gang, anchor, rank < members ? gang.place(rank) : anchor, offset);
+                place =
+                        spare(
+                                gang,
+                                anchor,
+                                rank < members ? gang.place(rank) : anchor,
+                                offset,
+                                used);
                 if (place == null) {
                     break;
                 }
                 taken.add(place);
+                used.set(place.nodeId());
             }
             workers.add(place.withRank(rank));
         }
@@ -157,7 +168,8 @@ final class Candidates {
                 : Optional.of(new Candidate(strategy, cost(gang, workers), workers, taken));
     }
 
-    private @Nullable Allocation spare(Gang gang, Allocation anchor, Allocation lost, int offset) {
+    private @Nullable Allocation spare(
+            Gang gang, Allocation anchor, Allocation lost, int offset, BitSet used) {
         JobSpec spec = gang.spec();
         Room room = rooms.computeIfAbsent(new Kind(spec.realm(), spec.worker()), this::room);
         RoomTable table = free.rooms(spec.realm(), spec.worker());
@@ -176,6 +188,7 @@ final class Candidates {
                 int node = nodes.get((offset + i) % nodes.size());
                 if (table.on(node) > 0
                         && domains.numberOf(level, node) == domain
+                        && !(used.get(node) && OnePerNode.of(spec))
                         && free.sameClass(node, anchor.nodeId())
                         && !gang.from().job().avoidNodes().contains(node)) {
                     Allocation place = free.asTaken(0, node, table.pick(node, -1), spec.worker());

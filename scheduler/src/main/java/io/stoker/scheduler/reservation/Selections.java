@@ -52,7 +52,7 @@ public final class Selections {
     public BitSet excluded(String text) {
         Selection selection = used.getOrDefault(text, new Selection());
         if (!text.isEmpty() && selection.roster != free.roster()) {
-            Predicate<NodeSpec> matches = matcher(text);
+            Predicate<NodeSpec> matches = NodeSelector.matcher(text);
             selection.roster = free.roster();
             selection.excluded = new BitSet();
             for (int node = 0; node < free.nodeLimit(); node++) {
@@ -72,14 +72,5 @@ public final class Selections {
                                 ? free.mostWorkersOn(node, job.worker())
                                 : job.workers())
                 .sum();
-    }
-
-    /// A label that was written by hand may be no selector; it then matches no node.
-    private static Predicate<NodeSpec> matcher(String text) {
-        try {
-            return NodeSelector.parse(text)::matches;
-        } catch (IllegalArgumentException malformed) {
-            return _ -> false;
-        }
     }
 }

@@ -5,6 +5,7 @@ import io.stoker.control.service.GatewayReport;
 import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
 import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
 import io.stoker.model.StateImage;
 import io.stoker.model.edge.Duplex;
 import io.stoker.server.port.Controller;
@@ -53,6 +54,11 @@ public final class GuardedController implements Controller {
     @Override
     public CompletableFuture<List<String>> warnings(Command command) {
         return all.warnings(allowed(_ -> command).apply(command.at()));
+    }
+
+    @Override
+    public CompletableFuture<JobSpec> withDefaults(JobSpec job) {
+        return all.withDefaults(job);
     }
 
     @Override

@@ -4,7 +4,10 @@ import io.stoker.model.CarriedJobs;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
+import io.stoker.model.LaunchRules;
+import io.stoker.model.OnePerNode;
 import io.stoker.model.ServiceCommand;
+import io.stoker.model.WholeNodes;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.interactive.Notification;
 import io.stoker.server.port.Controller;
@@ -28,6 +31,7 @@ public final class AdmittedCommand {
             List.of(
                     AdmittedCommand::webhook,
                     AdmittedCommand::reservedNames,
+                    AdmittedCommand::nodesDuringUpgrade,
                     AdmittedCommand::oldDependencies);
     private static final int MAX_WARNINGS = 20;
     private static final int LEVEL_WAIT_MILLIS = 3_000;
@@ -83,14 +87,19 @@ public final class AdmittedCommand {
     public LongFunction<Command> proposal() {
         for (JobSpec job : jobs) {
             int level = FeatureLevel.of(List.of(submission(0, job)));
-            for (int waited = 0;
-                    waited < LEVEL_WAIT_MILLIS && controller.views().featureLevel() < level;
-                    waited += LEVEL_POLL_MILLIS) {
-                LockSupport.parkNanos(LEVEL_POLL_MILLIS * 1_000_000L);
-            }
+            awaitLevel(level);
             new Asking(controller).requireFeatureLevel(level, "the keys of " + job.name());
         }
         return this::at;
+    }
+
+    private boolean awaitLevel(int level) {
+        for (int waited = 0;
+                waited < LEVEL_WAIT_MILLIS && controller.views().featureLevel() < level;
+                waited += LEVEL_POLL_MILLIS) {
+            LockSupport.parkNanos(LEVEL_POLL_MILLIS * 1_000_000L);
+        }
+        return controller.views().featureLevel() >= level;
     }
 
     /// {@return the command for a dry run, which needs no feature level}
@@ -98,10 +107,9 @@ public final class AdmittedCommand {
         return CarriedJobs.with(commandAt.apply(at), jobs);
     }
 
-    /// {@return the first job, with the defaults that its queue will give it}
+    /// {@return the first job, with the defaults and the size that it will get}
     public JobSpec firstJob() {
-        JobSpec job = jobs.getFirst();
-        return controller.views().admission(job.queue()).withDefaults(job);
+        return Asking.await(controller.withDefaults(jobs.getFirst()));
     }
 
     public List<String> warnings() {
@@ -132,6 +140,19 @@ public final class AdmittedCommand {
     private JobSpec reservedNames(JobSpec job) {
         warnings.addAll(JobFeature.malformed(job));
         return job;
+    }
+
+    /// Scripts with `--nodes` or `--exclusive` must still be accepted while controllers are
+    /// upgraded.
+    private JobSpec nodesDuringUpgrade(JobSpec job) {
+        if (!OnePerNode.of(job)
+                || job.launch().launcher() != LaunchRules.Launcher.BATCH
+                || awaitLevel(FeatureLevel.TOOLS)) {
+            return job;
+        }
+        warnings.add(
+                "until all controllers are upgraded, workers may share a node and get only the GPUs and cores that they name");
+        return WholeNodes.removeFrom(job);
     }
 
     private JobSpec oldDependencies(JobSpec job) {

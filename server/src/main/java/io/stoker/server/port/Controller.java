@@ -3,6 +3,7 @@ package io.stoker.server.port;
 import io.stoker.control.Outcome;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.model.Command;
+import io.stoker.model.JobSpec;
 import io.stoker.model.StateImage;
 import io.stoker.model.edge.Duplex;
 import io.stoker.server.view.NotifyRules;
@@ -27,6 +28,9 @@ public interface Controller extends JobSignals {
 
     /// {@return what the present state has against the jobs of a command, short of a refusal}
     CompletableFuture<List<String>> warnings(Command command);
+
+    /// {@return the job as the present state would store it}
+    CompletableFuture<JobSpec> withDefaults(JobSpec job);
 
     /// {@return where notifications may go}
     NotifyRules notifyRules();

@@ -9,6 +9,7 @@ import io.stoker.control.edge.FleetInbox;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
+import io.stoker.model.JobSpec;
 import io.stoker.model.StateImage;
 import io.stoker.model.edge.Duplex;
 import io.stoker.server.history.History;
@@ -229,6 +230,11 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     @Override
     public CompletableFuture<List<String>> warnings(Command command) {
         return brain.compute(state -> JobAdmission.warnings(state, command));
+    }
+
+    @Override
+    public CompletableFuture<JobSpec> withDefaults(JobSpec job) {
+        return brain.compute(state -> JobAdmission.withDefaults(state, job));
     }
 
     public void notifyRules(NotifyRules rules) {

@@ -68,6 +68,9 @@ final class JobDecoder {
         job = MapFields.read(fields, LaunchFields.read(fields, rules(fields, defaults, job)));
         job = ResultFields.read(fields, LogFields.read(fields, job));
         job = perWorker.isPresent() ? perWorker.get().applyTo(job) : job;
+        job =
+                NodeUseFields.read(
+                        fields, job, top.text("kind").equals(Optional.of(ServiceFile.KIND)));
         ExecLimits.check(fields, job);
         notYet(fields);
         Optional<ScheduleSpec> schedule = ScheduleFields.read(fields, job);

@@ -3,8 +3,10 @@ package io.stoker.spec.sbatch;
 import io.stoker.model.HostList;
 import io.stoker.spec.document.GpuNames;
 import io.stoker.spec.document.Mark;
+import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Tree;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
@@ -72,7 +74,40 @@ final class GangSize {
             String by = origin("cpus-per-task", "cpus-per-gpu", "mincpus", "ntasks");
             job.put(by, JobTree.number(cores), "cpus");
         }
-        memory(Math.max(1, cores), count);
+        // A task has one core unless it says otherwise, also where no cores are requested.
+        boolean named =
+                all.has("cpus-per-task") || all.has("cpus-per-gpu") || all.has("overcommit");
+        memory(Math.max(named ? 1 : ranks, cores), count);
+        if (takesWholeNodes()) {
+            wholeNodes(each.isEmpty() ? !all.text("gres").orElse("").equals("none") : count > 0);
+        } else if (nodes > 1) {
+            job.put(origin("nodes", "ntasks", "gpus"), JobTree.truth(true), "onePerNode");
+        }
+    }
+
+    /// `--exclusive=user` and `mcs` only say who may share a node.
+    private boolean takesWholeNodes() {
+        return all.text("exclusive").filter(value -> !value.matches("user|mcs")).isPresent();
+    }
+
+    private void wholeNodes(boolean withGpus) {
+        String by = origin("exclusive");
+        all.job().put(by, JobTree.truth(true), "wholeNodes");
+        if (!withGpus) {
+            all.job().put(by, JobTree.truth(false), "wholeNodes", "gpus");
+        }
+        for (String unit : List.of("Cpu", "Gpu")) {
+            all.text("mem-per-" + unit.toLowerCase(Locale.ROOT))
+                    .ifPresent(text ->
+                            Quantities.memoryMib(text)
+                                    .ifPresent(mib ->
+                                            all.job()
+                                                    .put(
+                                                            by,
+                                                            JobTree.text(size(mib)),
+                                                            "wholeNodes",
+                                                            "memoryPer" + unit)));
+        }
     }
 
     /// {@return so many GPUs of the type that any of the options names}
@@ -224,7 +259,7 @@ final class GangSize {
         long perTask = all.whole("cpus-per-task");
         long perGpu = all.whole("cpus-per-gpu");
         long together = all.has("overcommit") ? 1 : ranks;
-        long least = gpusOfNode == 0 ? together : 0;
+        long least = gpusOfNode == 0 && !takesWholeNodes() ? together : 0;
         long asked = perTask > 0 ? perTask * together : perGpu * gpusOfNode;
         return Math.max(all.whole("mincpus"), asked > 0 ? asked : least);
     }

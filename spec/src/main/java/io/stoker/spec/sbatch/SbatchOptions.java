@@ -14,7 +14,7 @@ public final class SbatchOptions {
             """
             J job-name=            JOB_NAME         mapped       `name`; without it the script's file name
             p partition=           PARTITION        mapped       `queue`
-            N nodes=               -                mapped       `workers`, at most one for each task; of a range, the least that holds the tasks
+            N nodes=               -                mapped       `workers` and `onePerNode`, at most one for each task; of a range, the least that holds the tasks
             n ntasks=              -                mapped       `ranksPerWorker`, and `workers` where nodes are not given
             - ntasks-per-node=     -                mapped       `ranksPerWorker`
             - ntasks-per-gpu=      -                mapped       `ranksPerWorker`
@@ -51,7 +51,7 @@ public final class SbatchOptions {
             - parsable             -                mapped       prints the id alone
             - test-only            -                mapped       says when the job would start, and submits nothing
             Q quiet                -                mapped       prints nothing but errors
-            - exclusive?           EXCLUSIVE        approximated `topology.exclusive: node`; the job gets what it asks for, not all of the node, so a script that uses GPUs must say how many
+            - exclusive?           EXCLUSIVE        mapped       `wholeNodes`: all GPUs and cores of each node; with `user` or `mcs`, only `topology.exclusive: node`
             - switches=            REQ_SWITCH       approximated `topology.preferred: rack`
             - contiguous           -                approximated `topology.preferred: rack`
             - nice?                -                approximated `priority`: 500 less the adjustment
@@ -105,7 +105,7 @@ public final class SbatchOptions {
             - stepmgr              -                ignored      the script's node manages its steps anyway
             v verbose              DEBUG            ignored      `stoker submit --explain` tells more
             C constraint=          CONSTRAINT       mapped       `nodeSelector`: a feature is a label or a GPU type; `&` and `|`, without counts or brackets
-            w nodelist=            -                approximated `nodeSelector`: only these nodes, but workers that fit on one of them may share it
+            w nodelist=            -                approximated `nodeSelector`: only these nodes
             F nodefile=            -                refused      list the nodes in `--nodelist`
             x exclude=             -                mapped       `nodeSelector`
             i input=               INPUT            refused      let the script read it: `program < FILE`

@@ -15,9 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Reads a script that was written for `sbatch`, with its options, as a job file.
 ///
@@ -39,9 +37,6 @@ public final class SlurmScript {
                     "ranksPerWorker",
                     "faultTolerance",
                     "retries");
-
-    private static final Pattern USES_GPUS =
-            Pattern.compile("(?i)gpu|cuda|nccl|nvidia|torch|deepspeed|accelerate|jax|train");
 
     private final Submission submission;
     private String text;
@@ -271,32 +266,13 @@ public final class SlurmScript {
                                 JobTree.text(below(submission.directory(), option.value())),
                                 "workdir"));
         environment();
-        exclusive();
+
         steps();
         job.put("", JobTree.text("batch"), "launcher");
         job.put("", JobTree.text(text), "run");
         if (!submission.arguments().isEmpty()) {
             job.put("", JobTree.texts(submission.arguments()), "args");
         }
-    }
-
-    /// Slurm gives an exclusive job all GPUs of its nodes; here a job is placed by their number.
-    private void exclusive() {
-        Optional<GivenOption> option =
-                all.option("exclusive").filter(one -> !one.value().matches("user|mcs"));
-        boolean counted =
-                Stream.of("gpus", "gpus-per-node", "gpus-per-task", "gres").anyMatch(all::has);
-        if (option.isEmpty() || counted || text.contains("#STOKER") && text.contains("gpus=")) {
-            return;
-        }
-        String remedy = "add --gpus-per-node=N (0 for none) and --cpus-per-task";
-        if (USES_GPUS.matcher(text).find() && !submission.lenient()) {
-            all.problem(
-                    option.get(),
-                    "needs a number of GPUs, since a job gets only what it asks for; " + remedy);
-        }
-        all.warn(
-                "exclusive", "the job gets no GPUs and only the cores that it asks for; " + remedy);
     }
 
     private void steps() {

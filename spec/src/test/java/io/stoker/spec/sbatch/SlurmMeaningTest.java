@@ -127,16 +127,20 @@ class SlurmMeaningTest {
                 .contains("a job waits in one queue: a");
     }
 
-    @Test
-    void anExclusiveJobThatUsesGpusMustCountThem() {
-        String exclusive = HEAD + "#SBATCH --exclusive\n";
-
-        assertThat(new Scripts().problems(exclusive + "nvidia-smi\n"))
-                .singleElement()
-                .asString()
-                .contains("--gpus-per-node=N");
-        assertThat(printed(new Scripts(), exclusive + "make -j\n"))
-                .contains("the job gets no GPUs");
+    @ParameterizedTest
+    @CsvSource({
+        "--exclusive, wholeNodes, true",
+        "--exclusive --gpus-per-node=0, wholeNodes.gpus, false",
+        "--exclusive --mem-per-cpu=2G, wholeNodes.memoryPerCpu, 2GiB",
+        "--exclusive=user, wholeNodes,",
+        "-N2, onePerNode, true",
+        "-N1, onePerNode,",
+        "--ntasks-per-node=4 --gpus-per-node=4 --mem-per-cpu=4G, memory, 16GiB",
+        "-N2 -n8 --gpus-per-task=1 --mem-per-cpu=1G, memory, 4GiB",
+        "-n2 -G2 --cpus-per-gpu=3 --mem-per-cpu=1G, memory, 6GiB"
+    })
+    void theAllocationIsSlurms(String options, String key, String value) {
+        assertThat(new Scripts().keys(Scripts.with(options)).get(key)).isEqualTo(value);
     }
 
     @ParameterizedTest

@@ -32,6 +32,7 @@ class SlurmScriptTest {
                                 Map.entry("name", "llama"),
                                 Map.entry("queue", "gpu"),
                                 Map.entry("workers", "16"),
+                                Map.entry("onePerNode", "true"),
                                 Map.entry("ranksPerWorker", "8"),
                                 Map.entry("gpus", "8"),
                                 Map.entry("cpus", "96"),

@@ -24,6 +24,7 @@ import io.stoker.client.Query;
 import io.stoker.client.RecordJson;
 import io.stoker.client.Reply;
 import io.stoker.client.wire.ClientException;
+import io.stoker.model.WholeNodes;
 import io.stoker.model.WorkerRetries;
 import io.stoker.model.files.JobFiles;
 import java.util.Comparator;
@@ -327,7 +328,9 @@ public final class JobVerb extends NamedVerb {
             return String.join(
                     ", ",
                     labels.entrySet().stream()
-                            .filter(label -> !label.getKey().equals(WorkerRetries.LABEL))
+                            .filter(label ->
+                                    !List.of(WorkerRetries.LABEL, WholeNodes.LABEL)
+                                            .contains(label.getKey()))
                             .map(label -> label.getKey() + "=" + label.getValue())
                             .toList());
         }

@@ -1,0 +1,55 @@
+package io.stoker.spec.jobfile;
+
+import io.stoker.model.JobSpec;
+import io.stoker.model.OnePerNode;
+import io.stoker.model.WholeNodes;
+import io.stoker.spec.document.Fields;
+import io.stoker.spec.document.Quantities;
+import io.stoker.spec.document.Tree;
+import java.util.Optional;
+
+/// Reads `onePerNode` and `wholeNodes`.
+final class NodeUseFields {
+
+    private static final String ONE = "onePerNode";
+    private static final String WHOLE = "wholeNodes";
+
+    private NodeUseFields() {}
+
+    /// @param service whether the job is the template of a service's replicas
+    static JobSpec read(Fields fields, JobSpec job, boolean service) {
+        boolean onePerNode = fields.truth(ONE).orElse(false);
+        Optional<WholeNodes> whole = whole(fields);
+        if (!onePerNode && whole.isEmpty()) {
+            return job;
+        }
+        String conflict = service ? "kind: Service" : OnePerNode.conflict(job);
+        if (!conflict.isEmpty()) {
+            fields.wrong(
+                    whole.isPresent() ? WHOLE : ONE,
+                    "cannot be combined with %s; ask for all GPUs of a node instead"
+                            .formatted(conflict));
+            return job;
+        }
+        return whole.isPresent()
+                ? whole.get().applyTo(job)
+                : OnePerNode.with(job, job.places() > 1);
+    }
+
+    private static Optional<WholeNodes> whole(Fields fields) {
+        if (!(fields.tree(WHOLE).orElse(null) instanceof Tree.Entries)) {
+            return fields.truth(WHOLE).filter(on -> on).map(_ -> WholeNodes.DEFAULT);
+        }
+        Fields inner = fields.map(WHOLE).orElseThrow();
+        boolean gpus = inner.truth("gpus").orElse(true);
+        long perCpu = mebibytes(inner, "memoryPerCpu");
+        long perGpu = mebibytes(inner, "memoryPerGpu");
+        inner.finish();
+        return Optional.of(
+                fields.made(WHOLE, WholeNodes.DEFAULT, () -> new WholeNodes(gpus, perCpu, perGpu)));
+    }
+
+    private static long mebibytes(Fields fields, String name) {
+        return fields.quantity(name, "a size such as 4GiB", Quantities::memoryMib).orElse(0);
+    }
+}
