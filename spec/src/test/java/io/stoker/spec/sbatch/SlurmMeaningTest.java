@@ -140,7 +140,7 @@ class SlurmMeaningTest {
         "-n2 -G2 --cpus-per-gpu=3 --mem-per-cpu=1G, memory, 6GiB"
     })
     void theAllocationIsSlurms(String options, String key, String value) {
-        assertThat(new Scripts().keys(Scripts.with(options)).get(key)).isEqualTo(value);
+        assertThat(new Scripts().file(Scripts.with(options)).get(key)).isEqualTo(value);
     }
 
     @ParameterizedTest
