@@ -372,7 +372,7 @@ class AgentProcessTest {
                 .containsEntry("PET_MASTER_PORT", "29500")
                 .containsEntry("COLOUR", "blue");
         assertThat(Path.of(found.get("STOKER_CHECKPOINT_DIR"))).isDirectory();
-        assertThat(Path.of(found.get("STOKER_TMPDIR"))).isDirectory();
+        assertThat(found.get("STOKER_TMPDIR")).isEqualTo(found.get("TMPDIR")).hasSizeLessThan(40);
         assertThat(found).containsKeys("STOKER_NOTIFY", "STOKER_NOTICE_FILE", "PATH", "HOME");
     }
 

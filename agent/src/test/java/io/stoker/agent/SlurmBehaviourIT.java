@@ -165,6 +165,27 @@ class SlurmBehaviourIT {
         assertThat(lines).containsExactly("0", "1");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "-o out -e %j.err, a 0:c, b 0:d",
+        "-o out -e 1.err --open-mode=append, old a 0:c, old b 0:d",
+        "-o out -e ./out, a b 0:c 0:d, old",
+        "-o out -e /dev/null, a 0:c, old",
+        "-o /dev/null -e 1.err, old, b 0:d"
+    })
+    void errorsHaveTheirOwnFileAndTheLogHasAll(String options, String output, String errors)
+            throws IOException {
+        Path out = Files.writeString(work.resolve("out"), "old\n");
+        Path err = Files.writeString(work.resolve("1.err"), "old\n");
+
+        assertThat(run(options, "echo a; echo b > /dev/stderr; srun -l sh -c 'echo c; echo d >&2'"))
+                .containsExactlyInAnyOrder("a", "b", "0: c", "0: d");
+        assertThat(Files.readString(out).replace(" ", "").lines())
+                .containsExactlyInAnyOrder(output.split(" "));
+        assertThat(Files.readString(err).replace(" ", "").lines())
+                .containsExactly(errors.split(" "));
+    }
+
     @Test
     void aStepEndsAtItsOwnTimeLimit() {
         assertThat(run("", "srun -t 0:01 sleep 1000 2>/dev/null; echo $?")).containsExactly("143");

@@ -2,6 +2,7 @@ package io.stoker.agent.launch;
 
 import io.stoker.model.Order;
 import io.stoker.model.OutputRules;
+import io.stoker.spec.sbatch.OptionVariables;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,9 +71,22 @@ public final class OutputFile {
         }
         boolean successor = order.joinsSurvivors() && place != order.allocation().rank();
         boolean first = order.attempt() <= 1 && !rules.append() && !successor;
+        String output = name(rules.file(), order, node, place);
+        String errors =
+                name(
+                        order.spec()
+                                .environment()
+                                .getOrDefault(OptionVariables.ERROR_FILE, rules.file()),
+                        order,
+                        node,
+                        place);
+        if (place == 0 && !errors.equals(output)) {
+            return ErrorFile.command(
+                    log.resolveSibling("tmp/.streams"), output, errors, first, argv);
+        }
         List<String> command =
                 new ArrayList<>(List.of("/bin/sh", "-c", TEXT, "stoker-output", log.toString()));
-        command.add(name(rules.file(), order, node, place));
+        command.add(output);
         command.add(first ? "first" : "");
         command.addAll(argv);
         return command;

@@ -35,13 +35,14 @@ public final class RankStarter {
               env $_defaults ${_own#* } "$@" <&7 7<&- 9>&-
               echo "$? ${_own%% *}" >&9
             }
+            label() { trap '' TERM; exec sed -u "s/^/${_own%% *}: /" 9>&-; }
             _i=0; _printers=
             while [ "$_i" -lt "$_count" ]; do
               eval "_own=\\$_set$_i"
               case $_lines in
                 whole) one "$@" | (trap '' TERM; exec sed -u '' 9>&-) & _printers="$_printers $!" ;;
                 labelled)
-                  one "$@" 2>&1 | (trap '' TERM; exec sed -u "s/^/${_own%% *}: /" 9>&-) &
+                  { trap : TERM; one "$@" 2>&1 >&8 8>&- | label >&2 8>&-; } 8>&1 | label &
                   _printers="$_printers $!" ;;
                 *) one "$@" & ;;
               esac

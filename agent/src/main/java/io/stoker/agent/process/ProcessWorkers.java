@@ -21,6 +21,7 @@ import io.stoker.agent.sandbox.ContainerLaunch;
 import io.stoker.agent.sandbox.Enclosure;
 import io.stoker.agent.sandbox.JobUsers;
 import io.stoker.agent.sandbox.Program;
+import io.stoker.agent.sandbox.ShortTmp;
 import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.GangFile;
@@ -257,9 +258,14 @@ public final class ProcessWorkers implements AutoCloseable {
         probes.forget(key);
         attachments.forget(key);
         WorkerDirectory.of(directories.workers(), key).explain(message);
+        removeTmpLink(key);
         // On a full disk, any step of a start can fail in a way that looks like the job's fault.
         boolean full = !DiskSpace.of(directories.workers()).lacks(false).isEmpty();
         listener.down(key, new WorkerExit(code, full ? Cause.NODE : cause, message));
+    }
+
+    private void removeTmpLink(WorkerKey key) {
+        new ShortTmp(WorkerDirectory.of(directories.workers(), key)).remove();
     }
 
     private void watch(WorkerKey key, LiveWorker started) {
@@ -310,7 +316,10 @@ public final class ProcessWorkers implements AutoCloseable {
                                 found.spec().checkpointSignal(),
                                 found.spec().failureMillis()));
             }
-            case Adoption.Fate.Ended(WorkerExit exit) -> new Found.Ended(exit);
+            case Adoption.Fate.Ended(WorkerExit exit) -> {
+                removeTmpLink(key);
+                yield new Found.Ended(exit);
+            }
         };
     }
 
@@ -428,6 +437,7 @@ public final class ProcessWorkers implements AutoCloseable {
 
     private void release(WorkerKey key, LiveWorker worker, WorkerExit exit) {
         live.remove(key);
+        removeTmpLink(key);
         stops.forget(worker);
         attempt(key, () -> use.ended(key, worker.directory()));
         attempt(key, () -> DiskWatch.clear(worker.directory()));

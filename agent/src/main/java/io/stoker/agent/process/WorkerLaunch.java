@@ -21,6 +21,7 @@ import io.stoker.agent.sandbox.Handover;
 import io.stoker.agent.sandbox.JobUser;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.sandbox.Secrets;
+import io.stoker.agent.sandbox.ShortTmp;
 import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.DiskNote;
@@ -97,6 +98,7 @@ record WorkerLaunch(
                         order.spec().logs().keepMillis(),
                         order.spec().logs().progressPattern());
         directory.create(spec);
+        new ShortTmp(directory).create(order);
         DiskNote.of(directory).begin(holds.scratchMib());
         long intervalMillis =
                 CheckpointInterval.advise(

@@ -109,6 +109,7 @@ public record ContainerLaunch(
         NETWORK_FILES.stream().filter(Files::exists).map(Mount::shown).forEach(own::add);
         own.add(Mount.shown(directory.path()));
         directory.openToWorker().stream().map(Mount::shared).forEach(own::add);
+        own.add(new Mount(directory.temporary(), new ShortTmp(directory).path(), true));
         List<Mount> mounts = folders.around(own);
         cell.prepareForContainer();
         mounts.addAll(limitFiles(cell));

@@ -82,7 +82,7 @@ public final class Enclosure {
     /// {@return the command that runs `argv` as a worker's user, with a `/tmp` of its own where
     /// they have one}
     public List<String> confine(WorkerDirectory directory, List<String> argv) throws IOException {
-        List<String> command = new ArrayList<>();
+        List<String> command = new ArrayList<>(new ShortTmp(directory).wrapper());
         if (confinement.privateTmp()) {
             command.addAll(
                     List.of(

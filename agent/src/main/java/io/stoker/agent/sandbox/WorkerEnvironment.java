@@ -121,7 +121,8 @@ public record WorkerEnvironment(
         if (order.spec().launch().launcher() == LaunchRules.Launcher.BATCH) {
             slurm(order, place, places, variables, nowMillis);
         }
-        variables.put("TMPDIR", new WorkerDirectory(places.directory()).temporary().toString());
+        variables.put(
+                "TMPDIR", new ShortTmp(new WorkerDirectory(places.directory())).path().toString());
         if (order.spec().failures().hangMillis() > 0) {
             // Python says where it stands when it is stopped for hanging.
             variables.put("PYTHONFAULTHANDLER", "1");
@@ -213,7 +214,7 @@ public record WorkerEnvironment(
         variables.put("STOKER_GANG_FILE", directory.gang().toString());
         variables.put("STOKER_NOTIFY", directory.notifications().toString());
         variables.put("STOKER_PROGRESS_FILE", directory.progress().toString());
-        variables.put("STOKER_TMPDIR", directory.temporary().toString());
+        variables.put("STOKER_TMPDIR", new ShortTmp(directory).path().toString());
     }
 
     private void gang(Order.StartWorker order, GangPlace place, Map<String, String> variables) {

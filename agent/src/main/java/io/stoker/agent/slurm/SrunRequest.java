@@ -3,6 +3,7 @@ package io.stoker.agent.slurm;
 import io.stoker.agent.launch.MpiLaunchers;
 import io.stoker.model.HostList;
 import io.stoker.model.LaunchRules;
+import io.stoker.spec.sbatch.ContainerOptions;
 import io.stoker.spec.sbatch.Misuse;
 import io.stoker.spec.sbatch.SrunOptions;
 import java.util.ArrayList;
@@ -130,7 +131,7 @@ record SrunRequest(
         }
         int gpusPerTask = count("gpus-per-task", line.text("gpus-per-task").orElse("0"));
         return new SrunRequest(
-                line.argv(),
+                ContainerOptions.stepWords(line, script),
                 tasks,
                 new Gpus(
                         gpusPerTask,

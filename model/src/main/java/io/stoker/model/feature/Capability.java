@@ -26,7 +26,8 @@ public enum Capability {
     UPLOADS("uploads", FeatureLevel.SEVENTH, false),
     PORTS("ports", FeatureLevel.SEVENTH, false),
     IDLE_TIMEOUT("idleTimeout", FeatureLevel.SEVENTH, false),
-    WORKER_RETRIES("retries.scope: worker", FeatureLevel.REPLACEMENT, false);
+    WORKER_RETRIES("retries.scope: worker", FeatureLevel.REPLACEMENT, false),
+    SCRIPT_CONTAINERS("batch scripts in containers", FeatureLevel.TOOLS, false);
 
     /// The label of a node that lacks something: `pod`, or `agent-` and the agent's feature level.
     /// Controllers set it from [FeatureLevel#RULES] on.

@@ -4,6 +4,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.LaunchRules.Launcher;
 import io.stoker.model.Workload;
+import io.stoker.model.feature.JobFeature;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.Quantities;
 import java.util.Arrays;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /// Reads `image`, `launcher` and `ranksPerWorker` (or `ranksPerNode`, which means the same).
 final class LaunchFields {
@@ -35,10 +37,29 @@ final class LaunchFields {
             fields.wrong("image", "needs run, found the built-in workload " + builtin.executor());
             return launched;
         }
+        if (launched.launch().launcher() == Launcher.BATCH) {
+            return scriptIn(image.get(), fields, launched);
+        }
         return fields.made(
                 "image",
                 launched,
                 () -> launched.withLaunch(launched.launch().withImage(image.get())));
+    }
+
+    /// A batch job's image is that of `--container-image`, so that its steps get it too.
+    private static JobSpec scriptIn(String image, Fields fields, JobSpec job) {
+        if (!image.matches("\\P{Cntrl}{1,1024}")) {
+            fields.wrong(
+                    "image",
+                    "expected one line of 1 to 1024 characters, found %d"
+                            .formatted(image.length()));
+            return job;
+        }
+        var variables = new TreeMap<>(job.environment());
+        variables.put(
+                JobFeature.SCRIPT_CONTAINER.reservedNames().getFirst(),
+                "job-file=1\nimage=" + image);
+        return job.withEnvironment(variables);
     }
 
     private static JobSpec launcher(Fields fields, JobSpec job) {

@@ -21,6 +21,9 @@ public final class OptionVariables {
     /// Who gets the signal of `--signal`: `batch` or `steps`.
     public static final String SIGNAL_TO = JobFeature.SIGNAL_TARGET.reservedNames().getFirst();
 
+    /// The pattern of `--error`, where it differs from that of `--output`.
+    public static final String ERROR_FILE = JobFeature.ERROR_FILE.reservedNames().getFirst();
+
     /// Options whose variable has their name and their value.
     private static final List<String> SAME =
             List.of(

@@ -57,7 +57,7 @@ public final class SbatchOptions {
             - nice?                -                approximated `priority`: 500 less the adjustment
             - priority=            -                approximated `priority`, on Stoker's scale: 500 is usual
             o output=              OUTPUT           mapped       `output`, beside the log that Stoker keeps; `sbatch` says `slurm-%j.out` itself
-            e error=               ERROR            approximated it goes where `--output` goes
+            e error=               ERROR            mapped       a file for errors; `stoker logs` has both streams
             - open-mode=           OPEN_MODE        mapped       `output.append`
             - acctg-freq=          ACCTG_FREQ       ignored      everything is measured at one rate
             - batch=               BATCH            ignored      the script runs on the first node
@@ -112,12 +112,23 @@ public final class SbatchOptions {
             L licenses=            -                refused      licences are not counted; a queue with a limit of running jobs can stand for one
             - gpus-per-socket=     -                refused      use `--gpus-per-node`
             - tres-per-task=       -                refused      say `--cpus-per-task` and `--gpus-per-task`
-            - container=           CONTAINER        refused      start the container in the script
-            - container-id=        CONTAINER_ID     refused      start the container in the script
-            - container-image=     -                refused      start the container in the script
-            - container-mounts=    -                refused      start the container in the script
-            - container-name=      -                refused      start the container in the script
-            - container-workdir=   -                refused      start the container in the script
+            - container=           CONTAINER        refused      name the image with `--container-image`
+            - container-id=        CONTAINER_ID     refused      name the image with `--container-image`
+            - container-image=     -                mapped       the script and its steps run in this image
+            - container-mounts=    -                mapped       the node's folders in that container
+            - container-name=      -                mapped       steps of the job use that container again
+            - container-workdir=   -                mapped       where programs start in it
+            - container-env=       -                mapped       variables that win over the image's
+            - container-save=      -                mapped       writes it to a `.sqsh` file at the end
+            - container-mount-home -                mapped       mounts the home folder
+            - no-container-mount-home -             mapped       the default
+            - container-remap-root -                mapped       the user appears as root
+            - no-container-remap-root -             mapped       the default
+            - container-entrypoint -                mapped       runs the image's entry point first
+            - no-container-entrypoint -             mapped       the default
+            - container-entrypoint-log -            mapped       shows what the entry point prints
+            - container-writable   -                mapped       the default
+            - container-readonly   -                mapped       the image's files cannot be changed
             - bb=                  -                refused      there are no burst buffers; copy files in the script
             - bbf=                 -                refused      there are no burst buffers; copy files in the script
             M clusters=            CLUSTERS         refused      `stoker submit --server URL` names another cluster

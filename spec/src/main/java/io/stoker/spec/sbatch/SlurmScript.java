@@ -154,6 +154,7 @@ public final class SlurmScript {
             ScriptHead head = ScriptHead.read(text);
             options(head, line);
             translate();
+            container();
             for (Word word : head.stoker()) {
                 stoker(word);
             }
@@ -290,7 +291,13 @@ public final class SlurmScript {
         }
     }
 
-    /// Errors go there as well: the log keeps one stream.
+    private void container() throws Misuse {
+        ContainerOptions options = ContainerOptions.of(all.values(), submission.environment());
+        if (!options.values().isEmpty()) {
+            all.job().put("", JobTree.text(options.encoded()), "env", ContainerOptions.VARIABLE);
+        }
+    }
+
     private void output() {
         all.option("open-mode")
                 .filter(mode -> !mode.value().matches("[aAtT].*"))
@@ -298,11 +305,21 @@ public final class SlurmScript {
         Optional<GivenOption> given = all.option("output");
         String usual =
                 all.has("array") ? submission.output().replace("%j", "%A_%a") : submission.output();
-        String file = given.map(GivenOption::value).orElse(all.text("error").orElse(usual));
-        if (file.isEmpty() || file.equals("none") || file.equals("/dev/null")) {
+        String file =
+                given.map(GivenOption::value).orElse(usual).replaceFirst("(?i)^none$", "/dev/null");
+        String errors = all.text("error").orElse("").replaceFirst("(?i)^none$", "/dev/null");
+        boolean apart = !errors.isEmpty() && !errors.equals(file);
+        if (apart) {
+            GivenOption error = all.option("error").orElseThrow();
+            if (!errors.matches("\\P{Cntrl}{1,4096}")) {
+                all.wrong(error, "a name of one line and at most 4096 characters");
+            }
+            all.put(error, JobTree.text(errors), "env", OptionVariables.ERROR_FILE);
+            file = file.isEmpty() ? "/dev/null" : file;
+        } else if (file.isEmpty() || file.equals("/dev/null")) {
             return;
         }
-        String origin = given.or(() -> all.option("error")).map(GivenOption::origin).orElse("");
+        String origin = given.map(GivenOption::origin).orElse("");
         if (all.text("open-mode").orElse("").matches("[aA].*")) {
             all.job().put(origin, JobTree.text(file), "output", "file");
             all.job().put(origin, JobTree.truth(true), "output", "append");

@@ -14,8 +14,7 @@ final class SrunLines {
     private static final Pattern TEXT_ONLY = Pattern.compile("\\s*(#|(echo|printf)\\s[^|;&]*$)");
     private static final Pattern COMMENT = Pattern.compile("\\s#.*");
     private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"|'[^']*'|\\$\\([^()]*\\)");
-    private static final Pattern ELSEWHERE =
-            Pattern.compile("--container-image\\b|--mpi[= ]pmi\\w*");
+    private static final Pattern ELSEWHERE = Pattern.compile("--mpi[= ]pmi\\w*");
 
     private SrunLines() {}
 

@@ -21,8 +21,7 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
     /// Set in a job that was submitted leniently: its steps leave out what would be refused.
     public static final String LENIENT = JobFeature.LENIENT_SRUN.reservedNames().getFirst();
 
-    private static final String NO_IMAGES =
-            "steps run outside of containers; start the container in the script, or write a job file with `image`";
+    private static final String NO_IMAGES = "name the image with `--container-image`";
 
     /// Options with a meaning here, as letter, colon and name; `=` needs a value, `?` may have one.
     private static final String USED =
@@ -31,6 +30,10 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
             G:gpus= :gpus-per-node= :gres= :gpu-bind= :overlap w:nodelist= x:exclude= r:relative=
             l:label u:unbuffered K:kill-on-bad-exit? :export= D:chdir= i:input= o:output= e:error=
             :open-mode= :tres-bind= m:distribution= t:time= :jobid= :mpi= :external-launcher V:version h:help :usage
+            :container-image= :container-mounts= :container-name= :container-workdir=
+            :container-env= :container-save= :container-mount-home :no-container-mount-home
+            :container-remap-root :no-container-remap-root :container-entrypoint
+            :no-container-entrypoint :container-entrypoint-log :container-writable :container-readonly
             """;
 
     /// Options that ask for what holds anyway, or that only count when a job is made.
@@ -53,13 +56,7 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
     /// Options that cannot be honoured, by the remedy.
     private static final Map<String, String> REFUSED =
             Map.of(
-                    """
-                    :container= :container-image= :container-mounts= :container-name=
-                    :container-workdir= :container-env= :container-save= :container-mount-home
-                    :no-container-mount-home :container-remap-root :no-container-remap-root
-                    :container-entrypoint :no-container-entrypoint :container-writable
-                    :container-readonly :environment= :container-id=
-                    """,
+                    ":container= :container-id= :environment=",
                     NO_IMAGES,
                     ":pty? :x11?",
                     "steps have no terminal and no display; `stoker exec JOB --rank N` opens a shell on a node of the job",
@@ -130,7 +127,8 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
         for (GivenOption given : read.given()) {
             Optional<String> refusal = refusal(given);
             if (refusal.isEmpty()) {
-                options.put(given.option().name(), given.value());
+                String name = given.option().name();
+                options.merge(name, given.value(), (a, b) -> ContainerOptions.repeated(name, a, b));
             } else if (!lenient) {
                 throw new Misuse(given.text() + ": not supported; " + refusal.get());
             }

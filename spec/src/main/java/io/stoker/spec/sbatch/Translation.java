@@ -38,9 +38,20 @@ final class Translation {
             RIVALS.stream()
                     .filter(group -> group.contains(name))
                     .forEach(given.keySet()::removeAll);
-            given.remove(name);
-            given.put(name, option);
+            GivenOption before = given.remove(name);
+            String value =
+                    before == null
+                            ? option.value()
+                            : ContainerOptions.repeated(name, before.value(), option.value());
+            given.put(name, new GivenOption(option.option(), value, option.origin()));
         }
+    }
+
+    /// {@return the value of each option, by its long name}
+    Map<String, String> values() {
+        Map<String, String> values = new HashMap<>();
+        given.forEach((name, option) -> values.put(name, option.value()));
+        return values;
     }
 
     boolean has(String name) {

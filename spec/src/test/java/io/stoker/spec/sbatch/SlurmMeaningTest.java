@@ -148,7 +148,7 @@ class SlurmMeaningTest {
             strings = {
                 "srun --mpi=pmix ./a.out",
                 "cd x && time srun -N \"$N\" -J \"a b\" --mpi pmi2 ./a.out | tee log",
-                "srun -l \\\n  --container-image=a/b \\\n  bash -c \"\n python a.py\"",
+                "srun -l \\\n  --container=a/b \\\n  bash -c \"\n python a.py\"",
                 "/usr/bin/srun $SRUN_ARGS --pty bash",
                 "RUN=\"srun --multi-prog tasks.conf\""
             })
@@ -186,8 +186,7 @@ class SlurmMeaningTest {
                 "#$ -cwd | line 2: #$: ignored",
                 "'  #SBATCH -N2' | line 2: #SBATCH: ignored",
                 "#sbatch -N2 | line 2: #sbatch: ignored",
-                "srun --unheard-of a | line 2: srun --unheard-of: `srun` will refuse",
-                "A=--container-image=x; srun $A b | line 2: --container-image: `srun` will refuse"
+                "srun --unheard-of a | line 2: srun --unheard-of: `srun` will refuse"
             })
     void warnsOfLinesThatWillNotDoWhatTheySay(String line, String warning) {
         assertThat(printed(new Scripts(), HEAD + line + "\n")).contains(warning);

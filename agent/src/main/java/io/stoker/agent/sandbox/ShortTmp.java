@@ -1,0 +1,151 @@
+package io.stoker.agent.sandbox;
+
+import io.stoker.agent.container.Engine;
+import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.Order;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/// Gives a worker's `tmp` a name that leaves room for sockets, and that is the same on all nodes of
+/// its job: `LINK/tmp`, where the link leads to the worker's folder. A mount would keep files from
+/// being renamed out of it, and would outlive a crash.
+///
+/// A name that exists is never trusted. A second worker of a job on one machine gets the same name
+/// in a mount namespace of its own, or else a random one.
+public record ShortTmp(WorkerDirectory directory) {
+    private static final Path OF_ROOT = Path.of("/run/stoker-tmp");
+    private static final String OF_OTHERS = "/tmp/stoker-tmp-";
+    private static final String COVER =
+            "/bin/mount -n --bind \"$1\" \"$2\" || exit 126; shift 2; exec \"$@\"";
+
+    /// Makes the link. Where that is impossible, the folder keeps its long name.
+    public void create(Order.StartWorker order) throws IOException {
+        if (order.spec().launch().image().isEmpty()) {
+            Files.setPosixFilePermissions(
+                    directory.temporary(), PosixFilePermissions.fromString("rwx------"));
+        }
+        // The token keeps others from knowing the name in advance.
+        String token = order.spec().environment().getOrDefault(ApiToken.VARIABLE, "");
+        String job =
+                List.of(
+                                token,
+                                order.jobId(),
+                                order.epoch(),
+                                order.spec().user(),
+                                order.spec().name())
+                        .toString();
+        String name = digits(UUID.nameUUIDFromBytes(job.getBytes(StandardCharsets.UTF_8)));
+        String prefix = prefix();
+        Path link = Path.of(prefix + name);
+        try {
+            if (!claim(link) && !(link.startsWith(OF_ROOT) && cover(name))) {
+                link =
+                        Files.createSymbolicLink(
+                                Path.of(prefix + digits(UUID.randomUUID())), directory.path());
+            }
+        } catch (IOException readOnly) {
+            directory.explain("TMPDIR is long, because this node cannot make " + link);
+            return;
+        }
+        Files.createSymbolicLink(note(), link);
+    }
+
+    private static String digits(UUID id) {
+        return "%016x".formatted(id.getLeastSignificantBits());
+    }
+
+    private static String prefix() {
+        try {
+            return Engine.root() ? passable(OF_ROOT) + "/" : OF_OTHERS;
+        } catch (IOException readOnly) {
+            return OF_OTHERS;
+        }
+    }
+
+    private static Path passable(Path folder) throws IOException {
+        return Files.setPosixFilePermissions(
+                Files.createDirectories(folder), PosixFilePermissions.fromString("rwx--x--x"));
+    }
+
+    private boolean claim(Path link) throws IOException {
+        try {
+            Files.createSymbolicLink(link, directory.path());
+            return true;
+        } catch (FileAlreadyExistsException taken) {
+            return false;
+        }
+    }
+
+    /// Tries it once: root in a container may not be allowed to mount.
+    private boolean cover(String name) throws IOException {
+        Path own = Files.createSymbolicLink(passable(ownLinks()).resolve(name), directory.path());
+        Process trial =
+                new ProcessBuilder(wrapper())
+                        .redirectError(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+        if (trial.onExit().join().exitValue() == 0) {
+            return true;
+        }
+        Files.delete(own);
+        Files.delete(ownLinks());
+        return false;
+    }
+
+    /// {@return words in front of each program of the worker; usually none}
+    List<String> wrapper() {
+        return Files.isDirectory(ownLinks())
+                ? List.of(
+                        "/usr/bin/unshare",
+                        "--mount",
+                        "--propagation=slave",
+                        "/bin/sh",
+                        "-c",
+                        COVER,
+                        "stoker-tmp",
+                        ownLinks().toString(),
+                        OF_ROOT.toString())
+                : List.of();
+    }
+
+    /// {@return the worker's `TMPDIR`}
+    public Path path() {
+        return target(note()).map(link -> link.resolve("tmp")).orElse(directory.temporary());
+    }
+
+    /// {@return a path of the worker's as the agent finds it}
+    public Path outside(Path seen) {
+        return Files.isDirectory(ownLinks()) && seen.startsWith(path())
+                ? directory.temporary().resolve(path().relativize(seen))
+                : seen;
+    }
+
+    /// Deletes the link of a worker that has ended, unless it is another worker's.
+    public void remove() {
+        target(note())
+                .filter(link -> target(link).equals(Optional.of(directory.path())))
+                .ifPresent(link -> link.toFile().delete());
+    }
+
+    private Path note() {
+        return directory.path().resolve("tmp-link");
+    }
+
+    private Path ownLinks() {
+        return directory.path().resolve("tmp-links");
+    }
+
+    private static Optional<Path> target(Path link) {
+        try {
+            return Optional.of(Files.readSymbolicLink(link));
+        } catch (IOException none) {
+            return Optional.empty();
+        }
+    }
+}
