@@ -1,0 +1,58 @@
+"""Runs the checks of all files `check_*.py` here. Arguments: the archive or a launcher, or `--needs`; then names."""
+
+import importlib
+import os
+import sys
+import time
+import traceback
+from pathlib import Path
+
+import suite
+from cluster import TOP
+
+
+def select(names: list[str]) -> list[suite.Check]:
+    for file in sorted(Path(__file__).parent.glob("check_*.py")):
+        importlib.import_module(file.stem)
+    known = [one.name for one in suite.CHECKS]
+    for name in names:
+        if not any(one.startswith(name) for one in known):
+            sys.exit(f"tools: expected one of {' '.join(known)}; found {name}")
+    if names:
+        return [one for one in suite.CHECKS if one.name.startswith(tuple(names))]
+    return [one for one in suite.CHECKS if one.short or "STOKER_SHORT" not in os.environ]
+
+
+def passes(check: suite.Check) -> bool:
+    started = time.monotonic()
+    try:
+        check.run()
+    except AssertionError:
+        print(f"FAILED: {check.name}", traceback.format_exc(), sep="\n")
+        suite.cancel_jobs()
+        return False
+    print(f"ok ({time.monotonic() - started:.0f} s): {check.name}")
+    return True
+
+
+def main() -> None:
+    checks = select(sys.argv[2:])
+    environments = dict.fromkeys(need for one in checks for need in one.needs)
+    if sys.argv[1] == "--needs":
+        print("\n".join(f"{one.name} {one.packages}" for one in environments))
+        return
+    for one in environments:
+        print(f"{one.name}: {one.versions()}")
+    try:
+        suite.start_cluster(sys.argv[1])
+        failed = [one.name for one in checks if not passes(one)]
+        assert not failed, failed
+    except AssertionError:
+        for log in TOP.glob("*.out"):
+            print(log.name, log.read_text()[-1000:], sep="\n")
+        raise
+    if len(checks) < len(suite.CHECKS) and not sys.argv[2:]:
+        print(f"skipped: {len(suite.CHECKS) - len(checks)} checks; ./verify --nightly tools runs them")
+
+
+main()
