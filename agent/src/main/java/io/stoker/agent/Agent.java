@@ -133,13 +133,14 @@ public final class Agent implements AutoCloseable {
         WorkerListener listener = new Ears();
         this.directories =
                 Directories.below(directory.path(), config.outputs(), config.confinement().user());
+        this.pulls = host.pulls(config, directories);
         this.processes =
                 new ProcessWorkers(
                         directories,
                         host.environment(),
                         cgroups,
                         config.confinement(),
-                        host.devices(),
+                        new ProcessWorkers.ContainerSources(pulls, host.devices()),
                         listener,
                         timer);
         this.slurm =
@@ -187,7 +188,6 @@ public final class Agent implements AutoCloseable {
                         running,
                         this::say);
         this.lease = new LeaseShell(directory.path(), config.address(), this::tell);
-        this.pulls = host.pulls(config, directories);
         this.link =
                 new Link(
                         config,

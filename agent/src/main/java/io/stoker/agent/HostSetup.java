@@ -47,9 +47,11 @@ public record HostSetup(
     }
 
     /// {@return the same, with unused images deleted after this time; 0 keeps them}
-    public HostSetup withImageKeep(long millis) {
+    ///
+    /// @param cacheMib the limit of unpacked images
+    public HostSetup withImageLimits(long millis, long cacheMib) {
         return new HostSetup(
-                new Registries(registries.allowed(), registries.timeoutMillis(), millis),
+                new Registries(registries.allowed(), registries.timeoutMillis(), millis, cacheMib),
                 pinCores,
                 variables);
     }

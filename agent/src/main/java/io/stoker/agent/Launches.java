@@ -80,6 +80,7 @@ final class Launches {
     /// Usually the leader has had the image pulled before it placed the gang.
     private void pullAndStart(WorkerKey key, Order.StartWorker order) {
         pulls.ensure(order.spec().launch().image(), key)
+                .thenCombine(processes.containers().fetch(key, order), (failure, _) -> failure)
                 .thenAccept(failure ->
                         failure.ifPresentOrElse(
                                 why -> processes.reject(key, why),

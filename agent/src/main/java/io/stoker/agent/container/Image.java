@@ -91,9 +91,9 @@ public record Image(Path root, SortedMap<String, String> environment) {
         return new Image(root, new TreeMap<>());
     }
 
-    private record Said(int code, String text) {}
+    record Said(int code, String text) {}
 
-    private static Said say(List<String> command) throws IOException {
+    static Said say(List<String> command) throws IOException {
         Process process =
                 new ProcessBuilder(command)
                         .redirectInput(Path.of("/dev/null").toFile())

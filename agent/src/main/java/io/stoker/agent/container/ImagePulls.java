@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -38,6 +39,7 @@ public final class ImagePulls implements AutoCloseable {
 
     private final Registries registries;
     private final Path images;
+    private final String searchPath;
 
     /// Also the lock that keeps an image from being deleted between its lookup and its use.
     private final PulledImages pulled;
@@ -56,6 +58,7 @@ public final class ImagePulls implements AutoCloseable {
         this.pulled = new PulledImages(notes);
         this.registries = registries;
         this.images = images;
+        this.searchPath = searchPath;
         this.podman = Engine.program("podman", searchPath);
     }
 
@@ -68,6 +71,62 @@ public final class ImagePulls implements AutoCloseable {
         return CompletableFuture.runAsync(() -> noteUse(image, worker), threads)
                 .thenCompose(_ -> ensure(image))
                 .whenCompleteAsync((_, _) -> noteUse(image, worker), threads);
+    }
+
+    public long cacheMib() {
+        return registries.cacheMib();
+    }
+
+    /// Finds the image of a step or batch script on this node, or else pulls it.
+    public CompletableFuture<ImageExport> export(ImageName name, WorkerKey worker) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return findOrPull(name, worker);
+                    } catch (Image.Missing | IOException failed) {
+                        throw new CompletionException(failed);
+                    }
+                },
+                threads);
+    }
+
+    private ImageExport findOrPull(ImageName name, WorkerKey worker)
+            throws Image.Missing, IOException {
+        noteUse(name.full(), worker);
+        try {
+            return find(name.local(), name.full());
+        } catch (Image.Missing notHere) {
+            Optional<String> failure = ensure(name.full(), worker).join();
+            if (failure.isPresent()) {
+                throw new IOException(failure.get(), notHere);
+            }
+            return find(name.full(), name.full());
+        }
+    }
+
+    private ImageExport find(String name, String fullName) throws Image.Missing, IOException {
+        // Only root can mount podman's images.
+        if (!Engine.root() && !Files.isDirectory(images.resolve(name))) {
+            throw new IOException(
+                    "image: found no '%s' in %s, and registries need an agent that runs as root; give the path of a .sqsh file"
+                            .formatted(name, images));
+        }
+        Image image = Image.find(name, images, searchPath, true);
+        if (image.root().startsWith(images)) {
+            return new ImageExport(image, false, "", "");
+        }
+        // A short name may mean an image that the operator has built.
+        boolean pullable =
+                registries.allows(fullName) && (name.equals(fullName) || isImage(fullName, image));
+        return ImageExport.ofPodman(podman.orElseThrow().toString(), name, image, pullable);
+    }
+
+    private boolean isImage(String name, Image image) throws IOException {
+        try {
+            return Image.find(name, images, searchPath, true).equals(image);
+        } catch (Image.Missing another) {
+            return false;
+        }
     }
 
     private void noteUse(String image, WorkerKey worker) {

@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 /// @param allowed each `HOST[:PORT]`, or that with the first parts of a repository's path
 /// @param timeoutMillis for one pull, with its wait behind others
 /// @param keepMillis how long an unused image that was pulled stays, 0 for ever
-public record Registries(List<String> allowed, long timeoutMillis, long keepMillis) {
+/// @param cacheMib the limit of the [ImageCache]
+public record Registries(List<String> allowed, long timeoutMillis, long keepMillis, long cacheMib) {
     /// Nothing is pulled.
     public static final Registries NONE = new Registries(List.of(), 1_800_000);
 
@@ -39,7 +40,7 @@ public record Registries(List<String> allowed, long timeoutMillis, long keepMill
 
     /// Keeps every image.
     public Registries(List<String> allowed, long timeoutMillis) {
-        this(allowed, timeoutMillis, 0);
+        this(allowed, timeoutMillis, 0, 100 << 10);
     }
 
     /// {@return whether an image has a full name below one of the allowed places}

@@ -81,6 +81,17 @@ public record ContainerDevices(
         return edits;
     }
 
+    /// {@return the driver's files for a container that sees the node's `/dev`}
+    public List<Container.Mount> driverMounts() throws IOException {
+        ContainerEdits edits = ContainerEdits.empty();
+        if (gpus.stream().anyMatch(gpu -> !gpu.virtual())) {
+            files.addTo(edits);
+            edits.mounts()
+                    .add(new Container.Mount(files.onNode(mpsFolder), Path.of(mpsFolder), true));
+        }
+        return edits.mounts();
+    }
+
     private ContainerEdits gpuEdits(List<CdiSpecs.Wanted> wanted, List<ContainerEdits.Device> own)
             throws IOException {
         Optional<ContainerEdits> specified = new CdiSpecs(files).edits(wanted);

@@ -2,6 +2,7 @@ package io.stoker.agent.process;
 
 import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.container.Engine;
+import io.stoker.agent.container.ImagePulls;
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.Predecessor;
 import io.stoker.agent.core.WorkerKey;
@@ -16,6 +17,7 @@ import io.stoker.agent.os.Signals;
 import io.stoker.agent.os.Spawn;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.probe.ReplicaProbes;
+import io.stoker.agent.sandbox.BatchContainers;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.agent.sandbox.ContainerLaunch;
 import io.stoker.agent.sandbox.Enclosure;
@@ -76,7 +78,11 @@ public final class ProcessWorkers implements AutoCloseable {
         record Ended(WorkerExit exit) implements Found {}
     }
 
+    /// Where containers get their images and devices.
+    public record ContainerSources(ImagePulls images, ContainerDevices devices) {}
+
     private final Directories directories;
+    private final BatchContainers containers;
     private final GangFile gangs;
     private final WorkerLaunch launch;
     private final Adoption adoption;
@@ -113,7 +119,7 @@ public final class ProcessWorkers implements AutoCloseable {
             WorkerEnvironment environment,
             Cgroups cgroups,
             Confinement confinement,
-            ContainerDevices devices,
+            ContainerSources sources,
             WorkerListener listener,
             ScheduledExecutorService timer) {
         String bootId = ProcessStat.bootId();
@@ -126,6 +132,8 @@ public final class ProcessWorkers implements AutoCloseable {
         Enclosure enclosure = new Enclosure(confinement, cgroups.isolation(), environment.gpus());
         this.uploads = new NodeUploads(directories, timer);
         this.probes = new ReplicaProbes(environment.address());
+        this.containers =
+                new BatchContainers(sources.images(), sources.devices(), directories.tools());
         this.launch =
                 new WorkerLaunch(
                         directories,
@@ -137,7 +145,8 @@ public final class ProcessWorkers implements AutoCloseable {
                                 engine,
                                 confinement.images(directories.tools()),
                                 searchPath,
-                                devices),
+                                sources.devices()),
+                        containers,
                         leftovers,
                         probes,
                         attachments,
@@ -146,17 +155,26 @@ public final class ProcessWorkers implements AutoCloseable {
         this.adoption = new Adoption(directories.workers(), cgroups, leftovers, bootId);
         this.stops = new StopSignals(signals);
         this.disk = new DiskWatch(directories.workers(), stops);
-        this.steps = new StepProcesses(key -> Optional.ofNullable(live.get(key)), stops, enclosure);
+        this.steps = new StepProcesses(this::find, stops, enclosure, containers);
         this.access =
                 new WorkerAccess(
-                        key -> Optional.ofNullable(live.get(key)),
+                        this::find,
                         enclosure,
                         engine,
+                        containers,
                         attachments,
                         new WorkerOutputs(directories, enclosure));
         this.listener = listener;
         this.launchers = pool("stoker-launch-");
         this.finishers = pool("stoker-finish-");
+        startPolling(timer);
+    }
+
+    private Optional<LiveWorker> find(WorkerKey key) {
+        return Optional.ofNullable(live.get(key));
+    }
+
+    private void startPolling(ScheduledExecutorService timer) {
         timer.scheduleWithFixedDelay(
                 this::watchAdopted,
                 ADOPTED_POLL_MILLIS,
@@ -258,14 +276,16 @@ public final class ProcessWorkers implements AutoCloseable {
         probes.forget(key);
         attachments.forget(key);
         WorkerDirectory.of(directories.workers(), key).explain(message);
-        removeTmpLink(key);
+        releaseFiles(key);
         // On a full disk, any step of a start can fail in a way that looks like the job's fault.
         boolean full = !DiskSpace.of(directories.workers()).lacks(false).isEmpty();
         listener.down(key, new WorkerExit(code, full ? Cause.NODE : cause, message));
     }
 
-    private void removeTmpLink(WorkerKey key) {
-        new ShortTmp(WorkerDirectory.of(directories.workers(), key)).remove();
+    private void releaseFiles(WorkerKey key) {
+        WorkerDirectory directory = WorkerDirectory.of(directories.workers(), key);
+        new ShortTmp(directory).remove();
+        containers.release(key, directory);
     }
 
     private void watch(WorkerKey key, LiveWorker started) {
@@ -281,6 +301,10 @@ public final class ProcessWorkers implements AutoCloseable {
         if (Files.isDirectory(worker.directory().asks())) {
             asking.put(key, worker.directory().asks());
         }
+    }
+
+    public BatchContainers containers() {
+        return containers;
     }
 
     public NodeUploads uploads() {
@@ -317,7 +341,7 @@ public final class ProcessWorkers implements AutoCloseable {
                                 found.spec().failureMillis()));
             }
             case Adoption.Fate.Ended(WorkerExit exit) -> {
-                removeTmpLink(key);
+                releaseFiles(key);
                 yield new Found.Ended(exit);
             }
         };
@@ -437,7 +461,7 @@ public final class ProcessWorkers implements AutoCloseable {
 
     private void release(WorkerKey key, LiveWorker worker, WorkerExit exit) {
         live.remove(key);
-        removeTmpLink(key);
+        releaseFiles(key);
         stops.forget(worker);
         attempt(key, () -> use.ended(key, worker.directory()));
         attempt(key, () -> DiskWatch.clear(worker.directory()));

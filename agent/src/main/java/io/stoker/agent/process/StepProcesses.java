@@ -6,14 +6,19 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.launch.RankStarter;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Signals;
+import io.stoker.agent.sandbox.BatchContainers;
+import io.stoker.agent.sandbox.BatchContainers.Wrappers;
+import io.stoker.agent.sandbox.ContainerPlan;
 import io.stoker.agent.sandbox.Enclosure;
 import io.stoker.agent.sandbox.Handover;
 import io.stoker.agent.sandbox.JobUser;
 import io.stoker.agent.sandbox.Program;
+import io.stoker.agent.sandbox.ShortTmp;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.edge.SmallFile;
 import io.stoker.protocol.proto.StepSignal;
+import io.stoker.spec.sbatch.ContainerOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +31,8 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Programs that run inside a live worker beside its own: the steps of a batch job.
 ///
@@ -104,12 +111,15 @@ public final class StepProcesses {
     private final Function<WorkerKey, Optional<LiveWorker>> workers;
     private final StopSignals stops;
     private final Enclosure enclosure;
+    private final BatchContainers containers;
     private final Map<Started, Process> children = new ConcurrentHashMap<>();
 
     StepProcesses(
             Function<WorkerKey, Optional<LiveWorker>> workers,
             StopSignals stops,
-            Enclosure enclosure) {
+            Enclosure enclosure,
+            BatchContainers containers) {
+        this.containers = containers;
         this.workers = workers;
         this.enclosure = enclosure;
         this.stops = stops;
@@ -154,23 +164,27 @@ public final class StepProcesses {
         Optional<JobUser> user = enclosure.user(worker.directory());
         WorkerDirectory directory = worker.directory().step(step);
         List<String> argv = new ArrayList<>(part.before());
-        // The wrappers' shell drops bash's exported functions, whose names are not its own.
-        List<String> functions =
-                part.environment().entrySet().stream()
-                        .filter(variable -> variable.getKey().startsWith("BASH_FUNC_"))
-                        .map(variable -> variable.getKey() + "=" + variable.getValue())
-                        .toList();
-        if (!functions.isEmpty()) {
-            argv.add("/usr/bin/env");
-            argv.addAll(functions);
-        }
+        Wrappers wrappers = Wrappers.NONE;
         try {
-            argv.addAll(
-                    Program.resolve(
-                            user,
-                            part.argv(),
-                            part.directory(),
-                            part.environment().getOrDefault("PATH", "")));
+            Optional<ContainerOptions> options = container(part.argv());
+            if (options.isPresent()) {
+                var plan =
+                        new ContainerPlan(
+                                options.get().resolvedIn(part.directory().toString()),
+                                worker.directory(),
+                                part.environment(),
+                                part.directory());
+                wrappers = containers.prepare(key, plan, directory.path(), user);
+                argv.addAll(
+                        wrappers.enter()
+                                .apply(
+                                        withFunctions(
+                                                "env",
+                                                part,
+                                                part.argv().subList(2, part.argv().size()))));
+            } else {
+                argv.addAll(withFunctions("/usr/bin/env", part, resolve(worker, user, part)));
+            }
         } catch (Program.NotRunnable notRunnable) {
             throw new NotStarted(notRunnable.code(), notRunnable.message());
         }
@@ -194,6 +208,7 @@ public final class StepProcesses {
                                 part.lines()),
                         part.tasks(),
                         argv);
+        command = new ArrayList<>(wrappers.hold().apply(command));
         command.addAll(
                 0,
                 List.of(
@@ -210,7 +225,7 @@ public final class StepProcesses {
             // By this the lease guard knows its shim.
             outside.put("STOKER_NOTIFY", worker.directory().notifications().toString());
         }
-        command = enclosure.confine(worker.directory(), command);
+        command = wrappers.export().apply(enclosure.confine(worker.directory(), command));
         ProcessBuilder builder =
                 new ProcessBuilder(
                                 enclosure.command(directory.path(), worker.cell().joins(), command))
@@ -226,6 +241,55 @@ public final class StepProcesses {
         Process child = enclosure.start(builder);
         children.put(started, child);
         child.onExit().thenRun(() -> children.remove(started));
+    }
+
+    private static Optional<ContainerOptions> container(List<String> argv)
+            throws Program.NotRunnable {
+        return argv.size() > 2 && argv.getFirst().equals(ContainerOptions.PROGRAM)
+                ? Optional.of(BatchContainers.decode(argv.get(1)))
+                : Optional.empty();
+    }
+
+    /// {@return whether a part must wait, because its image is being looked for or pulled}
+    public boolean awaitsImage(WorkerKey key, List<String> argv) {
+        try {
+            return container(argv)
+                    .filter(options -> !containers.fetch(key, options).isDone())
+                    .isPresent();
+        } catch (Program.NotRunnable reportedAtTheStart) {
+            return false;
+        }
+    }
+
+    /// {@return a path that a worker names, as the agent finds it}
+    public Path outside(WorkerKey key, Path seen) {
+        return workers.apply(key)
+                .map(worker -> new ShortTmp(worker.directory()).outside(seen))
+                .orElse(seen);
+    }
+
+    private static List<String> resolve(LiveWorker worker, Optional<JobUser> user, Part part)
+            throws IOException, Program.NotRunnable {
+        ShortTmp tmp = new ShortTmp(worker.directory());
+        List<String> argv = new ArrayList<>(part.argv());
+        argv.set(0, tmp.outside(Path.of(argv.getFirst())).toString());
+        String searchPath =
+                Stream.of(part.environment().getOrDefault("PATH", "").split(":"))
+                        .map(folder -> tmp.outside(Path.of(folder)).toString())
+                        .collect(Collectors.joining(":"));
+        return Program.resolve(user, argv, part.directory(), searchPath);
+    }
+
+    /// The wrappers' shell drops bash's exported functions, whose names are not its own.
+    private static List<String> withFunctions(String env, Part part, List<String> argv) {
+        List<String> functions =
+                part.environment().entrySet().stream()
+                        .filter(variable -> variable.getKey().startsWith("BASH_FUNC_"))
+                        .map(variable -> variable.getKey() + "=" + variable.getValue())
+                        .toList();
+        return functions.isEmpty()
+                ? argv
+                : Stream.of(List.of(env), functions, argv).flatMap(List::stream).toList();
     }
 
     /// {@return how a part stands}

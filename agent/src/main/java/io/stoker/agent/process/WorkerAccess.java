@@ -6,6 +6,7 @@ import io.stoker.agent.files.WorkerOutputs;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Pty;
 import io.stoker.agent.os.Spawn;
+import io.stoker.agent.sandbox.BatchContainers;
 import io.stoker.agent.sandbox.ContainerLaunch;
 import io.stoker.agent.sandbox.Enclosure;
 import io.stoker.agent.sandbox.Handover;
@@ -45,6 +46,7 @@ public final class WorkerAccess {
     private final Function<WorkerKey, Optional<LiveWorker>> workers;
     private final Enclosure enclosure;
     private final Engine engine;
+    private final BatchContainers containers;
     private final Attachments attachments;
     private final WorkerOutputs outputs;
 
@@ -52,12 +54,14 @@ public final class WorkerAccess {
             Function<WorkerKey, Optional<LiveWorker>> workers,
             Enclosure enclosure,
             Engine engine,
+            BatchContainers containers,
             Attachments attachments,
             WorkerOutputs outputs) {
         this.outputs = outputs;
         this.workers = workers;
         this.enclosure = enclosure;
         this.engine = engine;
+        this.containers = containers;
         this.attachments = attachments;
     }
 
@@ -165,6 +169,7 @@ public final class WorkerAccess {
         List<String> inside =
                 new ArrayList<>(List.of("/bin/sh", "-c", ENTER, "exec", terminal.orElse("")));
         inside.addAll(argv);
+        inside = containers.besideScript(directory, inside);
         // The shim's environment is in the form that Handover unpacks, where the job has another
         // user.
         words.addAll(

@@ -13,6 +13,8 @@ import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Spawn;
 import io.stoker.agent.probe.ReplicaProbes;
 import io.stoker.agent.sandbox.ApiToken;
+import io.stoker.agent.sandbox.BatchContainers;
+import io.stoker.agent.sandbox.BatchContainers.Wrappers;
 import io.stoker.agent.sandbox.ChosenFolders;
 import io.stoker.agent.sandbox.ContainerFolders;
 import io.stoker.agent.sandbox.ContainerLaunch;
@@ -64,6 +66,7 @@ record WorkerLaunch(
         Cgroups cgroups,
         Enclosure enclosure,
         ContainerLaunch containers,
+        BatchContainers batchContainers,
         Leftovers leftovers,
         ReplicaProbes probes,
         Attachments attachments,
@@ -156,6 +159,9 @@ record WorkerLaunch(
                 }
             }
         }
+        Wrappers wrappers =
+                batchContainers.prepareScript(key, order, directory, user, variables, work);
+        program = wrappers.enter().apply(program);
         List<String> argv = program;
         if (!contained) {
             enclosure.requireVisible("checkpoint.path", checkpoints, user);
@@ -169,7 +175,7 @@ record WorkerLaunch(
         }
         if (order.spec().launch().launcher() == LaunchRules.Launcher.BATCH
                 && order.gang().placeOf(order.allocation().rank()) == 0) {
-            argv = BatchScript.asTask(argv);
+            argv = wrappers.hold().apply(BatchScript.asTask(argv));
         }
         SortedMap<Integer, SortedMap<String, String>> ranks = environment.ranks(order);
         if (!ranks.isEmpty()) {
@@ -217,7 +223,8 @@ record WorkerLaunch(
         try {
             child =
                     enclosure.start(
-                            enclosure.command(directory.path(), cell.joins(), argv),
+                            enclosure.command(
+                                    directory.path(), cell.joins(), wrappers.export().apply(argv)),
                             outside,
                             contained || user.isPresent() ? Path.of("/") : work,
                             attachments.input(key, order, directory),

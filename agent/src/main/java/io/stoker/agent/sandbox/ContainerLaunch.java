@@ -46,7 +46,7 @@ public record ContainerLaunch(
                     "cpu.cfs_quota_us",
                     "cpu");
 
-    private static final List<Path> NETWORK_FILES =
+    static final List<Path> NETWORK_FILES =
             List.of(
                     Path.of("/etc/hosts"),
                     Path.of("/etc/resolv.conf"),

@@ -86,6 +86,9 @@ final class StepHost {
                     "the step asks for %d GPUs on a worker that has %d"
                             .formatted(order.getGpus(), devices.size()));
         }
+        if (processes.awaitsImage(key, order.getArgvList())) {
+            return standing(StepStanding.State.WAITING);
+        }
         if (!order.getOverlap()) {
             devices.removeAll(processes.devicesInUse(key));
         }
@@ -120,7 +123,7 @@ final class StepHost {
         Path log = processes.log(key).orElseThrow();
         Path folder = processes.folder(key, step).orElseThrow();
         boolean relayed = order.getRelayed();
-        Path asked = Path.of(order.getDirectory());
+        Path asked = processes.outside(key, Path.of(order.getDirectory()));
         boolean there = processes.files(key).test(asked.resolve("."), Files::isDirectory);
         return new Part(
                 TASK,

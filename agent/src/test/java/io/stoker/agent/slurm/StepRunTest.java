@@ -3,6 +3,8 @@ package io.stoker.agent.slurm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.agent.cgroup.Cgroups;
+import io.stoker.agent.container.ImagePulls;
+import io.stoker.agent.container.Registries;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
 import io.stoker.agent.device.ContainerDevices;
@@ -57,7 +59,9 @@ class StepRunTest {
                                                 directory.resolve("none"),
                                                 "test")),
                                 Confinement.USUAL,
-                                ContainerDevices.NO_GPUS,
+                                new ProcessWorkers.ContainerSources(
+                                        new ImagePulls(Registries.NONE, directory, directory, ""),
+                                        ContainerDevices.NO_GPUS),
                                 nobody,
                                 timer)) {
             StepRun run =

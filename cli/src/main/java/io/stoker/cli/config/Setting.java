@@ -190,6 +190,11 @@ public enum Setting {
             "0s",
             Kind.SPAN,
             "delete an image that this node has pulled once no job has used it for this long; 0s keeps all"),
+    NODE_IMAGE_CACHE(
+            "nodeImageCache",
+            "100GiB",
+            Kind.SIZE,
+            "disk space for the unpacked images of batch jobs; the least recently used are deleted first"),
     PIN_CORES(
             "pinCores",
             "auto",

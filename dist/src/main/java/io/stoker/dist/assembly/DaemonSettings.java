@@ -80,7 +80,10 @@ public final class DaemonSettings {
                             settings.millis(Setting.IMAGE_PULL_TIMEOUT),
                             settings.text(Setting.PIN_CORES),
                             settings.text(Setting.NODE_ENV))
-                    .withImageKeep(settings.millis(Setting.NODE_IMAGE_KEEP));
+                    .withImageLimits(
+                            settings.millis(Setting.NODE_IMAGE_KEEP),
+                            Quantities.memoryMib(settings.text(Setting.NODE_IMAGE_CACHE))
+                                    .orElse(0));
         } catch (IllegalArgumentException wrong) {
             throw CliFailure.usage(String.valueOf(wrong.getMessage()));
         }

@@ -161,6 +161,7 @@ class OptionsTest {
     /// A value for each option that has a meaning here.
     private static String sample(String name) {
         return switch (name) {
+            case "container-mounts" -> "/a:/b";
             case "job-name", "partition", "account", "qos", "comment", "wckey", "reservation" ->
                     "x";
             case "mem", "mem-per-cpu", "mem-per-gpu", "tmp" -> "2G";

@@ -61,6 +61,7 @@ public final class AgentVerb extends NamedVerb {
                 Setting.IMAGE_REGISTRIES,
                 Setting.IMAGE_PULL_TIMEOUT,
                 Setting.NODE_IMAGE_KEEP,
+                Setting.NODE_IMAGE_CACHE,
                 Setting.PIN_CORES,
                 Setting.NODE_ENV,
                 Setting.NODE_PROCESSES,

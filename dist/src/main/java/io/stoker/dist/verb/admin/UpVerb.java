@@ -118,6 +118,7 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.IMAGE_REGISTRIES,
                 Setting.IMAGE_PULL_TIMEOUT,
                 Setting.NODE_IMAGE_KEEP,
+                Setting.NODE_IMAGE_CACHE,
                 Setting.PIN_CORES,
                 Setting.NODE_ENV,
                 Setting.NODE_PROCESSES,

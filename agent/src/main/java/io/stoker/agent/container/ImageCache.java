@@ -1,0 +1,78 @@
+package io.stoker.agent.container;
+
+import io.stoker.agent.os.Trees;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/// The unpacked images of batch jobs, in a folder for each account. `images.sh` keeps an account
+/// within the limit, with that account's rights; [#prune] keeps all of them together within it.
+/// Safe for any thread.
+public final class ImageCache {
+    private static final String FILES = "files";
+
+    private final Path top;
+    private final long limitMib;
+
+    public ImageCache(Path top, long limitMib) {
+        this.top = top;
+        this.limitMib = limitMib;
+    }
+
+    public long limitMib() {
+        return limitMib;
+    }
+
+    /// {@return an account's folder, which stays for as long as `containers` exists}
+    public synchronized Path open(int uid, Path containers) throws IOException {
+        Path account = Files.createDirectories(top.resolve(Integer.toString(uid)));
+        for (Path folder : List.of(top, account)) {
+            Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
+        }
+        for (Path link : list(account)) {
+            if (Files.isSymbolicLink(link)
+                    && (!Files.exists(link) || Files.readSymbolicLink(link).equals(containers))) {
+                Files.delete(link);
+            }
+        }
+        Files.createSymbolicLink(account.resolve(UUID.randomUUID().toString()), containers);
+        return Files.createDirectories(
+                account.resolve(FILES),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    /// Deletes the folders of accounts without containers, the least recently used first.
+    public void prune() throws IOException {
+        if (!Files.isDirectory(top)) {
+            return;
+        }
+        long excessBytes = Trees.bytes(top) - (limitMib << 20);
+        for (Path account : list(top)) {
+            Path removed = top.resolve("removed-" + UUID.randomUUID());
+            if (excessBytes > 0 && moveIfUnused(account, removed)) {
+                excessBytes -= Trees.bytes(removed);
+                Trees.deleteIfPossible(removed);
+            }
+        }
+    }
+
+    private synchronized boolean moveIfUnused(Path account, Path to) throws IOException {
+        if (list(account).stream().anyMatch(link -> !link.endsWith(FILES) && Files.exists(link))) {
+            return false;
+        }
+        Files.move(account, to);
+        return true;
+    }
+
+    private static List<Path> list(Path folder) throws IOException {
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries.sorted(Comparator.comparingLong(one -> one.toFile().lastModified()))
+                    .toList();
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.stoker.agent.sandbox;
+
+import io.stoker.agent.container.Container;
+import io.stoker.agent.device.DriverFiles;
+import io.stoker.agent.workdir.PythonPackage;
+import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.spec.sbatch.ContainerOptions;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/// What `rootless.sh` is told about one container. Only the job's user opens these paths.
+///
+/// @param options with absolute paths
+/// @param variables those of the step or script
+/// @param start where it would start without a container
+public record ContainerPlan(
+        ContainerOptions options,
+        WorkerDirectory worker,
+        Map<String, String> variables,
+        Path start) {
+
+    /// Variables that no image overrides.
+    private static final String OF_JOB =
+            "(SLURMD?|STOKER|PMIX?)_[^=]*|CUDA_VISIBLE_DEVICES|MASTER_(ADDR|PORT)|(LOCAL_)?(RANK|WORLD_SIZE)";
+
+    private static final List<String> JOB_FOLDERS =
+            List.of(
+                    "STOKER_CHECKPOINT_DIR",
+                    "STOKER_OUTPUT_DIR",
+                    "STOKER_INPUT_DIRS",
+                    "STOKER_RESUME_FROM");
+
+    /// {@return where a worker's containers keep what they write}
+    static Path containers(WorkerDirectory worker) {
+        return worker.path().resolve("containers");
+    }
+
+    /// @param folder of the step or worker
+    Map<String, String> settings(Path folder, Path tools, boolean hasDriver) {
+        Map<String, String> all = new TreeMap<>();
+        for (String name :
+                List.of(
+                        "image",
+                        "save",
+                        "workdir",
+                        "readonly",
+                        "remap-root",
+                        "entrypoint",
+                        "entrypoint-log")) {
+            all.put(name.replace('-', '_'), options.text(name));
+        }
+        String[] name = (options.text("name") + ":").split(":", -1);
+        Path state = containers(worker).resolve("step-" + folder.getFileName());
+        Path box =
+                name[0].isEmpty()
+                        ? state.resolve("box")
+                        : state.resolveSibling(
+                                UUID.nameUUIDFromBytes(name[0].getBytes(StandardCharsets.UTF_8))
+                                        .toString());
+        all.put("name", name[0]);
+        all.put("mode", name[1]);
+        all.put("state", state.toString());
+        all.put("box", box.toString());
+        all.put("start", start.toString());
+        all.put("home", home());
+        StringBuilder kept = new StringBuilder(OF_JOB);
+        for (String variable : options.text("env").split(",")) {
+            kept.append(variables.containsKey(variable) ? "|" + variable : "");
+        }
+        all.put("kept", kept.toString());
+        all.put(
+                "tools",
+                tools
+                        + ":"
+                        + tools.resolve("slurm")
+                        + (hasDriver ? ":" + DriverFiles.PROGRAMS : ""));
+        all.put("libraries", hasDriver ? DriverFiles.LIBRARIES.toString() : "");
+        Map<String, String> python = new TreeMap<>(variables);
+        python.remove("PYTHONPATH");
+        PythonPackage.addTo(python, tools);
+        all.put("python", python.getOrDefault("PYTHONPATH", ""));
+        return all;
+    }
+
+    private String home() {
+        return options.text("remap-root").equals("1")
+                ? "/root"
+                : variables.getOrDefault("HOME", "/root");
+    }
+
+    /// {@return a line for each mount, in order} The worker's own come last, so that nothing hides
+    /// them.
+    List<String> mounts(Path tools, List<Container.Mount> driver) {
+        List<String> all = new ArrayList<>();
+        List.of("/proc", "/sys", "/dev").forEach(path -> all.add(line(path, path, "")));
+        all.add(line(worker.temporary(), "/tmp", ""));
+        ContainerLaunch.NETWORK_FILES.forEach(file -> all.add(line(file, file, "ro+nofail")));
+        driver.forEach(one -> all.add(line(one.source(), one.target(), "nofail")));
+        if (options.text("mount-home").equals("1")) {
+            all.add(line(variables.getOrDefault("HOME", "/root"), home(), ""));
+        }
+        options.mounts()
+                .forEach(one ->
+                        all.add(line(one.source(), one.target(), String.join("+", one.flags()))));
+        all.add(line(tools, tools, ""));
+        all.add(line(worker.path(), worker.path(), ""));
+        all.add(line(worker.temporary(), new ShortTmp(worker).path(), ""));
+        Path checkpoints = Path.of(variables.getOrDefault("STOKER_CHECKPOINT_DIR", ""));
+        for (String name : JOB_FOLDERS) {
+            for (String path : variables.getOrDefault(name, "").split(":")) {
+                // A checkpoint that is a mount point could not be deleted.
+                boolean below = path.startsWith(checkpoints + "/");
+                if (path.startsWith("/") && !below) {
+                    all.add(line(path, path, "nofail"));
+                }
+            }
+        }
+        return all;
+    }
+
+    private static String line(Object source, Object target, String flags) {
+        return source + "\t" + target + "\t" + flags;
+    }
+}
