@@ -179,4 +179,18 @@ final class CronRuleTest {
         assertThat(Instant.ofEpochMilli(CronRule.utc("0 0 27 12 */7").nextAfter(first)))
                 .isEqualTo("2037-12-27T00:00:00Z");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "@midnight, @daily",
+        "@Annually, @yearly",
+        "*/60 * * * *, 0 * * * *",
+        "0 */24 * * *, 0 0 * * *",
+        "0 6 ? June-September Wednesday, 0 6 * Jun-Sep Wed",
+        "0 6 * may sat-sun, 0 6 * may sat-7",
+        "0  6 * * 1, 0  6 * * 1"
+    })
+    void otherSpellingsAreStoredAsEveryVersionReadsThem(String written, String stored) {
+        assertThat(CronRule.utc(written).expression()).isEqualTo(stored);
+    }
 }

@@ -34,7 +34,8 @@ public record CronRule(String expression, String zone) {
 
     /// @throws IllegalArgumentException that names the field, what was found and the way out
     public CronRule {
-        expression = JobSpec.requireText("schedule.cron", expression, 200).strip();
+        expression =
+                CronSpelling.stored(JobSpec.requireText("schedule.cron", expression, 200).strip());
         JobSpec.requireText("schedule.zone", zone, 64);
         Fields.of(expression).requirePossible();
         zone(zone);

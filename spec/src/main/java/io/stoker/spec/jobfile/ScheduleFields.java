@@ -9,13 +9,22 @@ import io.stoker.spec.document.Tree;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Reads `schedule`: a cron rule as text, or `{cron, zone, overlap, paused}`.
 final class ScheduleFields {
 
     private static final CronRule ANY = CronRule.utc("@daily");
 
+    private static final Pattern ZONED = Pattern.compile("(?:CRON_)?TZ=(\\S+)\\s(.*)");
+
     private ScheduleFields() {}
+
+    private static CronRule rule(String text) {
+        Matcher zoned = ZONED.matcher(text);
+        return zoned.matches() ? new CronRule(zoned.group(2), zoned.group(1)) : CronRule.utc(text);
+    }
 
     /// {@return the schedule of this job, empty for a job that runs once}
     static Optional<ScheduleSpec> read(Fields fields, JobSpec job) {
@@ -24,7 +33,7 @@ final class ScheduleFields {
             return Optional.empty();
         }
         if (tree.get() instanceof Tree.Scalar scalar) {
-            CronRule cron = fields.made("schedule", ANY, () -> CronRule.utc(scalar.text()));
+            CronRule cron = fields.made("schedule", ANY, () -> rule(scalar.text()));
             return spec(fields, "schedule", cron, Overlap.SKIP, false, job);
         }
         Optional<Fields> inner = fields.map("schedule");
@@ -38,12 +47,15 @@ final class ScheduleFields {
         }
         String zone = inner.text("zone").orElse(CronRule.DEFAULT_ZONE);
         inner.made("zone", ANY, () -> new CronRule("@daily", zone));
-        CronRule cron = inner.made("cron", ANY, () -> CronRule.utc(expression.orElse("@daily")));
+        CronRule cron = inner.made("cron", ANY, () -> rule(expression.orElse("@daily")));
+        if (inner.has("zone") && ZONED.matcher(expression.orElse("")).matches()) {
+            inner.wrong("zone", "the rule names a zone too; leave one of the two out");
+        }
         Overlap overlap = inner.choice("overlap", overlaps()).orElse(Overlap.SKIP);
         boolean paused = inner.truth("paused").orElse(false);
         inner.finish();
         try {
-            cron = new CronRule(cron.expression(), zone);
+            cron = inner.has("zone") ? new CronRule(cron.expression(), zone) : cron;
         } catch (IllegalArgumentException saidAboveAlready) {
             return Optional.empty();
         }
