@@ -41,7 +41,35 @@ public final class SlurmTrace {
     private static final Pattern SPAN =
             Pattern.compile("(?:(\\d{1,6})-)?(?:(\\d{1,3}):)?(\\d{1,3}):(\\d{2})(?:\\.\\d+)?");
 
+    private static final Pattern LONG_DELIMITER =
+            Pattern.compile(
+                    "(?i)(?:JobID(?:Raw)?|Submit|Elapsed|State)([^\\w\\s\"]{2,8}|[^\\w\\s\",;|%])[A-Z]");
+    private static final Pattern ROW =
+            Pattern.compile(
+                    "gres/gpu[=:]|\\b(?:billing|cpu)=\\d|\\d\\.(?:batch|extern)\\b|\\b(?:COMPLETED|CANCELLED|FAILED|TIMEOUT|RUNNING|PENDING)\\b");
+
     private SlurmTrace() {}
+
+    /// {@return what to do with a dump of `sacct` whose columns cannot be told; empty for other
+    /// files}
+    static Optional<String> remedy(List<String> head) {
+        String first =
+                head.stream()
+                        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                        .findFirst()
+                        .orElse("");
+        Matcher delimiter = LONG_DELIMITER.matcher(first);
+        if (delimiter.find()) {
+            return Optional.of(
+                    "it looks like sacct's output with --delimiter='%s': replace that with |, or %s"
+                            .formatted(delimiter.group(1), COMMAND));
+        }
+        return ROW.matcher(first).find()
+                ? Optional.of(
+                        "it looks like sacct's output with --noheader: add a first line with the names from its --format, with | between all fields, or "
+                                + COMMAND)
+                : Optional.empty();
+    }
 
     /// Reads a file.
     public static TraceRead<RecordedJob> read(Path file) {

@@ -108,7 +108,9 @@ public enum TraceFormat {
                                 file,
                                 String.join(", ", words()),
                                 line.length() > 100 ? line.substring(0, 100) + "..." : line,
-                                nearest(headers)));
+                                SlurmTrace.remedy(head)
+                                        .map(text -> "; " + text)
+                                        .orElseGet(() -> nearest(headers))));
     }
 
     /// A table with two columns of a job format is a faulty list of jobs instead.
@@ -153,12 +155,6 @@ public enum TraceFormat {
                 }
             }
         }
-        return hint.isEmpty()
-                        && headers.stream()
-                                .anyMatch(one ->
-                                        one.names().stream()
-                                                .anyMatch(name -> name.contains("gres/gpu=")))
-                ? "; " + SlurmTrace.COMMAND
-                : hint;
+        return hint;
     }
 }

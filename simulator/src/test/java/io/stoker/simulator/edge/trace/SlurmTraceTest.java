@@ -75,4 +75,17 @@ class SlurmTraceTest {
                 .hasMessageContaining(
                         "expected a column State, AllocTRES/ReqTRES in the header, found JobID,Submit,Elapsed");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "7|ana|2026-03-02T09:00:00|01:00:00|COMPLETED|cpu=8, --noheader",
+        "7^^ana^^2026-03-02T09:00:00^^COMPLETED, --noheader",
+        "JobID^^User^^Submit^^State, --delimiter='^^'",
+        "JobID::User::Submit::State, --delimiter='::'"
+    })
+    void aDumpWithoutReadableColumnsGetsTheRemedy(String line, String cause) throws IOException {
+        Path file = Files.writeString(folder.resolve("dump.txt"), line + "\n");
+        assertThatThrownBy(() -> TraceFormat.of(file))
+                .hasMessageContainingAll(cause, "--parsable2");
+    }
 }
