@@ -52,6 +52,7 @@ class ImportTest {
                         name: file
                         workers: 2
                         gpus: "H100:8"
+                        onePerNode: true
                         workdir: %1$s
                         env:
                           SLURM_GPUS_PER_NODE: "h100:8"
@@ -93,15 +94,17 @@ class ImportTest {
                 """
                 # approximated:
                 #   line 2   num_nodes        `workers`: in SKYPILOT_NODE_IPS all but the first are names of nodes
+                #   line 8   resources.ports  the program keeps its number, which `stoker port-forward JOB NUMBER` reaches; `ports` lets the node choose one
                 #   line 10  setup            `run`: it comes first at each start, not once a cluster
                 # left out:
-                #   line 8   resources.ports  workers share the network of their node
+                #   line 4   resources.infra  `nodeSelector` chooses nodes by their labels
                 name: finetune
                 workers: 2
                 gpus: "H100:8"
                 cpus: 32
                 memory: "256GiB"
                 retries: 0
+                onePerNode: true
                 env:
                   MODEL: "13b"
                 run: SCRIPT
@@ -190,10 +193,12 @@ class ImportTest {
                 """
                 # approximated:
                 #   line 12  spec.completions                        `workers`: they start together, or none does
+                # ignored:
+                #   line 5   without effect here                     spec.template.spec.restartPolicy, spec.template.spec.containers[0].name
                 # left out:
                 #   line 1   ConfigMap of v1                         this kind is not imported
                 #   line 23  spec.template.spec.tolerations          it is not imported
-                #   line 26  spec.template.spec.containers[0].image  workers run in the environment of their nodes
+                #   line 26  spec.template.spec.containers[0].image  workers run in the environment of their nodes, unless you add `image`
                 name: train
                 queue: research
                 labels:
@@ -238,6 +243,8 @@ class ImportTest {
                 """
                 # approximated:
                 #   line 8  spec.jobTemplate.spec.completions  `array`: one task for each
+                # ignored:
+                #   line 1  without effect here                spec.jobTemplate.spec.template.spec.containers[0].name
                 name: nightly
                 schedule:
                   cron: "0 3 * * *"
@@ -274,6 +281,8 @@ class ImportTest {
                               template: *pod
                         """),
                 """
+                # ignored:
+                #   line 1  without effect here  spec.runPolicy.cleanPodPolicy, spec.pytorchReplicaSpecs.Master.template.spec.containers[0].name, spec.pytorchReplicaSpecs.Worker.template.spec.containers[0].name
                 name: ddp
                 launcher: torchrun
                 ranksPerWorker: 8
@@ -319,9 +328,12 @@ class ImportTest {
                         whatever
                         """),
                 """
+                # approximated:
+                #   line 17  roles[0].port_map    the program keeps its number, which `stoker port-forward JOB NUMBER` reaches; `ports` lets the node choose one
+                # ignored:
+                #   line 2   without effect here  roles[0].name
                 # left out:
-                #   line 11  roles[0].image     workers run in the environment of their nodes
-                #   line 17  roles[0].port_map  workers share the network of their node
+                #   line 11  roles[0].image       workers run in the environment of their nodes, unless you add `image`
                 name: train
                 workers: 2
                 gpus: 4
@@ -428,7 +440,8 @@ class ImportTest {
                         """);
         Shell.Ran ray = run("ray", "{\"entrypoint\": \"./a\", \"entrypoint_num_gpus\": 0.5}");
 
-        assertThat(pod.err()).contains("left out spec.containers[0].resources.requests.ephemeral");
+        assertThat(pod.err())
+                .contains("approximated spec.containers[0].resources.requests.ephemeral");
         assertThat(ray.out()).contains("gpus: 0.5\n");
     }
 

@@ -76,6 +76,32 @@ final class JobDraft {
         return memoryMib == 0 ? this : putIn("gpus", "memory", Json.of(memoryMib + "MiB"));
     }
 
+    /// Sets a duration in a map, unless it is 0.
+    void putSeconds(String map, String key, long seconds) {
+        if (seconds > 0) {
+            putIn(map, key, Json.of(seconds + "s"));
+        }
+    }
+
+    /// Sets a key of `retries`, beside the number that it has.
+    void putInRetries(String key, Json value) {
+        if (keys.get("retries") instanceof Json.Num max) {
+            putIn("retries", "max", max);
+        }
+        putIn("retries", key, value);
+    }
+
+    /// Sets the exit codes after which the job restarts without using a retry, if there are any.
+    void putRequeueCodes(List<Json> codes) {
+        if (!codes.isEmpty()) {
+            putInRetries("exitCodes", new JobDraft().put("requeue", new Json.Arr(codes)).build());
+        }
+    }
+
+    boolean has(String key) {
+        return keys.containsKey(key);
+    }
+
     Json build() {
         return new Json.Obj(keys);
     }

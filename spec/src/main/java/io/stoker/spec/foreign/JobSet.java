@@ -26,6 +26,7 @@ final class JobSet {
         retries(spec.at("failurePolicy"), all, job);
         KubernetesJob.suspend(object, spec, job);
         order(spec, all);
+        spec.approximated("network", OperatorJobs.HOSTS);
         spec.at("network").meaninglessRest();
         spec.meaningless("ttlSecondsAfterFinished", "managedBy");
         spec.approximated("replicatedJobs", "one gang; " + OperatorJobs.HOSTS);
@@ -54,7 +55,7 @@ final class JobSet {
                 dependency.approximated("name", TOGETHER);
             }
             Keys template = replicated.at("template");
-            SchedulerLabels.put(template.at("metadata"), job);
+            SchedulerLabels.putInner(template.at("metadata"), job);
             Keys one = template.at("spec");
             long parallel = one.whole("parallelism", 1);
             long pods = one.whole("completions", parallel);

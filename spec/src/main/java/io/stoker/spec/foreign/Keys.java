@@ -22,7 +22,9 @@ final class Keys {
     private final Map<String, Tree.Entry> entries = new LinkedHashMap<>();
     private final Set<String> known = new LinkedHashSet<>();
     private final Map<String, Keys> maps = new LinkedHashMap<>();
-    private final List<Keys> listed = new ArrayList<>();
+    private final Map<String, List<Keys>> lists = new LinkedHashMap<>();
+    private final Set<String> withoutEffect = new LinkedHashSet<>();
+    private final Set<String> dropped = new LinkedHashSet<>();
     private final String path;
     private final Mark mark;
     private final List<Note> notes;
@@ -88,6 +90,13 @@ final class Keys {
                         text(key)
                                 .flatMap(Keys::asNumber)
                                 .orElseThrow(() -> wrong(key, "a number")));
+    }
+
+    /// {@return the numbers of a list, or one number as a list of one}
+    List<Json> numbers(String key) {
+        return texts(key).stream()
+                .map(text -> asNumber(text).orElseThrow(() -> wrong(key, "numbers")))
+                .toList();
     }
 
     static Optional<Json> asNumber(String text) {
@@ -178,27 +187,44 @@ final class Keys {
         for (Tree item : items.values()) {
             all.add(new Keys(item, "%s%s[%d].".formatted(path, key, all.size()), notes));
         }
-        listed.addAll(all);
-        return all;
+        return lists.computeIfAbsent(key, _ -> all);
     }
 
     boolean isEmpty() {
         return entries.isEmpty();
     }
 
-    /// Passes over keys that mean nothing one would miss.
+    /// Marks keys that have no effect here; one note lists them all.
     void meaningless(String... keys) {
-        known.addAll(List.of(keys));
+        withoutEffect.addAll(List.of(keys));
     }
 
-    /// Passes over all keys.
     void meaninglessRest() {
-        known.addAll(entries.keySet());
+        withoutEffect.addAll(entries.keySet());
     }
 
     /// Notes that a key, if it is there, has no place in the job file.
     void leftOut(String key, String instead) {
         note(Fate.REFUSED, key, instead);
+        dropped.add(key);
+    }
+
+    /// Notes that this whole map has no place in the job file.
+    void leftOut(String instead) {
+        notes.add(
+                new Note(
+                        Fate.REFUSED,
+                        "line " + mark.line(),
+                        path.substring(0, path.length() - 1),
+                        instead));
+        known.addAll(entries.keySet());
+    }
+
+    /// Notes what a person must change before the job works.
+    void toDo(String key, String what) {
+        notes.add(
+                Note.warning(
+                        "line " + tree(key).map(Tree::mark).orElse(mark).line(), path + key, what));
     }
 
     /// Notes that a key, if it is there, becomes something that differs.
@@ -216,12 +242,28 @@ final class Keys {
 
     /// Notes every key that nobody asked for, here and below. Call it on the document, last.
     void finish() {
+        List<String> ignored = new ArrayList<>();
+        finish(ignored);
+        if (!ignored.isEmpty()) {
+            notes.add(
+                    new Note(
+                            Fate.IGNORED,
+                            "line " + mark.line(),
+                            "without effect here",
+                            String.join(", ", ignored)));
+        }
+    }
+
+    private void finish(List<String> ignored) {
         for (String key : entries.keySet()) {
-            if (!known.contains(key)) {
+            if (!known.contains(key) && withoutEffect.contains(key)) {
+                ignored.add(path + key);
+            } else if (!known.contains(key)) {
                 note(Fate.REFUSED, key, "it is not imported");
+            } else if (!dropped.contains(key)) {
+                Optional.ofNullable(maps.get(key)).ifPresent(map -> map.finish(ignored));
+                lists.getOrDefault(key, List.of()).forEach(item -> item.finish(ignored));
             }
         }
-        maps.values().forEach(Keys::finish);
-        listed.forEach(Keys::finish);
     }
 }

@@ -26,8 +26,10 @@ final class KubernetesJob {
                     new Kind("RayJob", "ray.io/v1(alpha1)?", KubernetesJob::ray),
                     new Kind("Job", "batch.volcano.sh/v1alpha1", OperatorJobs::volcano));
 
+    private static final Kind DEPLOYMENT = new Kind("Deployment", "apps/v1", Deployment::read);
+
     private static final String READ =
-            "Job (also Volcano's), CronJob, Pod, JobSet, PyTorchJob, TrainJob and RayJob";
+            "Job (also Volcano's), CronJob, Pod, JobSet, PyTorchJob, TrainJob, RayJob and Deployment";
 
     /// @param versions a regular expression for `apiVersion`
     /// @param reader gets the whole object
@@ -42,16 +44,29 @@ final class KubernetesJob {
 
     private KubernetesJob() {}
 
-    /// {@return the one job among the documents}
+    private static List<Keys> objects(Tree document, List<Note> notes) {
+        Keys whole = Keys.of(document, notes);
+        return whole.text("kind").orElse("").endsWith("List") && whole.has("items")
+                ? whole.each("items")
+                : List.of(whole);
+    }
+
+    /// {@return the one job among the documents, or else the one `Deployment`}
     static Imported read(List<Tree> documents) {
+        boolean anyJob =
+                documents.stream()
+                        .flatMap(document -> objects(document, new ArrayList<>()).stream())
+                        .anyMatch(object -> KINDS.stream().anyMatch(one -> one.matches(object)));
+        return read(documents, anyJob ? KINDS : List.of(DEPLOYMENT));
+    }
+
+    private static Imported read(List<Tree> documents, List<Kind> kinds) {
         List<Note> notes = new ArrayList<>();
         List<Keys> jobs = new ArrayList<>();
         Set<String> others = new LinkedHashSet<>();
         for (Tree document : documents) {
-            Keys whole = Keys.of(document, notes);
-            boolean list = whole.text("kind").orElse("").endsWith("List") && whole.has("items");
-            for (Keys object : list ? whole.each("items") : List.of(whole)) {
-                if (KINDS.stream().anyMatch(kind -> kind.matches(object))) {
+            for (Keys object : objects(document, notes)) {
+                if (kinds.stream().anyMatch(kind -> kind.matches(object))) {
                     jobs.add(object);
                 } else {
                     String kind =
@@ -65,7 +80,9 @@ final class KubernetesJob {
                                     Fate.REFUSED,
                                     "line " + document.mark().line(),
                                     kind,
-                                    "this kind is not imported"));
+                                    DEPLOYMENT.matches(object)
+                                            ? "import it from a file of its own"
+                                            : "this kind is not imported"));
                 }
             }
         }
@@ -88,7 +105,7 @@ final class KubernetesJob {
                 new JobDraft()
                         .put("name", metadata.text("name").or(() -> metadata.text("generateName")));
         job.putPairs("labels", SchedulerLabels.put(metadata, job));
-        Kind kind = KINDS.stream().filter(one -> one.matches(object)).findFirst().orElseThrow();
+        Kind kind = kinds.stream().filter(one -> one.matches(object)).findFirst().orElseThrow();
         try {
             kind.reader().accept(object, job);
         } catch (ImportException wrong) {
@@ -172,6 +189,7 @@ final class KubernetesJob {
                         spec.whole(
                                 "backoffLimitPerIndex",
                                 spec.whole("backoffLimit", DEFAULT_BACKOFF_LIMIT))));
+        PodFailurePolicy.put(spec.at("podFailurePolicy"), job);
         job.putLimit(spec.whole("activeDeadlineSeconds", 0));
         suspend(object, spec, job);
         if (asked == 0) {
@@ -197,7 +215,7 @@ final class KubernetesJob {
         }
         spec.meaningless("successfulJobsHistoryLimit", "failedJobsHistoryLimit");
         Keys template = spec.at("jobTemplate");
-        SchedulerLabels.put(template.at("metadata"), job);
+        SchedulerLabels.putInner(template.at("metadata"), job);
         job(template, job);
     }
 }

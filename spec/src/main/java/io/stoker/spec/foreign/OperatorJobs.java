@@ -41,11 +41,16 @@ final class OperatorJobs {
             job.putIn("elastic", "min", Json.of(elastic.whole("minReplicas", pods)));
             job.putIn("elastic", "max", Json.of(elastic.whole("maxReplicas", pods)));
         }
-        elastic.meaningless("rdzvBackend", "rdzvId", "maxRestarts");
+        elastic.meaningless("rdzvBackend", "rdzvId");
+        elastic.approximated("maxRestarts", "`retries`: the larger of this and backoffLimit");
         ranks(elastic, "nProcPerNode", job);
         long ranks = ranks(spec, "nprocPerNode", job);
         Keys policy = spec.at("runPolicy");
-        job.put("retries", Json.of(policy.whole("backoffLimit", 0)));
+        job.put(
+                "retries",
+                Json.of(
+                        Math.max(
+                                policy.whole("backoffLimit", 0), elastic.whole("maxRestarts", 0))));
         job.putLimit(policy.whole("activeDeadlineSeconds", 0));
         KubernetesJob.suspend(object, policy, job);
         policy.meaningless("cleanPodPolicy", "ttlSecondsAfterFinished");
@@ -55,6 +60,7 @@ final class OperatorJobs {
         for (String name : names) {
             Keys group = replicas.at(name);
             if (!policy.has("backoffLimit")
+                    && !elastic.has("maxRestarts")
                     && !group.text("restartPolicy").orElse("Never").equals("Never")) {
                 group.leftOut("restartPolicy", "say how often in `retries`");
             }
@@ -108,7 +114,11 @@ final class OperatorJobs {
             spec.approximated("minAvailable", "all workers start together");
         }
         Keys plugins = spec.at("plugins");
-        plugins.meaningless("env", "pytorch");
+        for (String plugin : List.of("env", "pytorch")) {
+            if (!plugins.texts(plugin).isEmpty()) {
+                plugins.approximated(plugin, "its variables are set, but its options are not read");
+            }
+        }
         plugins.approximated("svc", HOSTS + ", and there are no lists of hosts");
         PodGroups groups = new PodGroups(job);
         for (Keys task : tasks) {

@@ -31,6 +31,8 @@ final class PodCommand {
     private final Map<String, Consumer<String>> labels = new LinkedHashMap<>();
     private final List<String> words = new ArrayList<>();
     private Optional<Pattern> firstHost = Optional.empty();
+    private Optional<FixedPort> port = Optional.empty();
+    private boolean listens;
     private long filledChars;
 
     /// Sets a variable to what a shell makes of an expression of ours.
@@ -57,9 +59,26 @@ final class PodCommand {
         return this;
     }
 
+    /// Makes a port of the file stand for the one that the node chooses.
+    PodCommand listen(FixedPort number) {
+        port = Optional.of(number);
+        return this;
+    }
+
+    /// {@return whether that port was found in the command or its variables}
+    boolean listens() {
+        return listens;
+    }
+
+    private String withPort(String before, String text) {
+        String changed = port.map(one -> one.replace(before, text, late("PORT"))).orElse(text);
+        listens |= !changed.equals(text);
+        return changed;
+    }
+
     /// Sets a variable of the file, whose value may refer to earlier ones.
     PodCommand set(String name, String value) {
-        String filled = filled(value);
+        String filled = withPort(name, filled(value));
         if (filled.contains(LATE)) {
             return export(name, shell(filled));
         }
@@ -101,7 +120,8 @@ final class PodCommand {
     }
 
     void run(List<String> command) {
-        command.forEach(word -> words.add(filled(word)));
+        command.forEach(
+                word -> words.add(withPort(words.isEmpty() ? "" : words.getLast(), filled(word))));
     }
 
     boolean runs() {

@@ -5,49 +5,50 @@ import io.stoker.spec.json.Json;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// What a Kubernetes pod runs and needs, as a worker. Its first container counts.
 ///
-/// @param needs `gpus`, `cpus` and `memory`
+/// @param needs its resources and `nodeSelector`
 /// @param directory where the command starts
 record PodTemplate(JobDraft needs, PodCommand command, Optional<String> directory) {
     private static final String MIG = "nvidia.com/mig-";
-    private static final String HOST = "workers run in the environment of their nodes";
+    static final String HOST =
+            "workers run in the environment of their nodes, unless you add `image`";
     private static final Pattern DECIMAL_SIZE = Pattern.compile("(.*[\\d.])([kMGTP]?)");
     private static final Pattern LABEL_FIELD =
             Pattern.compile("metadata\\.(?:labels|annotations)\\['(.+)']");
-    private static final List<String> GPU_LABELS =
-            List.of("nvidia.com/gpu.product", "cloud.google.com/gke-accelerator");
 
     /// Reads a map with `metadata` and `spec`. What holds for the whole gang goes to the job.
     ///
     /// @param command with the variables that the pod's operator adds
     static PodTemplate read(Keys template, PodCommand command, JobDraft job) {
         Keys pod = template.at("spec");
-        List<Keys> containers = pod.each("containers");
-        if (containers.isEmpty()) {
-            throw pod.wrong("containers", "a container");
-        }
-        for (Keys other : containers.subList(1, containers.size())) {
-            other.meaninglessRest();
-            other.leftOut(
-                    other.has("name") ? "name" : "image",
-                    "a worker has one program; start others in `run`");
-        }
+        Keys container = firstContainer(pod);
+        pod.each("containers").stream()
+                .skip(1)
+                .forEach(other -> other.leftOut("a worker has one program; start others in `run`"));
         Keys metadata = template.at("metadata");
-        SchedulerLabels.put(metadata, job);
-        rest(pod, containers.getFirst(), job);
-        List<String> types =
-                GPU_LABELS.stream()
-                        .flatMap(label -> pod.at("nodeSelector").text(label).stream())
-                        .limit(1)
-                        .toList();
-        JobDraft needs = needs(containers.getFirst().at("resources"), types);
-        SchedulerLabels.putGpuShare(metadata.at("annotations"), types, needs);
-        return container(containers.getFirst(), needs, command);
+        SchedulerLabels.putInner(metadata, job);
+        rest(pod, container, job);
+        var nodes = new PodNodes(pod);
+        JobDraft needs =
+                needs(container.at("resources"), nodes.gpuTypes())
+                        .put("nodeSelector", nodes.selector());
+        SchedulerLabels.putGpuShare(metadata.at("annotations"), nodes.gpuTypes(), needs);
+        if (!needs.has("gpus")) {
+            nodes.reportUnusedGpuTypes();
+        }
+        return container(container, needs, command);
+    }
+
+    static Keys firstContainer(Keys pod) {
+        return pod.each("containers").stream()
+                .findFirst()
+                .orElseThrow(() -> pod.wrong("containers", "a container"));
     }
 
     /// Reads a container that stands alone, as that of a `TrainJob` does.
@@ -61,6 +62,9 @@ record PodTemplate(JobDraft needs, PodCommand command, Optional<String> director
             PodTemplate pod = read(template, new PodCommand(), job);
             pod.needs.build().fields().forEach(job::put);
             job.putPairs("env", pod.command.variables());
+            for (String key : List.of("command", "args", "workingDir")) {
+                firstContainer(template.at("spec")).leftOut(key, "`run` starts the workers");
+            }
         }
     }
 
@@ -142,13 +146,40 @@ record PodTemplate(JobDraft needs, PodCommand command, Optional<String> director
                     needs.put("cpus", amounts.text(name));
                 } else if (name.equals("memory")) {
                     needs.put("memory", amounts.text(name).map(PodTemplate::size));
+                } else if (name.equals("ephemeral-storage")) {
+                    needs.put("scratch", amounts.text(name).map(PodTemplate::size));
+                    amounts.approximated(
+                            name,
+                            "`scratch`, which nodes offer with `--node-scratch`; `--without scratch` leaves it out");
+                } else if (name.contains("/")
+                        && amounts.text(name).orElse("").matches("\\d{1,9}")) {
+                    request(amounts, name, needs);
                 } else {
-                    amounts.leftOut(name, "it has no place here");
+                    amounts.leftOut(
+                            name, "`requests` takes a whole number of a resource that nodes offer");
                 }
             }
         }
+        Map<String, String> limits = resources.pairs("limits");
+        resources
+                .pairs("requests")
+                .forEach((name, amount) -> {
+                    if (!limits.getOrDefault(name, amount).equals(amount)) {
+                        resources.at("requests").approximated(name, "the limit is reserved");
+                    }
+                });
         resources.leftOut("claims", "ask for GPUs with `gpus`");
         return needs;
+    }
+
+    /// Asks for an extended resource, such as `vpc.amazonaws.com/efa`, by its short name.
+    static void request(Keys amounts, String name, JobDraft needs) {
+        String own = name.endsWith("/gpu") ? name : name.substring(name.lastIndexOf('/') + 1);
+        needs.putIn("requests", own, Json.of(amounts.whole(name, 0)));
+        amounts.approximated(
+                name,
+                "`requests`, which nodes offer with `--node-resources %s=N`; `--without requests` leaves it out"
+                        .formatted(own));
     }
 
     /// Kubernetes counts plain numbers in bytes, and `G` in powers of ten; `Gi` is as here.
@@ -179,7 +210,10 @@ record PodTemplate(JobDraft needs, PodCommand command, Optional<String> director
         pod.leftOut("volumes", "workers see the files of their nodes");
         pod.meaningless("restartPolicy", "schedulerName", "dnsPolicy", "enableServiceLinks");
         container.leftOut("volumeMounts", "workers see the files of their nodes");
-        container.meaningless("name", "imagePullPolicy", "ports", "tty", "stdin");
+        container.meaningless("name", "imagePullPolicy", "tty", "stdin");
+        if (!job.has("replicas")) {
+            container.approximated("ports", FixedPort.KEPT);
+        }
         container.meaningless("terminationMessagePath", "terminationMessagePolicy");
     }
 }

@@ -23,6 +23,8 @@ final class RayJob {
             %s
             """;
 
+    private static final String FIXED_SIZE = "the cluster keeps the size that `replicas` gives it";
+
     private RayJob() {}
 
     static Imported read(List<Tree> documents) {
@@ -41,7 +43,11 @@ final class RayJob {
         first.number("entrypoint_num_cpus")
                 .filter(cores -> !cores.text().equals("0"))
                 .ifPresent(cores -> job.put("cpus", cores));
-        environment(first.at("runtime_env"), job);
+        Keys runtime = first.at("runtime_env");
+        job.put(
+                "upload",
+                runtime.text("working_dir").filter(path -> !path.matches("(?s).*(://.*|\\.zip)")));
+        environment(runtime, job);
         job.putPairs("labels", first.pairs("metadata"));
         job.put("retries", Json.of(0)).put("run", first.required("entrypoint", "a command"));
         first.approximated("entrypoint", "`run`: a cluster of Ray of its own starts with it");
@@ -57,10 +63,14 @@ final class RayJob {
         long workers = 0;
         for (Keys group : groups) {
             workers += group.whole("replicas", 1) * group.whole("numOfHosts", 1);
-            group.meaningless("groupName", "minReplicas", "maxReplicas", "rayStartParams");
+            group.meaningless("groupName");
+            group.leftOut("minReplicas", FIXED_SIZE);
+            group.leftOut("maxReplicas", FIXED_SIZE);
+            startParameters(group);
             group.at("template").meaningless("metadata");
         }
-        head.meaningless("serviceType", "rayStartParams");
+        head.meaningless("serviceType");
+        startParameters(head);
         head.at("template").meaningless("metadata");
         Keys needs = groups.isEmpty() ? head : groups.getFirst();
         PodTemplate.putNeeds(needs.at("template"), job);
@@ -75,14 +85,24 @@ final class RayJob {
                                     "its workers need what those of the first group do"));
         }
         job.put("workers", Json.of(Math.max(1, workers)));
+        if (workers > 1) {
+            job.put("onePerNode", Json.of(true));
+        }
         environment(spec.text("runtimeEnvYAML"), spec, job);
         job.put("retries", Json.of(spec.whole("backoffLimit", 0)));
         job.putLimit(spec.whole("activeDeadlineSeconds", 0));
         spec.meaningless("shutdownAfterJobFinishes", "ttlSecondsAfterFinished", "submissionMode");
-        cluster.meaningless("rayVersion", "enableInTreeAutoscaling", "autoscalerOptions");
+        cluster.meaningless("rayVersion", "autoscalerOptions");
+        cluster.leftOut("enableInTreeAutoscaling", FIXED_SIZE);
         spec.leftOut("clusterSelector", "each job starts a cluster of its own");
         job.put("launcher", "batch");
         job.put("run", CLUSTER.formatted(spec.required("entrypoint", "a command")));
+    }
+
+    private static void startParameters(Keys group) {
+        if (!group.at("rayStartParams").isEmpty()) {
+            group.leftOut("rayStartParams", "add them to `ray start` in `run`");
+        }
     }
 
     private static void environment(Optional<String> yaml, Keys spec, JobDraft job) {
@@ -104,7 +124,11 @@ final class RayJob {
     private static void environment(Keys runtime, JobDraft job) {
         // Beside those of the containers.
         runtime.pairs("env_vars").forEach((name, value) -> job.putIn("env", name, Json.of(value)));
-        runtime.leftOut("working_dir", "say `workdir`, a directory that nodes see");
+        if (!job.has("upload")) {
+            runtime.leftOut(
+                    "working_dir",
+                    "send a folder with `upload`, or name one that nodes see in `workdir`");
+        }
         runtime.leftOut("pip", "nodes must have its packages");
         runtime.leftOut("conda", "nodes must have its packages");
     }

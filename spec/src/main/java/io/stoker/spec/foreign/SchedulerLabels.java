@@ -51,6 +51,20 @@ final class SchedulerLabels {
         return others;
     }
 
+    /// The same for a template, whose other labels join those of the job.
+    static void putInner(Keys metadata, JobDraft job) {
+        put(metadata, job)
+                .forEach((name, value) -> {
+                    Json outer = job.build().at("labels").fields().getOrDefault(name, Json.NULL);
+                    if (outer.absent()) {
+                        job.putIn("labels", name, Json.of(value));
+                    } else if (!outer.text().equals(value)) {
+                        metadata.at("labels")
+                                .leftOut(name, "the job has another value for this label");
+                    }
+                });
+    }
+
     /// A cluster names its priority classes itself, so only a name that is one of ours says enough.
     static void putPriority(Keys keys, String key, JobDraft job) {
         Optional<PriorityClass> known =

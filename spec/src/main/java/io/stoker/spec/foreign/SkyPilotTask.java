@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -92,28 +93,42 @@ final class SkyPilotTask {
         JobDraft job = new JobDraft().put("name", task.text("name"));
         job.putCount("workers", task.whole("num_nodes", 1), 1);
         resources(task.at("resources"), job);
+        if (task.has("service")) {
+            job.put("kind", "Service")
+                    .put("name", task.text("name").orElse("service").toLowerCase(Locale.ROOT));
+            SkyPilotService.put(task.at("service"), job);
+        } else {
+            retries(task.at("resources"), job);
+            if (job.has("workers")) {
+                job.put("onePerNode", Json.of(true));
+            }
+        }
         Map<String, String> variables = task.pairs("envs");
         if (task.text("workdir").isPresent()) {
-            job.put("workdir", workdir(task, variables));
-            task.approximated("workdir", "`workdir`: it is not copied, nodes must see it");
+            job.put("upload", workdir(task, variables));
         } else if (task.has("workdir")) {
             task.leftOut("workdir", "clone the repository, and name its directory");
         }
-        job.putPairs("env", variables);
+
         for (String name : task.at("envs").names()) {
             if (!variables.containsKey(name)) {
                 task.at("envs").leftOut(name, "it needs a value: `stoker submit -e NAME`");
             }
         }
-        task.leftOut("secrets", "pass them on from your shell: `stoker submit -e NAME`");
-        task.leftOut("file_mounts", "workers see the files of their nodes; copy others in `run`");
+        task.leftOut(
+                "secrets",
+                "store each with `stoker secret set NAME`, and add `secrets: {NAME: NAME}`");
+        task.leftOut(
+                "file_mounts", "workers see the files of their nodes; `upload` sends one folder");
         task.leftOut("volumes", "workers see the files of their nodes");
-        task.leftOut("service", "services are jobs with `kind: service`, without replicas");
+
         String setup = task.text("setup").orElse("");
         String run =
                 setup.isBlank() || task.has("run")
                         ? task.required("run", "the commands of a task")
                         : "";
+        run = SkyPilotService.withPorts(task, run, variables, job);
+        job.putPairs("env", variables);
         if (!setup.isBlank()) {
             task.approximated("setup", "`run`: it comes first at each start, not once a cluster");
             run = "(\n" + SETUP_VARIABLES + ended(setup) + ") || exit\n" + run;
@@ -173,17 +188,27 @@ final class SkyPilotTask {
                 .text("memory")
                 .ifPresent(size -> memory(size.replaceFirst("\\+$", ""), resources, job));
         job.putPairs("labels", resources.pairs("labels"));
-        long retries = 0;
-        if (resources.tree("job_recovery").orElse(null) instanceof Tree.Entries) {
-            retries = resources.at("job_recovery").whole("max_restarts_on_errors", 0);
-            resources.at("job_recovery").meaningless("strategy");
+        resources.meaningless("use_spot", "autostop");
+        for (String place : List.of("infra", "cloud", "region", "zone")) {
+            resources.leftOut(place, "`nodeSelector` chooses nodes by their labels");
         }
-        job.put("retries", Json.of(retries));
-        resources.meaningless("use_spot", "autostop", "infra", "cloud", "region", "zone");
         resources.leftOut("instance_type", "say `gpus`, `cpus` and `memory`");
-        resources.leftOut("image_id", "workers run in the environment of their nodes");
-        resources.leftOut("disk_size", "say `scratch: SIZE` where nodes offer it");
-        resources.leftOut("ports", "workers share the network of their node");
+        resources.leftOut("image_id", PodTemplate.HOST);
+        resources.leftOut(
+                "disk_size",
+                "it is the size of the system disk; `scratch` reserves and limits a job's own files");
+    }
+
+    private static void retries(Keys resources, JobDraft job) {
+        job.put("retries", Json.of(0));
+        if (resources.tree("job_recovery").orElse(null) instanceof Tree.Entries) {
+            Keys recovery = resources.at("job_recovery");
+            job.put("retries", Json.of(recovery.whole("max_restarts_on_errors", 0)));
+            job.putRequeueCodes(recovery.numbers("recover_on_exit_codes"));
+            recovery.meaningless("strategy");
+        } else {
+            resources.approximated("job_recovery", "a lost node always restarts the job");
+        }
     }
 
     /// {@return GPUs such as `H100:8`}

@@ -85,17 +85,22 @@ final class TorchXApp {
 
     /// {@return what a role's workers need}
     private static Map<String, Json> worker(Keys role) {
-        role.meaningless("name", "retry_policy", "metadata");
-        role.leftOut("image", "workers run in the environment of their nodes");
+        role.meaningless("name", "metadata");
+        if (!role.text("retry_policy").orElse("").contains("APPLICATION")) {
+            role.approximated(
+                    "retry_policy",
+                    "all workers restart; `retries.scope: worker` replaces only the failed one");
+        }
+        role.leftOut("image", PodTemplate.HOST);
         role.meaningless("base_image", "workspace", "overrides");
         if (!role.each("mounts").isEmpty()) {
             role.leftOut("mounts", "workers see the files of their nodes");
         }
         if (!role.pairs("port_map").isEmpty()) {
-            role.leftOut("port_map", "workers share the network of their node");
+            role.approximated("port_map", FixedPort.KEPT);
         }
         Keys resource = role.at("resource");
-        Map<String, Json> needs = new LinkedHashMap<>();
+        JobDraft needs = new JobDraft();
         long gpus = resource.whole("gpu", 0);
         long cores = resource.whole("cpu", 0);
         long megabytes = resource.whole("memMB", 0);
@@ -108,8 +113,14 @@ final class TorchXApp {
         if (megabytes > 0) {
             needs.put("memory", Json.of(megabytes + "MiB"));
         }
-        resource.meaningless("capabilities", "devices", "tags");
-        return needs;
+        resource.at("devices")
+                .names()
+                .forEach(name -> PodTemplate.request(resource.at("devices"), name, needs));
+        if (!resource.at("capabilities").isEmpty()) {
+            resource.leftOut("capabilities", "`nodeSelector` chooses nodes by their labels");
+        }
+        resource.meaningless("tags");
+        return needs.build().fields();
     }
 
     /// {@return the role's program with its variables, TorchX's macros replaced}

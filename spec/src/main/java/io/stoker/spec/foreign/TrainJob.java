@@ -68,7 +68,7 @@ final class TrainJob {
         if (nodes <= 1) {
             return;
         }
-        String remedy = " (MPI's launcher is not imported; start the ranks with torchrun)";
+        String remedy = " (MPI's launcher is not imported; write a job file with `launcher: mpi`)";
         if (!Collections.disjoint(runtime, ONE_LAUNCHER)) {
             throw reference.wrong("name", "a runtime that runs the command on every node" + remedy);
         }

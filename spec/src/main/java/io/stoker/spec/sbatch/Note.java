@@ -14,7 +14,7 @@ public record Note(Fate fate, String origin, String what, String becomes, boolea
         this(fate, origin, what, becomes, false);
     }
 
-    static Note warning(String origin, String what, String becomes) {
+    public static Note warning(String origin, String what, String becomes) {
         return new Note(Fate.APPROXIMATED, origin, what, becomes, true);
     }
 }

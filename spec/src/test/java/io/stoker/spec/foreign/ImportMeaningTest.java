@@ -162,7 +162,7 @@ class ImportMeaningTest {
     }
 
     private static JobSpec job(ForeignSystem system, String text) {
-        String yaml = YamlWriter.write(read(system, text).file());
+        String yaml = YamlWriter.write(read(system, text).without(List.of("upload")));
         JobFile.Result result = JobFile.parse(yaml, Format.YAML, new JobFile.Defaults(0, "ana"));
         assertThat(result).as(yaml).isInstanceOf(JobFile.Accepted.class);
         return ((JobFile.Accepted) result).spec();

@@ -16,6 +16,7 @@ import io.stoker.spec.foreign.ForeignSystem;
 import io.stoker.spec.foreign.ImportException;
 import io.stoker.spec.foreign.Imported;
 import io.stoker.spec.jobfile.JobFile;
+import io.stoker.spec.jobfile.ServiceFile;
 import io.stoker.spec.jobfile.WorkflowFile;
 import io.stoker.spec.json.TreeJson;
 import io.stoker.spec.json.YamlWriter;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker import`: prints a job file made of another system's.
@@ -41,7 +43,7 @@ public final class ImportVerb extends NamedVerb {
                 List.of(
                         "stoker import slurm train.sh > train.yaml",
                         "stoker import skypilot task.yaml",
-                        "stoker import k8s job.yaml   # Job, CronJob, Pod, JobSet, PyTorchJob, TrainJob, RayJob, Volcano",
+                        "stoker import k8s job.yaml   # Job, CronJob, Pod, JobSet, PyTorchJob, TrainJob, RayJob, Volcano, Deployment",
                         "torchx run --dryrun dist.ddp -j 2x8 --script train.py 2>&1 | stoker import torchx -",
                         "stoker import ray rayjob.yaml | stoker submit -"));
     }
@@ -52,6 +54,11 @@ public final class ImportVerb extends NamedVerb {
                 spec,
                 "SYSTEM FILE",
                 "slurm, skypilot, k8s, torchx or ray, and a file of it; - reads standard input.");
+        Options.text(
+                spec,
+                "KEYS",
+                "Leave these keys out: " + String.join(", ", Imported.OPTIONAL_KEYS) + ".",
+                "--without");
     }
 
     @Override
@@ -62,17 +69,28 @@ public final class ImportVerb extends NamedVerb {
                     "expected a system and a file, such as `stoker import slurm train.sh`, found "
                             + (words.isEmpty() ? "neither" : String.join(" ", words)));
         }
+        List<String> without =
+                arguments.text("--without").map(keys -> List.of(keys.split(","))).orElse(List.of());
+        if (!Imported.OPTIONAL_KEYS.containsAll(without)) {
+            throw CliFailure.usage(
+                    "--without: expected some of %s, found %s"
+                            .formatted(
+                                    String.join(",", Imported.OPTIONAL_KEYS),
+                                    String.join(",", without)));
+        }
         SubmittedFile file = SubmittedFile.read(words.get(1), session);
         Imported imported = read(words.getFirst(), file, session);
         ScriptNotes.lists(
                 imported.notes(),
                 List.of(Fate.APPROXIMATED, Fate.IGNORED, Fate.REFUSED),
                 session.out());
-        String yaml = YamlWriter.write(imported.file());
-        session.out().print(yaml);
+        session.out().print(YamlWriter.write(imported.without(without)));
         session.out().flush();
+        List<String> toDo = new ArrayList<>();
         for (Note note : imported.notes()) {
-            if (note.fate() != Fate.MAPPED) {
+            if (note.warns() && !words.getFirst().equals(SLURM)) {
+                toDo.add(note.what() + ": " + note.becomes());
+            } else if (note.fate() != Fate.MAPPED) {
                 String fate = note.fate() == Fate.REFUSED ? "left out" : note.fate().word();
                 session.say(
                         "%s: %s: %s %s: %s"
@@ -84,15 +102,15 @@ public final class ImportVerb extends NamedVerb {
                                         note.becomes()));
             }
         }
-        List<FileProblem> problems = FileProblem.brief(problems(yaml));
-        for (FileProblem problem : problems) {
-            session.say(
-                    session.errInk().yellow("to do: ")
-                            + problem.field()
-                            + ": "
-                            + problem.message());
-        }
-        return problems.isEmpty() ? ExitCode.OK : ExitCode.USAGE;
+        // The folder of `upload` gets its id at the submission.
+        String checked =
+                YamlWriter.write(
+                        imported.without(
+                                Stream.concat(without.stream(), Stream.of("upload")).toList()));
+        FileProblem.brief(problems(checked))
+                .forEach(problem -> toDo.add(problem.field() + ": " + problem.message()));
+        toDo.forEach(line -> session.say(session.errInk().yellow("to do: ") + line));
+        return toDo.isEmpty() ? ExitCode.OK : ExitCode.USAGE;
     }
 
     private static Imported read(String system, SubmittedFile file, Session session) {
@@ -128,6 +146,11 @@ public final class ImportVerb extends NamedVerb {
         try {
             Tree tree = Trees.read(yaml, Format.YAML);
             JobFile.Defaults defaults = new JobFile.Defaults(System.currentTimeMillis(), "unknown");
+            if (ServiceFile.isService(tree)) {
+                List<FileProblem> problems = new ArrayList<>();
+                ServiceFile.parse(tree, defaults, problems);
+                return problems;
+            }
             if (WorkflowFile.isWorkflow(tree)) {
                 return WorkflowFile.parse(tree, defaults) instanceof WorkflowFile.Refused refused
                         ? refused.problems()
