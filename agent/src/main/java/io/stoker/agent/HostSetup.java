@@ -1,6 +1,9 @@
 package io.stoker.agent;
 
 import io.stoker.agent.container.Registries;
+import io.stoker.agent.mpi.MpiServer;
+import io.stoker.spec.sbatch.Misuse;
+import io.stoker.spec.sbatch.MpiTypes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +57,27 @@ public record HostSetup(
                 new Registries(registries.allowed(), registries.timeoutMillis(), millis, cacheMib),
                 pinCores,
                 variables);
+    }
+
+    /// {@return the same with the settings of these names, which reach steps as variables}
+    public HostSetup withMpi(String mpiDefault, String pmixLibrary) {
+        if (!pmixLibrary.matches("(/\\P{Cntrl}{1,4095})?")) {
+            throw new IllegalArgumentException(
+                    "pmixLibrary: expected an absolute path such as /opt/pmix/lib/libpmix.so, found '%s'"
+                            .formatted(pmixLibrary));
+        }
+        Map<String, String> all = new HashMap<>(variables);
+        if (!pmixLibrary.isEmpty()) {
+            all.put(MpiServer.LIBRARY, pmixLibrary);
+        }
+        try {
+            if (!mpiDefault.isEmpty()) {
+                all.put(MpiTypes.DEFAULT_VARIABLE, MpiTypes.require("mpiDefault", mpiDefault));
+            }
+        } catch (Misuse unknown) {
+            throw new IllegalArgumentException(unknown.getMessage(), unknown);
+        }
+        return new HostSetup(registries, pinCores, all);
     }
 
     private static List<String> words(String text, String separator) {

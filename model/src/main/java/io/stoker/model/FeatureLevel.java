@@ -171,7 +171,7 @@ public final class FeatureLevel {
     }
 
     private static int of(JobSpec job) {
-        if (OnePerNode.of(job)) {
+        if (MpiJob.is(job) || OnePerNode.of(job)) {
             return TOOLS;
         }
         if (job.labels().containsKey(WorkerRetries.LABEL)) {

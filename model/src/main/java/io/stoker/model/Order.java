@@ -53,6 +53,12 @@ public sealed interface Order {
             return new StartWorker(
                     nodeId, jobId, attempt, epoch, allocation, spec, value, recovery);
         }
+
+        /// {@return the same order with another description of the job}
+        public StartWorker withSpec(JobSpec value) {
+            return new StartWorker(
+                    nodeId, jobId, attempt, epoch, allocation, value, gang, recovery);
+        }
     }
 
     /// Stop one worker: notice, TERM, grace, KILL. Its exit must still be reported.

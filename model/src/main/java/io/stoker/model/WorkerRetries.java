@@ -106,7 +106,7 @@ public record WorkerRetries(int group, long replaceMillis, long joinMillis) {
             return "a service";
         }
         if (job.launch().launcher() == LaunchRules.Launcher.BATCH) {
-            return "a batch script";
+            return MpiJob.is(job) ? "launcher mpi" : "a batch script";
         }
         if (job.realm() == Realm.REAL
                 && job.workload() instanceof Workload.Builtin builtin

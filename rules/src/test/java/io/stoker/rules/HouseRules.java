@@ -248,8 +248,9 @@ final class HouseRules {
                 .and()
                 .haveName("main")
                 .should()
-                .beDeclaredInClassesThat(notAProgram())
-                .as("only programs (dist, bench) have a main method")
+                .beDeclaredInClassesThat(
+                        notAProgram().and(not(named(Set.of(root + ".agent.mpi.MpiServer")))))
+                .as("only programs (dist, bench, the agent's MPI server) have a main method")
                 .allowEmptyShould(true);
     }
 

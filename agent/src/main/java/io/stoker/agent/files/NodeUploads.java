@@ -184,14 +184,6 @@ public final class NodeUploads {
                         .isEmpty()) {
             return order;
         }
-        return new Order.StartWorker(
-                order.nodeId(),
-                order.jobId(),
-                order.attempt(),
-                order.epoch(),
-                order.allocation(),
-                job.withWorkingDirectory(written),
-                order.gang(),
-                order.recovery());
+        return order.withSpec(job.withWorkingDirectory(written));
     }
 }

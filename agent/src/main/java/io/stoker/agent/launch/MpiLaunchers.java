@@ -1,5 +1,10 @@
 package io.stoker.agent.launch;
 
+import io.stoker.model.JobSpec;
+import io.stoker.model.LaunchRules;
+import io.stoker.model.MpiJob;
+import io.stoker.model.Order;
+import io.stoker.model.Workload;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -13,7 +18,49 @@ public final class MpiLaunchers {
     private static final Pattern LAUNCHER =
             Pattern.compile("(.*/)?(mpirun|mpiexec|[op]rterun)(\\.(openmpi|mpich|hydra))?");
 
+    /// A command that starts the ranks on all workers. `deepspeed` is also a module and a value.
+    private static final Pattern STARTS_RANKS =
+            Pattern.compile(
+                    "(?m)(^|[\\s;&|(/])(mpirun|mpiexec|srun|horovodrun)(\\.(openmpi|mpich|hydra))?\\s"
+                            + "|(^|[;&|(]|exec |-c |/bin/)\\h*+deepspeed\\s");
+
     private MpiLaunchers() {}
+
+    /// {@return the order of a job with `launcher: mpi` as that of the batch job which it stands
+    /// for; any other order unchanged}
+    ///
+    /// @param argv the job's program and its arguments
+    public static Order.StartWorker asBatch(Order.StartWorker order, List<String> argv) {
+        JobSpec job = order.spec();
+        if (!MpiJob.is(job)) {
+            return order;
+        }
+        if (job.launch().ranksPerWorker() == 0) {
+            job =
+                    job.withLaunch(
+                            new LaunchRules(
+                                    LaunchRules.Launcher.BATCH,
+                                    Math.max(1, order.allocation().gpuCount())));
+        }
+        String text =
+                job.workload() instanceof Workload.Script script
+                        ? script.text().replaceAll("(?m)(^|\\s)#.*", "")
+                        : String.join(" ", argv);
+        boolean startsRanks = STARTS_RANKS.matcher(text).find();
+        // With this option, DeepSpeed's launcher must run on every node.
+        if (!startsRanks || text.matches("(?s).*--no_ssh\\b.*") && !text.contains("srun")) {
+            String options = startsRanks ? OPTION : "--mpi=\"${SLURM_MPI_TYPE:-auto}\"";
+            job =
+                    job.withWorkload(
+                            new Workload.Script(
+                                    "#!/bin/sh\nexec srun %s --kill-on-bad-exit=%d -- \"$@\"\n"
+                                            .formatted(
+                                                    options,
+                                                    job.failures().killsOnBadExit() ? 1 : 0),
+                                    argv));
+        }
+        return order.withSpec(job);
+    }
 
     /// Adds what the launchers read in a batch script.
     static void put(Map<String, String> variables) {

@@ -6,7 +6,9 @@ import io.stoker.agent.container.Image;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.launch.BatchScript;
+import io.stoker.agent.launch.HostFile;
 import io.stoker.agent.launch.MasterPort;
+import io.stoker.agent.launch.MpiLaunchers;
 import io.stoker.agent.launch.OutputFile;
 import io.stoker.agent.launch.RankStarter;
 import io.stoker.agent.os.ProcessStat;
@@ -80,7 +82,10 @@ record WorkerLaunch(
     /// @throws MasterPort.Taken when its gang cannot meet where it was told to
     LiveWorker start(WorkerKey key, Order.StartWorker ordered, Optional<Restored> restored)
             throws IOException, Program.NotRunnable, MasterPort.Taken {
-        Order.StartWorker order = NodeUploads.settleWorkdir(MasterPort.settle(ordered));
+        Order.StartWorker order =
+                MpiLaunchers.asBatch(
+                        NodeUploads.settleWorkdir(MasterPort.settle(ordered)),
+                        WorkerEnvironment.argv(ordered.spec().workload()));
         if (order.gang() != ordered.gang()) {
             gangs.set(key, order.gang());
         }
@@ -132,6 +137,7 @@ record WorkerLaunch(
         ApiToken.settle(variables, directory.temporary());
         new Secrets(directories.secrets()).settle(variables, order.spec().user());
         outputs(order, directory, variables);
+        HostFile.write(order, directory.path(), variables);
         attachments.prepare(key, order, directory, variables);
         enclosure.renumber(order, variables);
         List<String> program =

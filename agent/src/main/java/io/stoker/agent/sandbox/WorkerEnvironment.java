@@ -263,6 +263,7 @@ public record WorkerEnvironment(
                 directory.work().resolve(order.spec().workingDirectory().orElse("")).toString();
         new SlurmVariables(order, place, hosts, cores, nowMillis)
                 .put(variables, starts, block, rack);
+        variables.put("STOKER_NODE_ADDRESS", address);
         variables.put("STOKER_ASKS", directory.asks().toString());
         if (OutputFile.isShared(order.spec().output())) {
             variables.put("STOKER_RELAY_STEPS", "1");

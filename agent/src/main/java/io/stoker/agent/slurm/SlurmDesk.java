@@ -10,6 +10,7 @@ import io.stoker.protocol.proto.SlurmAnswer;
 import io.stoker.protocol.proto.SlurmAsk;
 import io.stoker.protocol.proto.StepStanding;
 import io.stoker.protocol.proto.StepStart;
+import io.stoker.spec.sbatch.MpiTypes;
 import io.stoker.spec.sbatch.SrunOptions;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -198,6 +199,10 @@ public final class SlurmDesk implements AutoCloseable {
             ask.end(0, line.about(), "");
             return Optional.empty();
         }
+        if (line.text("mpi").orElse("").equals("list")) {
+            ask.end(0, MpiTypes.LIST, "");
+            return Optional.empty();
+        }
         if (script.rank() != 0) {
             throw new Misuse(
                     "steps are started from the node of the batch script, not from others");
@@ -210,6 +215,7 @@ public final class SlurmDesk implements AutoCloseable {
         if (input.isEmpty()) {
             return Optional.empty();
         }
+        StepStart common = MpiChoice.addTo(input.get(), ask, line, request, hosts);
         boolean resumed = ask.files().exists(ask.folder().resolve("step"));
         int number = number(ask);
         long graceMillis =
@@ -219,7 +225,7 @@ public final class SlurmDesk implements AutoCloseable {
         boolean relayed =
                 job.containsKey("STOKER_RELAY_STEPS")
                         || !ask.printsInto(workers.steps().log(script).orElseThrow());
-        StepPlan plan = StepPlan.of(ask, request, number, hosts, graceMillis, relayed, input.get());
+        StepPlan plan = StepPlan.of(ask, request, number, hosts, graceMillis, relayed, common);
         if (request.files().truncate() && !resumed) {
             plan.truncateFiles(Path.of("/proc", Long.toString(ask.pid()), "root"), ask.files());
         }

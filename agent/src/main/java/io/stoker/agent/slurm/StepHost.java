@@ -53,11 +53,13 @@ final class StepHost {
 
     private final StepProcesses processes;
     private final Path tools;
+    private final MpiServers mpi;
 
     /// @param tools programs that workers may call
     StepHost(StepProcesses processes, Path tools) {
         this.processes = processes;
         this.tools = tools;
+        this.mpi = new MpiServers(processes);
     }
 
     /// Starts a part, unless it runs or ran already.
@@ -66,6 +68,21 @@ final class StepHost {
     ///   log
     /// @return how the part stands now
     synchronized StepStanding start(
+            WorkerKey key, int step, StepStart order, Optional<Ask> caller) {
+        StepStanding tasks = startTasks(key, step, order, caller);
+        if (!order.hasMpi() || tasks.getState() != StepStanding.State.RUNNING) {
+            return tasks;
+        }
+        try {
+            mpi.start(key, step, order);
+            return look(key, step);
+        } catch (IOException | NotStarted | IllegalArgumentException failed) {
+            stop(key, step, true);
+            return ended(1, "the MPI server could not be started: " + failed.getMessage());
+        }
+    }
+
+    private StepStanding startTasks(
             WorkerKey key, int step, StepStart order, Optional<Ask> caller) {
         StepStanding now = look(key, step);
         if (now.getState() != StepStanding.State.UNKNOWN) {
@@ -126,7 +143,7 @@ final class StepHost {
         Path asked = processes.outside(key, Path.of(order.getDirectory()));
         boolean there = processes.files(key).test(asked.resolve("."), Files::isDirectory);
         return new Part(
-                TASK,
+                mpi.before(key, step, order, TASK),
                 new ArrayList<>(order.getArgvList()),
                 variables,
                 there ? asked : processes.workingDirectory(key).orElseThrow(),
@@ -145,6 +162,10 @@ final class StepHost {
 
     /// {@return how a part stands}
     StepStanding look(WorkerKey key, int step) {
+        return mpi.look(key, step, lookAtTasks(key, step));
+    }
+
+    private StepStanding lookAtTasks(WorkerKey key, int step) {
         return switch (processes.look(key, step)) {
             case StepProcesses.Standing.Unknown() -> standing(StepStanding.State.UNKNOWN);
             case StepProcesses.Standing.Running() -> standing(StepStanding.State.RUNNING);
@@ -192,6 +213,7 @@ final class StepHost {
 
     void stop(WorkerKey key, int step, boolean kill) {
         processes.stop(key, step, kill);
+        mpi.stop(key, step, kill);
     }
 
     private static StepStanding standing(StepStanding.State state) {

@@ -30,7 +30,7 @@ record StepPlan(
 
     /// @param number the step's number in the job
     /// @param relayed whether the command prints what its tasks on other nodes do
-    /// @param input what its tasks read, as the fields of a part
+    /// @param input the fields that all parts share: what its tasks read, and MPI
     static StepPlan of(
             Ask ask,
             SrunRequest request,

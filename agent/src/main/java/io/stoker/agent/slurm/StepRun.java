@@ -4,6 +4,7 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.Signals;
 import io.stoker.model.HostList;
 import io.stoker.protocol.proto.GangWord;
+import io.stoker.protocol.proto.MpiStanding;
 import io.stoker.protocol.proto.StepLook;
 import io.stoker.protocol.proto.StepPrinted;
 import io.stoker.protocol.proto.StepSignal;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -62,7 +64,7 @@ final class StepRun {
     private final boolean endsTogether;
     private final long graceMillis;
     private final long limitMillis;
-    private final Map<Integer, Part> parts = new TreeMap<>();
+    private final SortedMap<Integer, Part> parts = new TreeMap<>();
     private final StepHost host;
     private final Predicate<WorkerKey> here;
     private final Consumer<GangWord> gang;
@@ -71,6 +73,12 @@ final class StepRun {
     private long killAt = Long.MAX_VALUE;
     private int firstBad;
     private int forwarded;
+
+    /// Of the first part's MPI server, which the other parts need to start.
+    private String contact = "";
+
+    private boolean mpiFailed;
+    private boolean mpiWarned;
     private long runsSince = Long.MAX_VALUE;
 
     /// @param ask the `srun`
@@ -142,7 +150,7 @@ final class StepRun {
             return gone && now >= killAt;
         }
         int worst = parts.values().stream().mapToInt(part -> part.code).max().orElse(0);
-        ask.end(endsTogether && firstBad != 0 ? firstBad : worst, "", "");
+        ask.end((endsTogether || mpiFailed) && firstBad != 0 ? firstBad : worst, "", "");
         return true;
     }
 
@@ -164,6 +172,16 @@ final class StepRun {
     }
 
     private void press(long now, int rank, Part part) throws IOException {
+        StepStart order = part.order;
+        if (order.hasMpi() && !part.runs && rank != parts.firstKey()) {
+            if (contact.isEmpty()) {
+                return;
+            }
+            order =
+                    order.toBuilder()
+                            .setMpi(order.getMpi().toBuilder().setContact(contact))
+                            .build();
+        }
         WorkerKey worker = worker(rank);
         boolean kill = now >= killAt && now >= part.killAgainAt;
         if (kill) {
@@ -176,7 +194,7 @@ final class StepRun {
             StepStanding standing =
                     part.runs
                             ? host.look(worker, step)
-                            : host.start(worker, step, part.order, Optional.of(ask));
+                            : host.start(worker, step, order, Optional.of(ask));
             heard(now, rank, standing);
         } else if (now >= part.sayAt || kill) {
             part.sayAt = now + (part.runs ? part.lookMillis : ASK_AGAIN_MILLIS);
@@ -191,7 +209,7 @@ final class StepRun {
                                                     .setOutputFrom(part.outputFrom)
                                                     .setErrorsFrom(part.errorsFrom))
                                     .build()
-                            : word.setStart(part.order).build());
+                            : word.setStart(order).build());
         }
     }
 
@@ -218,13 +236,46 @@ final class StepRun {
                     end(now, part, 1, "its node lost the step");
                 }
             }
-            case ENDED -> {
-                part.runs = true;
-                if (whole) {
-                    end(now, part, standing.getCode(), standing.getMessage());
-                }
-            }
+            case ENDED -> part.runs = true;
         }
+        if (part.order.hasMpi()) {
+            heardOfMpi(now, part, standing);
+        }
+        if (whole && standing.getState() == StepStanding.State.ENDED) {
+            end(now, part, standing.getCode(), standing.getMessage());
+        }
+    }
+
+    private void heardOfMpi(long now, Part part, StepStanding standing) throws IOException {
+        MpiStanding mpi = standing.getMpi();
+        if (contact.isEmpty()) {
+            contact = mpi.getContact();
+            part.sayAt = Math.min(part.sayAt, now + ASK_AGAIN_MILLIS);
+        }
+        if (killAt != Long.MAX_VALUE || !part.runs) {
+            return;
+        }
+        if (mpi.getCode() != 0) {
+            failMpi(now, mpi.getCode(), mpi.getMessage());
+        } else if (!standing.hasMpi()
+                && standing.getMessage().isEmpty()
+                && standing.getState() != StepStanding.State.UNKNOWN) {
+            failMpi(
+                    now,
+                    1,
+                    part.host
+                            + ": its agent is too old for MPI steps; upgrade it, or use mpirun or --mpi=none");
+        } else if (!mpi.getMessage().isEmpty() && !mpiWarned) {
+            mpiWarned = true;
+            ask.show("", "srun: warning: %s%n".formatted(mpi.getMessage()));
+        }
+    }
+
+    private void failMpi(long now, int code, String cause) throws IOException {
+        ask.show("", "srun: error: %s%n".formatted(cause));
+        mpiFailed = true;
+        firstBad = code;
+        stop(now);
     }
 
     /// Prints what came of a part's output, and looks for more soon where there is some.
@@ -261,7 +312,7 @@ final class StepRun {
     private void end(long now, Part part, int code, String message) throws IOException {
         part.ended = true;
         part.code = code;
-        if (code == 0) {
+        if (code == 0 || mpiFailed) {
             return;
         }
         ask.show(
@@ -272,7 +323,9 @@ final class StepRun {
                                 message.isEmpty() ? "Exited with exit code " + code : message));
         if (killAt == Long.MAX_VALUE) {
             firstBad = code;
-            if (endsTogether) {
+            // The other parts would wait for one that never had a server.
+            mpiFailed = part.order.hasMpi() && (!message.isEmpty() || contact.isEmpty());
+            if (endsTogether || mpiFailed) {
                 stop(now);
             }
         }
@@ -304,6 +357,12 @@ final class StepRun {
         told = true;
         List<String> silent =
                 parts.values().stream()
+                        // The other parts of an MPI step are not asked before the first has a
+                        // server.
+                        .limit(
+                                parts.firstEntry().getValue().order.hasMpi() && contact.isEmpty()
+                                        ? 1
+                                        : parts.size())
                         .filter(part -> !part.runs && !part.ended)
                         .map(part -> part.host)
                         .toList();

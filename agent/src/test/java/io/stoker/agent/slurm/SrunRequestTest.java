@@ -139,7 +139,7 @@ class SrunRequestTest {
                 "--gres=nvme:2 x | --gres: expected gpu:N or none",
                 "--open-mode=keep x | --open-mode: expected append",
                 "--nta=2 x        | did you mean --ntasks or --ntasks-per-node",
-                "--mpi=pmix x     | --mpi=pmix: not supported; tasks get no PMI",
+                "--mpi=pmi3 x     | --mpi=pmi3: not supported; use pmix, pmi2",
                 "--jobid=8 x      | --jobid: expected this job's number 7, found '8'",
                 "--gpu-bind=odd x | --gpu-bind: expected none, closest",
                 "-t soon x        | --time: expected minutes",

@@ -43,7 +43,7 @@ public record JobSpecification(
         @Nullable String reservation,
         @Doc("the jobs whose outputs it can read") List<Long> inputs,
         @Nullable String output,
-        @Values({"torchrun", "ranks", "batch", "exec"}) String launcher,
+        @Values({"torchrun", "ranks", "batch", "exec", "mpi"}) String launcher,
         @Nullable String image,
         @Nullable Integer ranksPerWorker,
         @Nullable String progressPattern,

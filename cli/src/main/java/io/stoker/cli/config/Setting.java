@@ -205,6 +205,16 @@ public enum Setting {
             "",
             Kind.TEXT,
             "variables for every worker on this node, as NAME=VALUE separated by spaces, such as NCCL_IB_HCA=mlx5_0,mlx5_1"),
+    MPI_DEFAULT(
+            "mpiDefault",
+            "",
+            Kind.TEXT,
+            "what srun without --mpi offers its tasks: pmix, pmi2, auto for both, or none; by default auto for a program that is seen to use MPI"),
+    PMIX_LIBRARY(
+            "pmixLibrary",
+            "",
+            Kind.TEXT,
+            "the path of this node's libpmix.so; by default it is searched for"),
     NODE_PROCESSES(
             "nodeProcesses",
             "",

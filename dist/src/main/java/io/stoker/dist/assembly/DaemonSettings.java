@@ -80,6 +80,8 @@ public final class DaemonSettings {
                             settings.millis(Setting.IMAGE_PULL_TIMEOUT),
                             settings.text(Setting.PIN_CORES),
                             settings.text(Setting.NODE_ENV))
+                    .withMpi(
+                            settings.text(Setting.MPI_DEFAULT), settings.text(Setting.PMIX_LIBRARY))
                     .withImageLimits(
                             settings.millis(Setting.NODE_IMAGE_KEEP),
                             Quantities.memoryMib(settings.text(Setting.NODE_IMAGE_CACHE))

@@ -27,6 +27,7 @@ public enum Capability {
     PORTS("ports", FeatureLevel.SEVENTH, false),
     IDLE_TIMEOUT("idleTimeout", FeatureLevel.SEVENTH, false),
     WORKER_RETRIES("retries.scope: worker", FeatureLevel.REPLACEMENT, false),
+    MPI("launcher: mpi", FeatureLevel.TOOLS, false),
     SCRIPT_CONTAINERS("batch scripts in containers", FeatureLevel.TOOLS, false);
 
     /// The label of a node that lacks something: `pod`, or `agent-` and the agent's feature level.

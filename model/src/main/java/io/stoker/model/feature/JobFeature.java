@@ -10,6 +10,7 @@ import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.LostAfter;
+import io.stoker.model.MpiJob;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.OnePerNode;
 import io.stoker.model.Realm;
@@ -33,6 +34,7 @@ public enum JobFeature {
     IMAGE("image", field(job -> !job.launch().image().isEmpty()), Capability.UNTAINTED),
     GPU_SHARE("gpus", field(JobFeature::sharesGpus), Capability.GPU_SHARES),
     RANKS("ranksPerWorker", field(JobFeature::hasSeveralRanks), Capability.RANKS),
+    MPI("launcher", label(MpiJob.LABEL, MpiJob::is), Capability.MPI),
     ELASTIC("elastic", field(job -> job.elastic().active()), Capability.RESIZING),
     SECRETS("secrets", field(JobFeature::hasSecrets), Capability.SECRETS),
     INPUTS("dependencies", field(job -> !job.inputs().isEmpty()), Capability.RESULTS),

@@ -2,6 +2,7 @@ package io.stoker.spec.jobfile;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
+import io.stoker.model.MpiJob;
 import io.stoker.model.Realm;
 import io.stoker.model.Workload;
 import io.stoker.spec.document.Fields;
@@ -27,6 +28,7 @@ final class ExecLimits {
             case Workload.Script script -> {
                 // The agent writes a batch script to a file.
                 if (job.launch().launcher() != LaunchRules.Launcher.BATCH
+                        || MpiJob.is(job)
                         || !script.text().startsWith("#!")) {
                     check(fields, "run", script.text());
                 }

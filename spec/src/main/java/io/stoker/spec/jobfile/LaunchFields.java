@@ -3,6 +3,8 @@ package io.stoker.spec.jobfile;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.LaunchRules.Launcher;
+import io.stoker.model.MpiJob;
+import io.stoker.model.OnePerNode;
 import io.stoker.model.Workload;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.spec.document.Fields;
@@ -90,7 +92,23 @@ final class LaunchFields {
                         name,
                         LaunchRules.DEFAULT,
                         () -> new LaunchRules(chosen, (int) ranks.orElse(0)));
+        if (launcher.isPresent()
+                && fields.text("launcher").orElse("").equalsIgnoreCase(MpiJob.WORD)) {
+            return mpi(fields, job, rules);
+        }
         return fields.made("launcher", job, () -> job.withLaunch(rules));
+    }
+
+    private static JobSpec mpi(Fields fields, JobSpec job, LaunchRules rules) {
+        String conflict = fields.has("map") ? "map" : OnePerNode.conflict(job);
+        if (!conflict.isEmpty()) {
+            fields.wrong(
+                    "launcher",
+                    "mpi runs one program on a fixed set of identical workers, found %s; remove that, or choose another launcher"
+                            .formatted(conflict));
+            return job;
+        }
+        return fields.made("launcher", job, () -> MpiJob.mark(job.withLaunch(rules)));
     }
 
     /// {@return the number of ranks, 0 for one per GPU}
@@ -120,6 +138,7 @@ final class LaunchFields {
     private static Map<String, Launcher> launchers() {
         Map<String, Launcher> launchers = new LinkedHashMap<>();
         Arrays.stream(Launcher.values()).forEach(one -> launchers.put(one.word(), one));
+        launchers.put(MpiJob.WORD, Launcher.BATCH);
         return launchers;
     }
 }

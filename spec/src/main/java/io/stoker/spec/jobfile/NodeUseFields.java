@@ -1,6 +1,7 @@
 package io.stoker.spec.jobfile;
 
 import io.stoker.model.JobSpec;
+import io.stoker.model.MpiJob;
 import io.stoker.model.OnePerNode;
 import io.stoker.model.WholeNodes;
 import io.stoker.spec.document.Fields;
@@ -18,7 +19,9 @@ final class NodeUseFields {
 
     /// @param service whether the job is the template of a service's replicas
     static JobSpec read(Fields fields, JobSpec job, boolean service) {
-        boolean onePerNode = fields.truth(ONE).orElse(false);
+        boolean onePerNode =
+                fields.truth(ONE)
+                        .orElse(MpiJob.is(job) && !service && OnePerNode.conflict(job).isEmpty());
         Optional<WholeNodes> whole = whole(fields);
         if (!onePerNode && whole.isEmpty()) {
             return job;

@@ -14,7 +14,6 @@ final class SrunLines {
     private static final Pattern TEXT_ONLY = Pattern.compile("\\s*(#|(echo|printf)\\s[^|;&]*$)");
     private static final Pattern COMMENT = Pattern.compile("\\s#.*");
     private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"|'[^']*'|\\$\\([^()]*\\)");
-    private static final Pattern ELSEWHERE = Pattern.compile("--mpi[= ]pmi\\w*");
 
     private SrunLines() {}
 
@@ -52,13 +51,7 @@ final class SrunLines {
                 return note;
             }
         }
-        return ELSEWHERE
-                .matcher(line)
-                .results()
-                .findFirst()
-                .map(found ->
-                        Note.warning(
-                                origin, found.group(), "`srun` will refuse it, if it gets there"));
+        return Optional.empty();
     }
 
     private static Optional<Note> options(String text, String origin, List<Note> ignored) {

@@ -151,9 +151,10 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
 
     /// {@return why an option cannot be honoured, and what to do; empty when it can}
     static Optional<String> refusal(GivenOption given) {
-        if (given.option().name().equals("mpi") && !given.value().equals("none")) {
-            return Optional.of(
-                    "tasks get no PMI, so an MPI program would not find its peers; use `mpirun`, or leave it out for PyTorch and NCCL, which need none");
+        if (given.option().name().equals("mpi")
+                && !given.value().equals("list")
+                && !MpiTypes.isKnown(given.value())) {
+            return Optional.of("use " + MpiTypes.NAMES);
         }
         if (given.option().name().equals("distribution") && given.value().startsWith("arbitrary")) {
             return Optional.of("use block, cyclic or plane=SIZE, and name nodes with `--nodelist`");

@@ -2,9 +2,14 @@ package io.stoker.spec.jobfile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.LaunchRules.Launcher;
+import io.stoker.model.MpiJob;
+import io.stoker.model.OnePerNode;
+import io.stoker.model.feature.Capability;
 import io.stoker.spec.document.Format;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,11 +41,22 @@ class LaunchFieldsTest {
                 .isEqualTo(new LaunchRules(launcher, ranks));
     }
 
+    @Test
+    void mpiIsABatchJobOnDifferentNodesWithNewAgents() {
+        JobSpec job = ((JobFile.Accepted) parse("run: t\nworkers: 2\nlauncher: mpi")).spec();
+
+        assertThat(MpiJob.is(job)).isTrue();
+        assertThat(OnePerNode.of(job)).isTrue();
+        assertThat(Capability.in(Capability.neededBy(job))).contains(Capability.MPI);
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "run: t\\nlauncher: mpi | /launcher | expected one of torchrun, ranks, batch, exec",
+                "run: t\\nlauncher: pbs | /launcher | expected one of torchrun, ranks, batch, exec, mpi",
+                "run: t\\nworkers: 2\\nelastic: {min: 1, max: 4}\\nlauncher: mpi | /launcher | identical workers, found elastic",
+                "run: t\\nmap: {inputs: a, output: b}\\nlauncher: mpi | /launcher | found map",
                 "run: t\\nranksPerWorker: 0 | /ranksPerWorker | from 1 to 1024, or gpu",
                 "run: t\\nranksPerWorker: 2\\nranksPerNode: 2 | /ranksPerNode | the same as ranksPerWorker",
                 "run: t\\nlauncher: exec\\nranksPerWorker: 2 | /ranksPerWorker | none with launcher exec",

@@ -146,8 +146,8 @@ class SlurmMeaningTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "srun --mpi=pmix ./a.out",
-                "cd x && time srun -N \"$N\" -J \"a b\" --mpi pmi2 ./a.out | tee log",
+                "srun --mpi=cray_shasta ./a.out",
+                "cd x && time srun -N \"$N\" -J \"a b\" --mpi pmi3 ./a.out | tee log",
                 "srun -l \\\n  --container=a/b \\\n  bash -c \"\n python a.py\"",
                 "/usr/bin/srun $SRUN_ARGS --pty bash",
                 "RUN=\"srun --multi-prog tasks.conf\""
@@ -167,7 +167,8 @@ class SlurmMeaningTest {
             strings = {
                 "srun --mpi=none python a.py --pty",
                 "srun --mpi=$MPI --jobid $SLURM_JOB_ID a",
-                "# srun --mpi=pmix a",
+                "# srun --pty a",
+                "srun --mpi=pmix_v3 a; srun --mpi pmi2 a; srun --mpi=list",
                 "srun --version; srun --mpi=none|cat",
                 "srun a # or srun --pty bash",
                 "echo try srun --pty bash",

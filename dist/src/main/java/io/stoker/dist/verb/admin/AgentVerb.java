@@ -64,6 +64,8 @@ public final class AgentVerb extends NamedVerb {
                 Setting.NODE_IMAGE_CACHE,
                 Setting.PIN_CORES,
                 Setting.NODE_ENV,
+                Setting.MPI_DEFAULT,
+                Setting.PMIX_LIBRARY,
                 Setting.NODE_PROCESSES,
                 Setting.NODE_DISK_RATE,
                 Setting.NEW_PRIVILEGES,

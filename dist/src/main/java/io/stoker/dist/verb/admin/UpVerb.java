@@ -121,6 +121,8 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.NODE_IMAGE_CACHE,
                 Setting.PIN_CORES,
                 Setting.NODE_ENV,
+                Setting.MPI_DEFAULT,
+                Setting.PMIX_LIBRARY,
                 Setting.NODE_PROCESSES,
                 Setting.NODE_DISK_RATE,
                 Setting.NEW_PRIVILEGES,

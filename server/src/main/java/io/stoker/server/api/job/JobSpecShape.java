@@ -11,6 +11,7 @@ import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.LostAfter;
+import io.stoker.model.MpiJob;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.RetryRules;
 import io.stoker.model.Role;
@@ -75,7 +76,7 @@ public final class JobSpecShape {
                 spec.reservation().orElse(null),
                 spec.inputs(),
                 Json.orNull(spec.output().file()),
-                spec.launch().launcher().word(),
+                MpiJob.is(spec) ? MpiJob.WORD : spec.launch().launcher().word(),
                 Json.orNull(spec.launch().image()),
                 ranks > 0 ? ranks : null,
                 Json.orNull(spec.logs().progressPattern()),

@@ -1,0 +1,81 @@
+package io.stoker.agent.mpi;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
+import java.util.List;
+
+/// What a server and the [Coordinator] send each other.
+///
+/// @param members the ranks of a fence
+record Message(Kind kind, int rank, int number, BitSet members, byte[] data) {
+    /// As the rank of a fence: all of its members on the sender's node.
+    static final int WHOLE_NODE = -1;
+
+    /// Limit of what the ranks exchange in one fence.
+    static final int MAX_BYTES = 256 << 20;
+
+    enum Kind {
+        /// A server's first message. `number` is its node; the text says why it has no PMIx.
+        JOIN,
+        INITIALIZED,
+        FINALIZED,
+        /// `number` is the exit code.
+        EXITED,
+        /// `number` is the exit code, and the text the rank's own message.
+        ABORTED,
+        /// To the coordinator, a rank has entered it; from there, all have.
+        FENCE,
+        /// Node `number` asks for what a rank has published (direct modex).
+        FETCH,
+        /// The answer for node `number`, without data where there is none.
+        FETCHED,
+        /// The step is over, with exit code `number` and a cause or warning.
+        END
+    }
+
+    static Message of(Kind kind, int rank, int number, String text) {
+        return new Message(kind, rank, number, new BitSet(), text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static Message fence(int rank, BitSet members, byte[] data) {
+        return new Message(Kind.FENCE, rank, 0, members, data);
+    }
+
+    String text() {
+        return new String(data, StandardCharsets.UTF_8);
+    }
+
+    void write(DataOutputStream out) throws IOException {
+        out.writeUTF(kind.name());
+        out.writeInt(rank);
+        out.writeInt(number);
+        for (byte[] bytes : List.of(members.toByteArray(), data)) {
+            out.writeInt(bytes.length);
+            out.write(bytes);
+        }
+        out.flush();
+    }
+
+    static Message read(DataInputStream in) throws IOException {
+        return new Message(
+                Kind.valueOf(in.readUTF()),
+                in.readInt(),
+                in.readInt(),
+                BitSet.valueOf(bytes(in)),
+                bytes(in));
+    }
+
+    private static byte[] bytes(DataInputStream in) throws IOException {
+        int length = in.readInt();
+        if (length < 0 || length > MAX_BYTES) {
+            throw new IOException(
+                    "expected at most %d bytes in a fence, found %d".formatted(MAX_BYTES, length));
+        }
+        byte[] bytes = new byte[length];
+        in.readFully(bytes);
+        return bytes;
+    }
+}
