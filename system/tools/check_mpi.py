@@ -2,9 +2,15 @@
 
 import json
 import re
+import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager
+from ctypes.util import find_library
 from typing import Any
 
-from suite import MPICH, OPEN_MPI, PROGRAMS, Conda, check, sbatch
+import machines
+from cluster import TOP, output, until
+from suite import MPICH, NODES, OPEN_MPI, PROGRAMS, Conda, Job, check, on, sbatch, submit
 
 TWO_NODES = "--nodes=2 --ntasks-per-node=2 --gpus-per-task=2"
 PROGRAM = f"python {PROGRAMS}/allreduce.py"
@@ -42,3 +48,161 @@ def mpirun_openmpi() -> None:
 @check(MPICH)
 def mpirun_mpich() -> None:
     mpirun(MPICH)
+
+
+@check(OPEN_MPI, short=True)
+def mpi_pmix() -> None:
+    text = sbatch(TWO_NODES, f"srun --mpi=pmix {PROGRAM}", OPEN_MPI).ends()
+    assert layouts(text) == ["aabb"], text
+
+
+def steps(conda: Conda, kind: str) -> None:
+    """The last two steps run side by side, and name no type."""
+    script = f"""
+        export SLURM_MPI_TYPE={kind}
+        srun -n3 {PROGRAM}
+        OMPI_MCA_pmix_base_async_modex=1 OMPI_MCA_pmix_base_collect_data=0 srun -m cyclic {PROGRAM}
+        srun -r1 -N1 -n2 {PROGRAM}
+        srun true
+        unset SLURM_MPI_TYPE
+        srun -n2 {PROGRAM} &
+        srun -n2 bash -c '{PROGRAM}'
+        wait $!"""
+    text = sbatch(TWO_NODES, script, conda).ends()
+    assert layouts(text) == ["aab", "abab", "aa", "ab", "ab"] and "srun: warning" not in text, text
+
+
+@check(OPEN_MPI)
+def mpi_steps_openmpi() -> None:
+    steps(OPEN_MPI, "pmix_v3")
+
+
+@check(MPICH)
+def mpi_steps_mpich() -> None:
+    steps(MPICH, "pmi2")
+
+
+@check()
+def mpi_client_libraries() -> None:
+    for kind, package in (("pmix", "libpmix2"), ("pmi2", "libpmi2-0")):
+        if find_library(kind):
+            sbatch(TWO_NODES, f"srun --mpi={kind} python3 {PROGRAMS}/pmi_clients.py {kind}").ends()
+        else:
+            print(f"skipped: no lib{kind} (Debian package {package})")
+
+
+def nothing_left() -> None:
+    pattern = "[a]llreduce.py|[M]piServer|[p]rted|[h]ydra_pmi"
+    until("no process is left", lambda: not on("head", f"grep -lsE '{pattern}' /proc/[0-9]*/cmdline || :"))
+
+
+def faults(conda: Conda, kind: str) -> None:
+    """The script outlives its steps, so that the end of the job cleans up nothing."""
+    last = f"sh -c '[ $SLURM_PROCID != 3 ] || exec $0 $1; exec {PROGRAM}'"
+    cases = {
+        f"{PROGRAM} abort": (7, "rank 3 on n. aborted with code 7"),
+        f"{PROGRAM} kill": (137, "rank 3 on n. exited with code 137 .signal 9. before MPI_Finalize"),
+        f"{PROGRAM} exit": (1, "rank 3 on n. exited with code 0 before MPI_Finalize"),
+        f"{last} true": (1, "rank 3 on n. exited with code 0 while others wait for it in MPI_Init"),
+        f"{last} sleep 600": (1, "waited 10 s in MPI_Init for rank 3 on n.;"),
+    }
+    if kind == "pmix":
+        cases[f"{PROGRAM} late"] = (1, "waited 10 s in a fence for .*rank 3")
+    lines = [f"srun --mpi={kind} {words} 2>{i} || echo code $? >>{i}" for i, words in enumerate(cases)]
+    job = sbatch(TWO_NODES, "\n".join(["export SLURM_PMIX_TIMEOUT=10", *lines, "touch over; sleep 600"]), conda)
+    for i, (code, cause) in enumerate(cases.values()):
+        until(cause, (job.folder / (str(i + 1) if i + 1 < len(cases) else "over")).exists)
+        text = (job.folder / str(i)).read_text()
+        assert re.search(f"srun: error: {cause}", text) and text.endswith(f"code {code}\n"), text
+    nothing_left()
+    assert "sm_segment" not in on("head", "ls /dev/shm")
+    output("ada", "cancel", job.id)
+
+
+@check(OPEN_MPI)
+def mpi_faults_openmpi() -> None:
+    faults(OPEN_MPI, "pmix")
+
+
+@check(MPICH)
+def mpi_faults_mpich() -> None:
+    faults(MPICH, "pmi2")
+
+
+def waiting(launcher: str, conda: Conda, options: str = "") -> Job:
+    job = sbatch(f"{TWO_NODES} {options}", f"{launcher} {PROGRAM} wait", conda)
+    until("the ranks run", (job.folder / "waiting").exists)
+    return job
+
+
+@check(OPEN_MPI, MPICH)
+def mpi_hangs() -> None:
+    for launcher, conda in (("mpirun", OPEN_MPI), ("mpirun", MPICH), ("srun --mpi=pmix", OPEN_MPI)):
+        output("ada", "cancel", waiting(launcher, conda).id)
+        nothing_left()
+    waiting("mpirun", OPEN_MPI, "--time=1").ends("TIMED_OUT")
+    nothing_left()
+
+
+def restart_agents() -> None:
+    for node in NODES:
+        machines.stop(node)
+        machines.start(node)
+
+
+@check(OPEN_MPI)
+def mpi_restart_and_other_user() -> None:
+    """bob holds a silent connection to every port of the step's servers."""
+    job = waiting("srun --mpi=auto", OPEN_MPI)
+    callers = []
+    for node in NODES:
+        for port in re.findall(r':(\d+) .*"java".*uid:42001', on(node, "ss -ltnpe")):
+            bob = [*machines.entries[node], "setpriv", "--reuid=bob", "--regid=lab", "--clear-groups"]
+            callers.append(subprocess.Popen([*bob, "bash", "-c", f"exec sleep 600 </dev/tcp/127.0.0.1/{port}"]))
+    assert len(callers) == 5, callers
+    restart_agents()
+    (job.folder / "go").touch()
+    assert layouts(job.ends(seconds=60)) == ["aabb"], job.output()
+    for caller in callers:
+        caller.kill()
+
+
+@contextmanager
+def settings(*of_nodes: str) -> Iterator[None]:
+    files = [TOP / f"{node}.disk/etc/stoker/agent.yaml" for node in NODES]
+    before = files[0].read_text()
+    for file, more in zip(files, of_nodes, strict=True):
+        file.write_text(f"{before}\n{more}\n")
+    restart_agents()
+    try:
+        yield
+    finally:
+        for file in files:
+            file.write_text(before)
+        restart_agents()
+
+
+@check(OPEN_MPI)
+def mpi_settings() -> None:
+    own = f"pmixLibrary: {OPEN_MPI.path}/lib/libpmix.so.2"
+    with settings(*[f"{own}\nmpiDefault: pmix"] * 2):
+        steps(OPEN_MPI, "")
+        text = sbatch(TWO_NODES, f"srun printenv PMIX_VERSION; mpirun {PROGRAM}", OPEN_MPI).ends()
+        assert layouts(text) == ["aabb"] and re.search(r"^5\.", text, re.MULTILINE), text
+    with settings(own, "pmixLibrary: /none/libpmix.so"):
+        for option in ("--mpi=pmix", "", "-w n2 -n2"):
+            text = sbatch(TWO_NODES, f"srun {option} {PROGRAM}", OPEN_MPI).ends("FAILED")
+            assert "n2: found no libpmix" in text, text
+        nothing_left()
+
+
+@check(OPEN_MPI, MPICH)
+def mpi_job_file() -> None:
+    for conda, run in (
+        (OPEN_MPI, PROGRAM),
+        (MPICH, PROGRAM),
+        (OPEN_MPI, f"mpirun --hostfile $STOKER_HOSTFILE {PROGRAM}"),
+    ):
+        path = f"env: {{PATH: '{conda.path}/bin:/usr/bin:/bin'}}"
+        text = submit(f"launcher: mpi\nworkers: 2\ngpus: 2\n{path}\nrun: cat $STOKER_HOSTFILE; {run}").ends()
+        assert layouts(text) == ["aabb"] and "n1 slots=2" in text and "n2 slots=2" in text, text

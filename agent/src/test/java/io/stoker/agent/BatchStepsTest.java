@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.ManagedChannel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
+import io.stoker.model.MpiJob;
+import io.stoker.model.Workload;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.protocol.proto.FromAgent;
 import java.nio.file.Files;
@@ -125,6 +127,54 @@ class BatchStepsTest {
         assertThat(linesAtItsEnd()).startsWith("a", "b", "c");
         assertThat(controller.awaitExited(1, 1, 0).getCode()).isEqualTo(127);
         assertThat(controller.log(1, 1, 0)).contains("no program 'nothing-like-this'");
+    }
+
+    @Test
+    void launcherMpiStartsARankForEachGpuAndEndsThemWhenOneAborts() {
+        String rank =
+                """
+                ask() { echo "cmd=$*" >&$PMI_FD; read -r answer <&$PMI_FD; }
+                ask init pmi_version=1
+                ask put key=k$PMI_RANK value=from $PMI_RANK
+                ask barrier_in
+                ask get key=k$((1 - PMI_RANK))
+                echo "$PMI_RANK read ${answer##*=} on $(cat "$STOKER_HOSTFILE")" >&2
+                ask barrier_in
+                [ $PMI_RANK = 0 ] || ask abort exitcode=7
+                sleep 1000
+                """;
+        JobSpec spec =
+                AgentProcessTest.script("true")
+                        .withWorkload(new Workload.Exec(List.of("bash", "-c", rank)))
+                        .withLaunch(new LaunchRules(LaunchRules.Launcher.BATCH, 0));
+        controller.start(
+                FakeController.order(
+                                1,
+                                1,
+                                0,
+                                MpiJob.mark(spec),
+                                List.of("localhost"),
+                                0b11,
+                                FreePorts.next())
+                        .build());
+
+        assertThat(linesAtItsEnd())
+                .contains(
+                        "0 read from 1 on localhost slots=2",
+                        "1 read from 0 on localhost slots=2",
+                        "srun: error: rank 1 on localhost aborted with code 7");
+        assertThat(controller.awaitExited(1, 1, 0).getCode()).isEqualTo(7);
+    }
+
+    @Test
+    void neitherADaemonOfMpirunNorANestedStepInheritsARank() {
+        start(
+                """
+                SLURM_GPUS_PER_TASK=1 srun $OMPI_MCA_plm_slurm_args sh -c 'echo $RANK$WORLD_SIZE$LOCAL_RANK on $CUDA_VISIBLE_DEVICES'
+                srun srun -n2 sh -c 'echo $RANK of $WORLD_SIZE'
+                """);
+
+        assertThat(linesAtItsEnd()).containsExactlyInAnyOrder("on 0,1", "0 of 2", "1 of 2");
     }
 
     @Test

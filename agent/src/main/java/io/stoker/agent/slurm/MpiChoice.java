@@ -54,7 +54,13 @@ final class MpiChoice {
                     tasks.forEach(task -> mpi.setNodes(task, mpi.getHostsCount()));
                     mpi.addHosts(hosts.get(worker));
                 });
-        return part.toBuilder().setMpi(mpi).build();
+        StepStart.Builder all = part.toBuilder().setMpi(mpi);
+        if (mpi.getType().equals("auto")) {
+            // MPICH refuses to choose between two protocols. The script's own value follows, and
+            // wins.
+            all.addEnvironment("MPIR_CVAR_PMI_VERSION=1");
+        }
+        return all.build();
     }
 
     private static Optional<String> asked(

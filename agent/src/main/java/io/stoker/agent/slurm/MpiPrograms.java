@@ -36,6 +36,9 @@ record MpiPrograms(Path root, Path directory, String searchPath, UserFiles files
     private static final Pattern SHELL = Pattern.compile("#!.*sh\\b");
     private static final Pattern IMPORT =
             Pattern.compile("(?m)^(from mpi4py import MPI|import mpi4py\\.MPI)");
+    private static final Pattern TORCH_LAUNCHER =
+            Pattern.compile(
+                    "(.*/)?(torchrun|ft_launcher|accelerate|deepspeed|torch\\.distributed\\.\\w+)");
     private static final Pattern LIBRARY =
             Pattern.compile("lib(mpi(ch\\w*|fort|cxx|_\\w+)?|pmi[2x]?)\\.so.*");
 
@@ -57,6 +60,9 @@ record MpiPrograms(Path root, Path directory, String searchPath, UserFiles files
     }
 
     private Use ofCommand(List<String> argv) {
+        if (startsRanks(argv)) {
+            return Use.NONE;
+        }
         boolean python = argv.getFirst().matches("(.*/)?python[\\d.]*");
         String program =
                 python
@@ -70,6 +76,14 @@ record MpiPrograms(Path root, Path directory, String searchPath, UserFiles files
         return use == Use.NONE
                 ? ofShellText(String.join(" ", argv.subList(1, argv.size())), true)
                 : use;
+    }
+
+    /// The processes that a launcher starts would all connect as the same rank.
+    private static boolean startsRanks(List<String> words) {
+        return words.stream()
+                .anyMatch(word ->
+                        TORCH_LAUNCHER.matcher(word).matches()
+                                || MpiLaunchers.isLauncher(List.of(word)));
     }
 
     private String onPath(String name) {
@@ -87,7 +101,7 @@ record MpiPrograms(Path root, Path directory, String searchPath, UserFiles files
 
     private Use ofShellText(String text, boolean intoScripts) {
         List<String> words = WORD.matcher(text).results().map(MatchResult::group).toList();
-        if (words.stream().anyMatch(word -> MpiLaunchers.isLauncher(List.of(word)))) {
+        if (startsRanks(words)) {
             return Use.NONE;
         }
         boolean named =
@@ -123,7 +137,9 @@ record MpiPrograms(Path root, Path directory, String searchPath, UserFiles files
                 if (IMPORT.matcher(text).find()) {
                     return Use.CERTAIN;
                 }
-                return text.contains("mpi4py") ? Use.POSSIBLE : Use.NONE;
+                return text.contains("import mpi4py") || text.contains("from mpi4py")
+                        ? Use.POSSIBLE
+                        : Use.NONE;
             }
         } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException unreadable) {
             return Use.NONE;

@@ -250,6 +250,7 @@ final class StepRun {
         MpiStanding mpi = standing.getMpi();
         if (contact.isEmpty()) {
             contact = mpi.getContact();
+            begunAt = contact.isEmpty() ? begunAt : now;
             part.sayAt = Math.min(part.sayAt, now + ASK_AGAIN_MILLIS);
         }
         if (killAt != Long.MAX_VALUE || !part.runs) {
