@@ -39,7 +39,7 @@ final class GangSize {
         this.gpus = gpus("gpus");
         this.gpusPerTask = gpus("gpus-per-task");
         this.generic = generic();
-        this.gpusPerNode = gpus("gpus-per-node").or(() -> generic);
+        this.gpusPerNode = gpus("gpus-per-node").or(() -> generic).or(this::ofSockets);
     }
 
     static void put(Translation all) {
@@ -308,10 +308,7 @@ final class GangSize {
                 continue;
             }
             if (!words[0].equals("gpu")) {
-                all.problem(
-                        option.get(),
-                        "expected gpu:N, or mps:N for a part of one, found %s; no other resources are counted"
-                                .formatted(one));
+                request(option.get(), words[0], rest);
                 continue;
             }
             found = found.isPresent() ? Optional.empty() : AskedGpus.of(rest);
@@ -320,6 +317,25 @@ final class GangSize {
             }
         }
         return found;
+    }
+
+    /// A resource of the site's own, such as `efa:4`.
+    private void request(GivenOption option, String name, String count) {
+        if (name.matches("mps|shard") || !count.matches("\\d{1,9}")) {
+            all.wrong(
+                    option,
+                    "gpu:N, mps:N below 100 for a part of one GPU, or NAME:N for a resource of --node-resources");
+        } else {
+            all.put(option, JobTree.number(Long.parseLong(count)), "requests", name);
+        }
+    }
+
+    private Optional<AskedGpus> ofSockets() {
+        all.option("gpus-per-socket")
+                .filter(_ -> !all.has("sockets-per-node"))
+                .ifPresent(option ->
+                        all.problem(option, "needs --sockets-per-node; or use --gpus-per-node"));
+        return gpus("gpus-per-socket").map(each -> each.times(all.whole("sockets-per-node")));
     }
 
     /// A part of one GPU, in percent.

@@ -24,7 +24,7 @@ public final class SbatchOptions {
             G gpus=                GPUS             mapped       `gpus`, divided by the nodes
             - gpus-per-node=       GPUS_PER_NODE    mapped       `gpus`
             - gpus-per-task=       GPUS_PER_TASK    mapped       `gpus`, times the tasks of a node; `srun` gives each task its own
-            - gres=                GRES             mapped       `gpus`, for `gpu` and `mps`; other resources are refused
+            - gres=                GRES             mapped       `gpus`, for `gpu` and `mps`; `requests` for other resources
             - mem=                 MEM_PER_NODE     mapped       `memory`
             - mem-per-cpu=         MEM_PER_CPU      mapped       `memory`, times the cores of a node
             - mem-per-gpu=         MEM_PER_GPU      mapped       `memory`, times the GPUs of a node
@@ -109,9 +109,9 @@ public final class SbatchOptions {
             F nodefile=            -                refused      list the nodes in `--nodelist`
             x exclude=             -                mapped       `nodeSelector`
             i input=               INPUT            refused      let the script read it: `program < FILE`
-            L licenses=            -                refused      licences are not counted; a queue with a limit of running jobs can stand for one
-            - gpus-per-socket=     -                refused      use `--gpus-per-node`
-            - tres-per-task=       -                refused      say `--cpus-per-task` and `--gpus-per-task`
+            L licenses=            -                ignored      licences are not counted; a queue with a limit of running jobs can stand for one
+            - gpus-per-socket=     -                mapped       `gpus`, times `--sockets-per-node`
+            - tres-per-task=       -                mapped       as `--cpus-per-task` and `--gpus-per-task`
             - container=           CONTAINER        refused      name the image with `--container-image`
             - container-id=        CONTAINER_ID     refused      name the image with `--container-image`
             - container-image=     -                mapped       the script and its steps run in this image

@@ -45,6 +45,7 @@ record ScriptRules(Translation all, long now, ZoneId zone) {
         all.same("reservation", "reservation");
         nodes();
         all.option("mail-type").ifPresent(this::mail);
+        all.warn("licenses", "licences are not counted, so the job does not wait for one");
     }
 
     private void nodes() {
@@ -57,6 +58,12 @@ record ScriptRules(Translation all, long now, ZoneId zone) {
         for (GivenOption option : given) {
             String value = option.value().strip();
             if (option.option().name().equals("constraint")) {
+                if (value.matches("\\[[^\\[&*]+]")) {
+                    value = value.substring(1, value.length() - 1);
+                    all.warn(
+                            "constraint",
+                            "each node has one of the features, but not necessarily the same");
+                }
                 // Slurm reads a|b&c from the left, which a list of conditions would not.
                 boolean plain =
                         value.matches("[^|()]*|[^&,()]*")

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// The options that count, and the job file, notes and problems that come of them. What no special
 /// note was made of gets the one of the option's own row.
@@ -17,6 +19,8 @@ final class Translation {
     /// Options of which a later one takes the place of an earlier one.
     private static final List<List<String>> RIVALS =
             List.of(List.of("mem", "mem-per-cpu", "mem-per-gpu"), List.of("requeue", "no-requeue"));
+
+    private static final Pattern PER_TASK = Pattern.compile("(?:gres[/:])?(cpu|gpu)[:=](.+)");
 
     private final Map<String, GivenOption> given = new LinkedHashMap<>();
     private final Map<String, Note> notes = new HashMap<>();
@@ -35,6 +39,9 @@ final class Translation {
     void add(List<GivenOption> more) {
         for (GivenOption option : more) {
             String name = option.option().name();
+            if (name.equals("tres-per-task")) {
+                addPerTask(option);
+            }
             RIVALS.stream()
                     .filter(group -> group.contains(name))
                     .forEach(given.keySet()::removeAll);
@@ -52,6 +59,25 @@ final class Translation {
         Map<String, String> values = new HashMap<>();
         given.forEach((name, option) -> values.put(name, option.value()));
         return values;
+    }
+
+    private void addPerTask(GivenOption option) {
+        for (String part : option.value().split(",")) {
+            Matcher resource = PER_TASK.matcher(part);
+            if (!resource.matches()) {
+                wrong(option, "cores and GPUs, such as cpu=4,gres/gpu=1");
+                return;
+            }
+            add(
+                    SbatchOptions.all().stream()
+                            .filter(one -> one.name().equals(resource.group(1) + "s-per-task"))
+                            .map(one ->
+                                    new GivenOption(
+                                            one,
+                                            resource.group(2).replace('=', ':'),
+                                            option.origin()))
+                            .toList());
+        }
     }
 
     boolean has(String name) {

@@ -64,10 +64,10 @@ class OptionsTest {
         assertThat(new Scripts().file(Scripts.with("--gres=mps:25")))
                 .containsEntry("gpus.count", "0.25")
                 .containsEntry("gpus.isolation", "memory");
-        assertThat(new Scripts().problems(Scripts.with("--gres=nvme:1")))
+        assertThat(new Scripts().problems(Scripts.with("--gres=shard:1")))
                 .singleElement()
                 .asString()
-                .contains("line 2: --gres: expected gpu:N", "found nvme:1");
+                .contains("line 2: --gres: expected gpu:N", "found shard:1");
     }
 
     @ParameterizedTest(name = "{0} is {1}")
@@ -165,7 +165,7 @@ class OptionsTest {
             case "job-name", "partition", "account", "qos", "comment", "wckey", "reservation" ->
                     "x";
             case "mem", "mem-per-cpu", "mem-per-gpu", "tmp" -> "2G";
-            case "gres" -> "gpu:2";
+            case "gres", "tres-per-task" -> "gpu:2";
             case "begin", "deadline" -> "now+1hour";
             case "array" -> "0-9%2";
             case "dependency" -> "afterok:3";
@@ -198,6 +198,7 @@ class OptionsTest {
                 switch (option.name()) {
                     case "mem-per-gpu", "cpus-per-gpu", "ntasks-per-gpu", "exclusive" ->
                             "--gpus-per-node=2 ";
+                    case "gpus-per-socket" -> "--sockets-per-node=2 ";
                     case "mail-user" -> "--mail-type=END ";
                     case "open-mode" -> "--output=a ";
                     default -> "";
@@ -242,7 +243,7 @@ class OptionsTest {
             value = {
                 "--gres=gpu:a100:2,gpu:v100:1 | GPUs of one type",
                 "--gres=gpu:a100:2 --gpus-per-node=v100:2 | found V100 and A100",
-                "--gpus-per-node=2 --gres=nvme:1 | found nvme:1",
+                "--gpus-per-node=2 --gres=nvme:1T | NAME:N",
                 "-N 4-2 | from the smaller number",
                 "--exclusive=no -G1 | user, mcs or topo",
                 "--open-mode=keep | append or truncate",

@@ -135,6 +135,10 @@ class SlurmMeaningTest {
         "--exclusive=user, wholeNodes,",
         "-N2, onePerNode, true",
         "-N1, onePerNode,",
+        "'--gres=gpu:8,efa:4', requests.efa, 4",
+        "'-n2 --tres-per-task=cpu=3,gres/gpu:h100=2', gpus, H100:4",
+        "--sockets-per-node=2 --gpus-per-socket=2, gpus, 4",
+        "-L scratch -C [a|b], nodeSelector, a|b",
         "--ntasks-per-node=4 --gpus-per-node=4 --mem-per-cpu=4G, memory, 16GiB",
         "-N2 -n8 --gpus-per-task=1 --mem-per-cpu=1G, memory, 4GiB",
         "-n2 -G2 --cpus-per-gpu=3 --mem-per-cpu=1G, memory, 6GiB"
