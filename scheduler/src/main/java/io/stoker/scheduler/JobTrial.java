@@ -284,6 +284,9 @@ final class JobTrial {
         passOver(demand);
         if (guard.head().isEmpty()) {
             protection.refused(job);
+            if (startsDespitePromises(demand, job)) {
+                return;
+            }
         }
         if (cycle.mayGrow(demand.key().realm())) {
             leftOut.add(job);
@@ -297,6 +300,28 @@ final class JobTrial {
                 && job.shape().placed().tooLongMillis() != Long.MAX_VALUE) {
             cycle.move(job.shape(), JobCursor::skipTooLong);
         }
+    }
+
+    /// A protected job stops the jobs behind it, so it must not wait for the starts that they were
+    /// promised.
+    private boolean startsDespitePromises(Demand demand, QueuedJob job) {
+        if (protection.head().orElse(null) != job || guard.promisedJobs().isEmpty()) {
+            return false;
+        }
+        Shape.Key gang = job.shape().key().at(job.job(), now);
+        List<Allocation> workers =
+                view.search(
+                                Run.start(job.job(), now),
+                                () -> sizes.place(job, gang, demand.target(free)))
+                        .workers();
+        if (workers.isEmpty()) {
+            return false;
+        }
+        guard.breakPromises();
+        cycle.start(job.job(), workers);
+        guard.placed(job, workers);
+        cycle.pass(job.shape());
+        return true;
     }
 
     private void refuse(

@@ -179,6 +179,11 @@ public enum PlantedBug {
             "a queue accepts a user who is not its member",
             "admission-ignored",
             gives("control.decide.QueueChecks", "notMember", "hasMember", 1)),
+    WORKERS_SHARE_A_NODE(
+            "a gang with onePerNode is placed like any other",
+            "workers-share-a-node",
+            gives("scheduler.placement.Placer", "fill", "onePerNode", 0),
+            gives("scheduler.placement.PlaceShape", "mismatch", "sharesNode", 0)),
     PROTECTION_TOO_WIDE(
             "a job keeps all nodes, even if it could not start on the empty cluster",
             "waits-beside-idle-gpus",

@@ -140,6 +140,13 @@ final class ConservativeBackfill implements TimeGuard {
     }
 
     @Override
+    public void breakPromises() {
+        Timetable table = plan().table();
+        promises.all(room.realm()).forEach(table::remove);
+        promises.breakAll(room.realm());
+    }
+
+    @Override
     public Optional<Reasons.Blocked> before() {
         return promises.blocked(room.realm());
     }

@@ -91,6 +91,9 @@ public sealed interface TimeGuard permits NoGuard, EasyBackfill, ConservativeBac
         return List.of();
     }
 
+    /// Voids all promised starts.
+    default void breakPromises() {}
+
     /// {@return who had to wait for whom when a pass last ended; while [#quiet] it still holds}
     Optional<Reasons.Blocked> before();
 

@@ -25,12 +25,14 @@ public final class PlaceShape {
                 return Optional.of("rank %d is not what was asked for".formatted(rank));
             }
         }
-        if (OnePerNode.of(job)
-                && workers.stream().mapToInt(Allocation::nodeId).distinct().count()
-                        < workers.size()) {
+        if (OnePerNode.of(job) && sharesNode(workers)) {
             return Optional.of("two of its workers share a node");
         }
         return Optional.empty();
+    }
+
+    private static boolean sharesNode(List<Allocation> workers) {
+        return workers.stream().mapToInt(Allocation::nodeId).distinct().count() < workers.size();
     }
 
     public static boolean answers(WorkerRequest wanted, Allocation given) {
