@@ -34,6 +34,11 @@ public final class Main {
         for (String name : PROPERTIES) {
             properties.put(name, System.getProperty(name, ""));
         }
+        for (String name : System.getProperties().stringPropertyNames()) {
+            if (name.startsWith("stoker.slurm.")) {
+                properties.put(name, System.getProperty(name, ""));
+            }
+        }
         Map<String, String> environment = OwnEnvironment.get();
         Terminal terminal = Terminal.detect(properties, environment);
         Session session =

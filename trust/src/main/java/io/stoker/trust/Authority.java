@@ -38,7 +38,7 @@ import java.util.function.UnaryOperator;
 public final class Authority {
 
     static final String CERTIFICATE = "ca.pem";
-    static final String REVOKED = "revoked";
+    public static final String REVOKED = "revoked";
     private static final String KEY = "ca-key.pem";
     private static final String MEMBERS = "members";
     private static final String LOCK = "revoked.lock";

@@ -1,7 +1,7 @@
 package io.stoker.agent.slurm;
 
 import io.stoker.agent.account.UserFiles;
-import io.stoker.agent.slurm.CommandLine.Misuse;
+import io.stoker.spec.sbatch.Misuse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

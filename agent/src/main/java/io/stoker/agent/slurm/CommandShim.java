@@ -1,10 +1,12 @@
 package io.stoker.agent.slurm;
 
 import io.stoker.agent.workdir.Notifier;
+import io.stoker.spec.slurm.SlurmOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The program behind `srun`, `squeue` and their like in a batch job.
 ///
@@ -21,7 +23,7 @@ import java.util.List;
 final class CommandShim {
 
     static final List<String> NAMES =
-            List.of("srun", "scontrol", "squeue", "scancel", "sbatch", "sinfo", "sacct");
+            Stream.concat(Stream.of("srun"), SlurmOptions.COMMANDS.stream()).toList();
 
     private static final String TEXT =
             """
@@ -40,6 +42,8 @@ final class CommandShim {
             printf '%s\\0' "$name" "$@" > "$ask.new/words"
             cat /proc/$$/environ > "$ask.new/environment"
             pwd > "$ask.new/directory"
+            [ ! -t 2 ] || : > "$ask.new/terminal"
+            [ ! /proc/$$/fd/1 -ef /proc/$$/fd/2 ] || : > "$ask.new/merged"
             : > "$ask.new/output"
             : > "$ask.new/errors"
             exec 4<"$ask.new/output" 5<"$ask.new/errors"

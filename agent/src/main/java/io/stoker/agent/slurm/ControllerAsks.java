@@ -1,11 +1,13 @@
 package io.stoker.agent.slurm;
 
 import io.stoker.agent.core.WorkerKey;
-import io.stoker.agent.slurm.CommandLine.Misuse;
-import io.stoker.model.HostList;
 import io.stoker.protocol.proto.Pair;
 import io.stoker.protocol.proto.SlurmAnswer;
 import io.stoker.protocol.proto.SlurmAsk;
+import io.stoker.spec.sbatch.Misuse;
+import io.stoker.spec.sbatch.PassedOn;
+import io.stoker.spec.slurm.SlurmOptions;
+import io.stoker.spec.slurm.SlurmText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -16,9 +18,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// Commands that the controller answers: `squeue`, `sbatch` and the others but `srun`. They are
-/// asked again until it does. One thread at a time.
+/// asked again until it does, or their time is over. One thread at a time.
 final class ControllerAsks {
     private static final long ASK_AGAIN_MILLIS = 5_000;
+    private static final String TIMEOUT = "STOKER_SLURM_TIMEOUT";
 
     /// Code of a command that its user interrupted, as a shell gives it for INT.
     private static final int INTERRUPTED = 130;
@@ -31,8 +34,17 @@ final class ControllerAsks {
         SlurmAsk question;
         Optional<ScriptRead> script = Optional.empty();
         long sentAt = Long.MIN_VALUE;
+        long firstSentAt;
+        final long timeoutMillis;
 
-        Waiting(Ask ask, SlurmAsk question) {
+        Waiting(Ask ask, SlurmAsk question) throws Misuse {
+            String seconds = ask.environment().getOrDefault(TIMEOUT, "30");
+            if (!seconds.matches("\\d{1,9}")) {
+                throw new Misuse(
+                        "%s: expected seconds, or 0 for no limit, found '%s'"
+                                .formatted(TIMEOUT, seconds));
+            }
+            this.timeoutMillis = 1_000 * Long.parseLong(seconds);
             this.ask = ask;
             this.question = question;
         }
@@ -57,20 +69,9 @@ final class ControllerAsks {
     void take(WorkerKey script, Ask ask, Map<String, String> own) throws IOException, Misuse {
         String name = ask.words().getFirst();
         List<String> words = ask.words().subList(1, ask.words().size());
-        Optional<String> help = SlurmOptions.help(name, words);
-        if (help.isPresent()) {
-            ask.end(0, help.get(), "");
-            return;
-        }
-        // The controller knows the options of sbatch: scripts have them too.
-        CommandLine line =
-                name.equals("sbatch")
-                        ? new CommandLine(Map.of(), words)
-                        : SlurmOptions.parse(name, words, ask.environment());
-        if (name.equals("scontrol") && line.rest().isEmpty()) {
-            throw new Misuse("expected a command such as show job, requeue or hold");
-        }
-        if (name.equals("scontrol") && hostList(line.rest(), ask)) {
+        Optional<String> local = SlurmText.withoutController(name, words, ask.environment());
+        if (local.isPresent()) {
+            ask.end(0, local.get(), "");
             return;
         }
         SlurmAsk.Builder question =
@@ -79,8 +80,11 @@ final class ControllerAsks {
                         .setJobId(script.jobId())
                         .setEpoch(script.epoch())
                         .setRank(script.rank())
-                        .setCommand(name)
-                        .addAllWords(line.rest())
+                        // Only an older controller reads it, and quotes it in its refusal.
+                        .setCommand(name + " of a newer agent (upgrade the controllers)")
+                        .addAllLine(ask.words())
+                        .setTerminal(ask.files().exists(ask.folder().resolve("terminal")))
+                        .setMerged(ask.files().exists(ask.folder().resolve("merged")))
                         .setDirectory(ask.directory().toString())
                         .setKey(script.directoryName() + "." + ask.identity());
         if (name.equals("sbatch")) {
@@ -88,8 +92,15 @@ final class ControllerAsks {
             question.setSubmitted(submitted.isEmpty() ? 0 : submitted.getFirst());
             changed(ask.environment(), own)
                     .forEach((variable, value) -> question.addEnvironment(pair(variable, value)));
+        } else {
+            ask.environment()
+                    .forEach((variable, value) -> {
+                        if (SlurmOptions.reads(name, variable)
+                                && !PassedOn.isSecret(variable, value)) {
+                            question.addEnvironment(pair(variable, value));
+                        }
+                    });
         }
-        line.options().forEach((option, value) -> question.addOptions(pair(option, value)));
         waiting.put(question.getRequest(), new Waiting(ask, question.build()));
     }
 
@@ -108,30 +119,6 @@ final class ControllerAsks {
         return changed;
     }
 
-    /// Names of nodes are known here: `show hostnames LIST` and `show hostlist NAMES`.
-    private static boolean hostList(List<String> words, Ask ask) throws IOException, Misuse {
-        if (words.size() < 2 || !words.getFirst().equals("show")) {
-            return false;
-        }
-        String text =
-                words.size() > 2
-                        ? words.get(2)
-                        : ask.environment().getOrDefault("SLURM_JOB_NODELIST", "");
-        try {
-            if (words.get(1).startsWith("hostname")) {
-                ask.end(0, String.join("\n", HostList.names(text)) + "\n", "");
-                return true;
-            }
-            if (words.get(1).startsWith("hostlist")) {
-                ask.end(0, HostList.of(HostList.names(text)) + "\n", "");
-                return true;
-            }
-        } catch (IllegalArgumentException malformed) {
-            throw new Misuse(String.valueOf(malformed.getMessage()));
-        }
-        return false;
-    }
-
     /// Asks what is due, and forgets those that nobody waits for.
     void pass(long now) throws IOException {
         for (Waiting one : List.copyOf(waiting.values())) {
@@ -143,11 +130,32 @@ final class ControllerAsks {
                 if (one.script.get().over()) {
                     submit(one, one.script.get());
                 }
-            } else if (one.sentAt == Long.MIN_VALUE || now - one.sentAt >= ASK_AGAIN_MILLIS) {
+            } else if (timedOut(one, now)) {
+                waiting.remove(one.question.getRequest());
+                List<String> words = one.ask.words();
+                one.ask.end(
+                        1, "", SlurmText.failure(words.getFirst(), words, SlurmText.NO_CONTROLLER));
+            } else if (one.sentAt == Long.MIN_VALUE || now - one.sentAt >= pauseMillis(one, now)) {
+                one.firstSentAt = one.sentAt == Long.MIN_VALUE ? now : one.firstSentAt;
                 one.sentAt = now;
                 controller.accept(one.question);
             }
         }
+    }
+
+    /// The end of a short job is noticed soon.
+    private static long pauseMillis(Waiting one, long now) {
+        return one.question.getSubmitted() == 0
+                ? ASK_AGAIN_MILLIS
+                : Math.clamp((now - one.firstSentAt) / 4, 250, ASK_AGAIN_MILLIS);
+    }
+
+    /// An `sbatch --wait` that has its job outlasts any outage.
+    private static boolean timedOut(Waiting one, long now) {
+        return one.sentAt != Long.MIN_VALUE
+                && one.question.getSubmitted() == 0
+                && one.timeoutMillis > 0
+                && now - one.firstSentAt >= one.timeoutMillis;
     }
 
     /// Asks again with the script, now that it was read.

@@ -3,13 +3,13 @@ package io.stoker.agent.slurm;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.process.ProcessWorkers;
-import io.stoker.agent.slurm.CommandLine.Misuse;
 import io.stoker.model.HostList;
 import io.stoker.protocol.proto.GangWord;
 import io.stoker.protocol.proto.SlurmAnswer;
 import io.stoker.protocol.proto.SlurmAsk;
 import io.stoker.protocol.proto.StepStanding;
 import io.stoker.protocol.proto.StepStart;
+import io.stoker.spec.sbatch.Misuse;
 import io.stoker.spec.sbatch.MpiTypes;
 import io.stoker.spec.sbatch.SrunOptions;
 import java.io.IOException;
@@ -180,7 +180,7 @@ public final class SlurmDesk implements AutoCloseable {
             } else {
                 controller.take(asked.script(), ask, job.get());
             }
-        } catch (Misuse | io.stoker.spec.sbatch.Misuse misuse) {
+        } catch (Misuse misuse) {
             ask.end(1, "", "%s: error: %s%n".formatted(name, misuse.getMessage()));
         }
     }
@@ -190,7 +190,7 @@ public final class SlurmDesk implements AutoCloseable {
     ///
     /// @param job variables that the script was started with
     private Optional<StepRun> step(WorkerKey script, Ask ask, Map<String, String> job)
-            throws IOException, Misuse, io.stoker.spec.sbatch.Misuse {
+            throws IOException, Misuse {
         SrunOptions line =
                 SrunOptions.parse(
                         ask.words().subList(1, ask.words().size()),

@@ -89,8 +89,23 @@ class ControllerAsksTest {
         ControllerAsks next = new ControllerAsks(asked::add);
         next.take(SCRIPT, waits, Map.of());
         next.pass(0);
+        next.pass(3_600_000);
 
         assertThat(asked.getLast().getSubmitted()).isEqualTo(12);
         assertThat(Ask.ended(waits.folder(), waits.files())).isFalse();
+    }
+
+    @Test
+    void givesUpInSlurmsWordsWhenNoControllerAnswers() throws Exception {
+        Ask query = ask("one", "squeue");
+        asks.take(SCRIPT, query, Map.of());
+        asks.pass(0);
+        asks.pass(29_999);
+        assertThat(asks.knows(query.folder())).isTrue();
+        asks.pass(30_000);
+        assertThat(query.folder().resolve("errors"))
+                .hasContent(
+                        "slurm_load_jobs error: Unable to contact slurm controller (connect failure)");
+        assertThat(query.folder().resolve("ended")).hasContent("1");
     }
 }

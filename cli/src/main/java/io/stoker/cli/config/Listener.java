@@ -4,11 +4,12 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
 /// Whose program listens on a port of this machine, as the kernel tells it.
-final class Listener {
+public final class Listener {
     private static final int STATE = 3;
     private static final int OWNER = 7;
     private static final String LISTENING = "0A";
@@ -20,20 +21,26 @@ final class Listener {
     static boolean trusted(URI server, Path file) {
         try {
             Object owner = Files.getAttribute(file, "unix:uid");
-            for (String table : List.of("/proc/net/tcp", "/proc/net/tcp6")) {
-                for (String line : Files.readAllLines(Path.of(table))) {
-                    String[] words = line.strip().split(" +");
-                    if (listens(words, server.getPort())
-                            && !words[OWNER].equals("0")
-                            && !words[OWNER].equals(owner.toString())) {
-                        return false;
-                    }
-                }
-            }
-            return true;
+            return owners(server.getPort()).stream()
+                    .allMatch(one -> one.equals("0") || one.equals(owner.toString()));
         } catch (IOException | UnsupportedOperationException notLinux) {
             return true;
         }
+    }
+
+    /// {@return the user ids of the programs that listen on a port}
+    public static List<String> owners(int port) throws IOException {
+        List<String> owners = new ArrayList<>();
+        for (Path table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
+            for (String line :
+                    Files.exists(table) ? Files.readAllLines(table) : List.<String>of()) {
+                String[] words = line.strip().split(" +");
+                if (listens(words, port)) {
+                    owners.add(words[OWNER]);
+                }
+            }
+        }
+        return owners;
     }
 
     private static boolean listens(String[] words, int port) {

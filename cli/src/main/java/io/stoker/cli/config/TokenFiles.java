@@ -112,7 +112,7 @@ public final class TokenFiles {
         }
     }
 
-    private static Path noteOf(Session session, int port) {
+    static Path noteOf(Session session, int port) {
         return state(session).resolve("controllers").resolve(Integer.toString(port));
     }
 

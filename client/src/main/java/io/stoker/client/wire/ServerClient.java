@@ -43,7 +43,8 @@ public final class ServerClient {
     /// POSTs whose keys are in the journal, or that change nothing. Keys of others die with a
     /// leader.
     private static final Pattern REPEATABLE =
-            Pattern.compile("/api/v1/(jobs|workflows|estimates)(\\?.*)?");
+            Pattern.compile(
+                    "/api/v1/(jobs|workflows|estimates|slurm/(?!scancel|scontrol)\\w+)(\\?.*)?");
 
     private final List<URI> servers;
     private final Map<URI, Optional<String>> tokens;

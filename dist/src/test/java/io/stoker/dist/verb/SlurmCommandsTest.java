@@ -8,13 +8,14 @@ import io.stoker.dist.Shell;
 import io.stoker.dist.StubServer;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
+import io.stoker.spec.json.JsonWriter;
+import io.stoker.spec.slurm.SlurmWire;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,46 +45,46 @@ class SlurmCommandsTest {
         return shell.run(all.toArray(String[]::new));
     }
 
+    private void answer(String command, SlurmWire reply) {
+        server.on(
+                "POST /api/v1/slurm/" + command + "?user=ana",
+                JsonWriter.line(Json.of(reply.text())));
+    }
+
     private Json sent() {
         return JsonReader.read(server.last().body());
     }
 
     @Test
-    void squeuePrintsWhatTheControllerAnswers() {
-        server.on(
-                "POST /api/v1/slurm/squeue?user=ana",
-                "{\"code\":0,\"output\":\"12 R\\n\",\"errors\":\"\"}");
+    void wordsGoOutAndAnswersComeBackUnchanged() {
+        answer("squeue", new SlurmWire(SlurmWire.Next.EXIT, 3, "é\n", "12\u001fR\n"));
+        assertThat(type("squeue", "-o", "%i %t")).isEqualTo(new Shell.Ran(3, "12\u001fR\n", "é\n"));
+        assertThat(server.last().body()).startsWith("word=-o\0word=%i %t\0").doesNotContain("env=");
+    }
 
-        Shell.Ran ran = type("squeue", "-h", "-o", "%i %t", "--me");
-
-        assertThat(ran.out()).isEqualTo("12 R\n");
-        assertThat(sent().at("options").fields())
-                .isEqualTo(
-                        Map.of(
-                                "noheader",
-                                Json.of(""),
-                                "format",
-                                Json.of("%i %t"),
-                                "me",
-                                Json.of("")));
+    @Test
+    void aSecretIsSentOnlyWhenTheUserNamesIt() {
+        answer("sbatch", new SlurmWire(SlurmWire.Next.VARIABLES, 0, "", "HF_TOKEN"));
+        shell.set("HF_TOKEN", "hidden");
+        assertThat(type("sbatch", "--wrap", "true").code()).isEqualTo(1);
+        assertThat(server.last().body()).contains("HF_TOKEN").doesNotContain("hidden");
     }
 
     @Test
     void errorsAreTheCommandsOwn() {
-        server.on(
-                "POST /api/v1/slurm/scancel?user=ana",
-                "{\"code\":1,\"output\":\"\",\"errors\":\"scancel: error: Invalid job id specified: 9\\n\"}");
-
-        assertThat(type("scancel", "9"))
-                .isEqualTo(new Shell.Ran(1, "", "scancel: error: Invalid job id specified: 9\n"));
-        assertThat(type("squeue", "--nonsense"))
+        server.close();
+        assertThat(type("squeue"))
                 .isEqualTo(
-                        new Shell.Ran(1, "", "squeue: error: unrecognized option '--nonsense'\n"));
+                        new Shell.Ran(
+                                1,
+                                "",
+                                "slurm_load_jobs error: Unable to contact slurm controller (connect failure)\n"));
         assertThat(type("sqeue").err()).contains("found sqeue; did you mean squeue?");
     }
 
     @Test
-    void sbatchSubmitsAndSaysTheId() throws IOException {
+    void sbatchSubmitsAJobFileToAnOlderController() throws IOException {
+        server.on("POST /api/v1/slurm/sbatch?user=ana", 400, "{\"code\":\"invalid_parameter\"}");
         Files.writeString(folder.resolve("a.sh"), "#!/bin/bash\n#SBATCH -p gpu -t 5\nsrun x\n");
         server.on(POST, 201, Jobs.running(12));
 

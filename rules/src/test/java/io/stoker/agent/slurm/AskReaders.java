@@ -1,6 +1,7 @@
 package io.stoker.agent.slurm;
 
 import io.stoker.agent.account.UserFiles;
+import io.stoker.spec.sbatch.Misuse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +13,7 @@ public final class AskReaders {
     private AskReaders() {}
 
     /// Reads a command whose words and variables are these bytes.
-    public static Object ask(Path folder, byte[] bytes) throws IOException, CommandLine.Misuse {
+    public static Object ask(Path folder, byte[] bytes) throws IOException, Misuse {
         for (String name : List.of("words", "environment")) {
             Files.write(folder.resolve(name), bytes);
         }
@@ -21,7 +22,7 @@ public final class AskReaders {
     }
 
     /// Reads a command that is honest but for where it was called.
-    public static Object place(Path folder, byte[] bytes) throws IOException, CommandLine.Misuse {
+    public static Object place(Path folder, byte[] bytes) throws IOException, Misuse {
         for (String name : List.of("words", "environment")) {
             Files.writeString(folder.resolve(name), "squeue\0");
         }

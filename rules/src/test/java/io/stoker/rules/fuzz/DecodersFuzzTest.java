@@ -8,8 +8,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.stoker.agent.AgentReaders;
 import io.stoker.agent.notify.NotifyReaders;
 import io.stoker.agent.notify.SaidLine;
-import io.stoker.agent.slurm.CommandLine;
-import io.stoker.agent.slurm.SlurmOptions;
 import io.stoker.agent.store.StoreReaders;
 import io.stoker.cli.config.ConfigReaders;
 import io.stoker.cli.core.CliFailure;
@@ -53,7 +51,9 @@ import io.stoker.spec.jobfile.JobFile;
 import io.stoker.spec.jobfile.WorkflowFile;
 import io.stoker.spec.json.JsonReader;
 import io.stoker.spec.json.TreeJson;
+import io.stoker.spec.sbatch.Misuse;
 import io.stoker.spec.sbatch.SlurmScript;
+import io.stoker.spec.slurm.SlurmOptions;
 import io.stoker.trust.Authority;
 import io.stoker.trust.Holder;
 import io.stoker.trust.JoinToken;
@@ -309,7 +309,7 @@ class DecodersFuzzTest {
                                     words.getFirst().equals("squeue") ? "squeue" : "srun",
                                     words.subList(1, words.size()));
                         },
-                        CommandLine.Misuse.class));
+                        Misuse.class));
         holds(
                 List.of(
                         "checkpoint step=12 path=/a/b".getBytes(UTF_8),

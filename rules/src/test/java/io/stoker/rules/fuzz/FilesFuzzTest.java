@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.agent.checkpoints.SavedReaders;
 import io.stoker.agent.slurm.AskReaders;
-import io.stoker.agent.slurm.CommandLine.Misuse;
 import io.stoker.simulator.edge.experiment.ExperimentException;
 import io.stoker.simulator.edge.experiment.ExperimentReaders;
+import io.stoker.spec.sbatch.Misuse;
 import io.stoker.trust.Holder;
 import io.stoker.trust.Invitations;
 import io.stoker.trust.UntrustedException;

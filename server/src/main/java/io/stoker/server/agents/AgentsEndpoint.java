@@ -24,9 +24,7 @@ import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.KeptCheckpoint;
 import io.stoker.protocol.proto.LogChunk;
 import io.stoker.protocol.proto.LogLines;
-import io.stoker.protocol.proto.Pair;
 import io.stoker.protocol.proto.Sealed;
-import io.stoker.protocol.proto.SlurmAnswer;
 import io.stoker.protocol.proto.SlurmAsk;
 import io.stoker.protocol.proto.StepSignal;
 import io.stoker.protocol.proto.ToAgent;
@@ -53,9 +51,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -349,44 +344,10 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
         if (!there) {
             return;
         }
-        // The agent sends only what the script changed, so that no resolved secret leaves the node.
-        SortedMap<String, String> environment = new TreeMap<>(job.get().spec().environment());
-        environment.putAll(map(ask.getEnvironmentList()));
-        environment.put("SLURM_JOB_ID", Long.toString(ask.getJobId()));
-        var question =
-                new ScriptCommands.Question(
-                        job.get().spec().user(),
-                        ask.getCommand(),
-                        map(ask.getOptionsList()),
-                        ask.getWordsList(),
-                        ask.hasScript() ? Optional.of(ask.getScript()) : Optional.empty(),
-                        environment,
-                        ask.getDirectory(),
-                        ask.getKey(),
-                        ask.getSubmitted() > 0
-                                ? OptionalLong.of(ask.getSubmitted())
-                                : OptionalLong.empty());
-        Thread.startVirtualThread(() -> {
-            SlurmAnswer.Builder answer = SlurmAnswer.newBuilder().setRequest(ask.getRequest());
-            switch (scripts.answer(job.get(), question)) {
-                case ScriptCommands.Reply.Answer(int code, String output, String errors) ->
-                        answer.setCode(code).setOutput(output).setErrors(errors);
-                case ScriptCommands.Reply.Wants(String file) -> answer.setWantedFile(file);
-                case ScriptCommands.Reply.Later(long submitted, String output, String errors) -> {
-                    if (!ask.hasSubmitted()) {
-                        return; // An older agent asks again until the job has ended.
-                    }
-                    answer.setSubmitted(submitted).setOutput(output).setErrors(errors);
-                }
-            }
-            session.send(ToAgent.newBuilder().setSlurmAnswer(answer).build());
-        });
-    }
-
-    private static SortedMap<String, String> map(List<Pair> pairs) {
-        SortedMap<String, String> map = new TreeMap<>();
-        pairs.forEach(pair -> map.put(pair.getName(), pair.getValue()));
-        return map;
+        Thread.startVirtualThread(() ->
+                SlurmAsks.answer(scripts, job.get(), ask)
+                        .ifPresent(answer ->
+                                session.send(ToAgent.newBuilder().setSlurmAnswer(answer).build())));
     }
 
     /// Passes on what the agent of one worker tells the agent of another one of the same gang. What

@@ -2,6 +2,7 @@ package io.stoker.server.port;
 
 import io.stoker.model.JobImage;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -13,9 +14,9 @@ public interface ScriptCommands {
     /// What was asked.
     ///
     /// @param user who asks, or whose script does
-    /// @param command `squeue`, `sinfo`, `sacct`, `scontrol`, `scancel` or `sbatch`
+    /// @param command such as `squeue`
     /// @param options by their long names
-    /// @param words what follows the options
+    /// @param words what follows the options; all words where the source is raw
     /// @param script the text that `sbatch` submits, once its file was named
     /// @param environment what the script exports
     /// @param directory where the command was given
@@ -30,19 +31,81 @@ public interface ScriptCommands {
             SortedMap<String, String> environment,
             String directory,
             String key,
-            OptionalLong submitted) {
+            OptionalLong submitted,
+            Source source) {
         public Question {
             options = new TreeMap<>(options);
             environment = new TreeMap<>(environment);
             words = List.copyOf(words);
         }
+
+        /// A question whose options the caller has parsed.
+        public Question(
+                String user,
+                String command,
+                SortedMap<String, String> options,
+                List<String> words,
+                Optional<String> script,
+                SortedMap<String, String> environment,
+                String directory,
+                String key,
+                OptionalLong submitted) {
+            this(
+                    user,
+                    command,
+                    options,
+                    words,
+                    script,
+                    environment,
+                    directory,
+                    key,
+                    submitted,
+                    new Source(false, true, false, true, ""));
+        }
+
+        public Question with(Map<String, String> parsed, List<String> rest) {
+            return new Question(
+                    user,
+                    command,
+                    new TreeMap<>(parsed),
+                    rest,
+                    script,
+                    environment,
+                    directory,
+                    key,
+                    submitted,
+                    source);
+        }
     }
+
+    /// Where a question comes from.
+    ///
+    /// @param raw whether its words are as they were typed
+    /// @param terminal whether a person reads its errors
+    /// @param merged whether its errors go where its output goes
+    /// @param zone the caller's time zone; empty for the controller's
+    record Source(boolean raw, boolean terminal, boolean merged, boolean inJob, String zone) {}
 
     /// What becomes of a question.
     sealed interface Reply {
 
         /// What the command prints and how it ends.
-        record Answer(int code, String output, String errors) implements Reply {}
+        ///
+        /// @param submitted the job that it made, or 0
+        record Answer(int code, String output, String errors, long submitted) implements Reply {
+            public Answer(int code, String output, String errors) {
+                this(code, output, errors, 0);
+            }
+        }
+
+        /// It must be asked again with the values of these variables.
+        record WantsVariables(List<String> names) implements Reply {}
+
+        /// The script needs `stoker submit`: it uploads files, or makes a schedule.
+        record NeedsClient() implements Reply {}
+
+        /// It must be asked again with the same key: the leader is changing or overloaded.
+        record Busy(String why) implements Reply {}
 
         /// It must be asked again with the text of this file; `-` is what comes in.
         record Wants(String file) implements Reply {}

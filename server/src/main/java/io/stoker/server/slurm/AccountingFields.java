@@ -6,22 +6,19 @@ import io.stoker.server.view.Views;
 import io.stoker.server.view.WorkerUse;
 import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
 
-/// The columns of `sacct`. A job has one row and no rows for steps, so its row also has what Slurm
-/// measures for steps.
+/// The columns of `sacct`. A job's row also has what Slurm measures only for steps.
 ///
 /// @param now epoch milliseconds
 /// @param options those of the command, for `--units`
-record AccountingFields(Views views, long now, Map<String, String> options) {
+record AccountingFields(Views views, long now, TimeStyle style, Map<String, String> options) {
 
     /// Slurm has these, and Stoker does not measure them.
     private static final String EMPTY =
             "AdminComment AssocID AveCPUFreq AveDiskRead AveDiskWrite AvePages AveVMSize Constraints ConsumedEnergy ConsumedEnergyRaw Flags GID Group Layout MaxDiskRead MaxDiskWrite MaxPages MaxRSSNode MaxRSSTask MaxVMSize MaxVMSizeNode MinCPU SubmitLine SystemCPU TRESUsageInAve TRESUsageInMax TRESUsageInTot TRESUsageOutAve TRESUsageOutMax TRESUsageOutTot UID UserCPU"
-                    + " BlockID Container DBIndex MaxDiskReadNode MaxDiskReadTask MaxDiskWriteNode MaxDiskWriteTask MaxPagesNode MaxPagesTask MaxVMSizeTask McsLabel MinCPUNode MinCPUTask QOSRAW ReqCPUFreq ReqCPUFreqGov ReqCPUFreqMax ReqCPUFreqMin ReservationId ResvCPU ResvCPURAW SystemComment WCKeyID"
+                    + " Extra FailedNode Licenses PlannedCPU PlannedCPURAW StdIn BlockID Container DBIndex MaxDiskReadNode MaxDiskReadTask MaxDiskWriteNode MaxDiskWriteTask MaxPagesNode MaxPagesTask MaxVMSizeTask McsLabel MinCPUNode MinCPUTask QOSRAW ReqCPUFreq ReqCPUFreqGov ReqCPUFreqMax ReqCPUFreqMin ReservationId ResvCPU ResvCPURAW WCKeyID"
                     + " TRESUsageInMaxNode TRESUsageInMaxTask TRESUsageInMin TRESUsageInMinNode TRESUsageInMinTask TRESUsageOutMaxNode TRESUsageOutMaxTask TRESUsageOutMin TRESUsageOutMinNode TRESUsageOutMinTask";
 
     /// {@return the columns by name; an abbreviation means the first that fits}
@@ -34,6 +31,28 @@ record AccountingFields(Views views, long now, Map<String, String> options) {
             all.put(name, _ -> "");
         }
         return all;
+    }
+
+    /// {@return a job's value as it stands in the row of its script}
+    static String ofStep(String field, String value) {
+        return switch (field) {
+            case "JobID", "JobIDRaw" -> value + ".batch";
+            case "JobName" -> "batch";
+            case "User",
+                    "Partition",
+                    "QOS",
+                    "Comment",
+                    "SystemComment",
+                    "Timelimit",
+                    "TimelimitRaw",
+                    "ReqMem",
+                    "ReqTRES",
+                    "Priority",
+                    "WorkDir" ->
+                    "";
+            case "State" -> value.equals("TIMEOUT") ? "CANCELLED" : value;
+            default -> value;
+        };
     }
 
     private void identity(Map<String, Function<JobImage, String>> all) {
@@ -60,21 +79,22 @@ record AccountingFields(Views views, long now, Map<String, String> options) {
         all.put("Restarts", job -> "" + Math.max(0, job.attemptCount() - 1));
         all.put("WorkDir", job -> job.spec().workingDirectory().orElse(""));
         all.put("StdOut", SlurmWords::output);
-        all.put("StdErr", SlurmWords::output);
+        all.put("StdErr", SlurmWords::errorFile);
+        all.put("SystemComment", SlurmWords::notes);
         all.put("Cluster", _ -> "stoker");
     }
 
     private void times(Map<String, Function<JobImage, String>> all) {
-        all.put("Submit", job -> SlurmWords.time(job.submittedAt()));
-        all.put("Eligible", job -> SlurmWords.time(SlurmWords.eligibleAt(job)));
+        all.put("Submit", job -> style.text(job.submittedAt()));
+        all.put("Eligible", job -> style.text(SlurmWords.eligibleAt(job)));
         all.put(
                 "Start",
                 job ->
-                        SlurmWords.time(
+                        style.text(
                                 SlurmWords.state(job) == JobState.PENDING
                                         ? 0
                                         : SlurmWords.startAt(job, views, now)));
-        all.put("End", job -> SlurmWords.time(job.finishedAt()));
+        all.put("End", job -> style.text(job.finishedAt()));
         all.put("Elapsed", job -> SlurmWords.clock(ran(job)));
         all.put("ElapsedRaw", job -> "" + ran(job) / 1_000);
         all.put("Timelimit", SlurmWords::clockLimit);
@@ -89,10 +109,16 @@ record AccountingFields(Views views, long now, Map<String, String> options) {
         all.put("Suspended", _ -> SlurmWords.clock(0));
         all.put("CPUTime", job -> SlurmWords.clock(ran(job) * SlurmWords.cores(job)));
         all.put("CPUTimeRAW", job -> "" + ran(job) / 1_000 * SlurmWords.cores(job));
-        all.put("TotalCPU", job -> SlurmWords.clock(use(job, WorkerUse::cpuMillis).getSum()));
+        all.put(
+                "TotalCPU",
+                job -> SlurmWords.clock(SlurmWords.use(job, views, WorkerUse::cpuMillis).getSum()));
         all.put(
                 "AveCPU",
-                job -> SlurmWords.clock((long) use(job, WorkerUse::cpuMillis).getAverage()));
+                job ->
+                        SlurmWords.clock(
+                                (long)
+                                        SlurmWords.use(job, views, WorkerUse::cpuMillis)
+                                                .getAverage()));
     }
 
     private void resources(Map<String, Function<JobImage, String>> all) {
@@ -103,14 +129,22 @@ record AccountingFields(Views views, long now, Map<String, String> options) {
         all.put("NCPUS", job -> ifStarted(job, "" + SlurmWords.cores(job), "0"));
         all.put("AllocNodes", job -> ifStarted(job, "" + job.spec().workers(), "0"));
         all.put("ReqCPUS", job -> "" + SlurmWords.cores(job));
-        all.put("ReqMem", job -> size(job.spec().worker().memoryMib() << 20, "M"));
+        all.put(
+                "ReqMem",
+                job -> size(job.spec().worker().memoryMib() * job.spec().workers() << 20, "M"));
         all.put("ReqTRES", SlurmWords::resources);
         all.put("AllocTRES", job -> ifStarted(job, SlurmWords.resources(job), ""));
         all.put("NodeList", job -> ifStarted(job, SlurmWords.nodes(job, views), "None assigned"));
-        all.put("MaxRSS", job -> measured(use(job, WorkerUse::memoryPeakBytes).getMax()));
+        all.put(
+                "MaxRSS",
+                job -> measured(SlurmWords.use(job, views, WorkerUse::memoryPeakBytes).getMax()));
         all.put(
                 "AveRSS",
-                job -> measured((long) use(job, WorkerUse::memoryPeakBytes).getAverage()));
+                job ->
+                        measured(
+                                (long)
+                                        SlurmWords.use(job, views, WorkerUse::memoryPeakBytes)
+                                                .getAverage()));
     }
 
     private long ran(JobImage job) {
@@ -121,15 +155,6 @@ record AccountingFields(Views views, long now, Map<String, String> options) {
         return job.firstStartedAt() == 0 || SlurmWords.state(job) == JobState.PENDING
                 ? otherwise
                 : value;
-    }
-
-    /// {@return a measure over the workers of the newest attempt}
-    private LongSummaryStatistics use(JobImage job, ToLongFunction<WorkerUse> measure) {
-        long epoch = job.attempts().isEmpty() ? -1 : job.attempts().getLast().epoch();
-        return views.use(job.id()).stream()
-                .filter(one -> one.epoch() == epoch)
-                .mapToLong(measure)
-                .summaryStatistics();
     }
 
     private String measured(long bytes) {

@@ -6,26 +6,37 @@ import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
-import io.stoker.model.Realm;
 import io.stoker.model.ReservationImage;
 import io.stoker.server.view.Views;
+import io.stoker.spec.slurm.SlurmText;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /// What `scontrol show` prints of nodes, partitions, reservations and the configuration.
-final class ClusterRecords {
-    private ClusterRecords() {}
+record ClusterRecords(Views views, String user, TimeStyle style) {
 
-    static List<String> node(NodeImage node) {
+    List<String> node(NodeImage node) {
         NodeSpec spec = node.spec();
         String tres = "cpu=%d,mem=%dM,gres/gpu=%d";
         return List.of(
-                "NodeName=%s NodeAddr=%s NodeHostName=%s"
-                        .formatted(spec.name(), spec.address(), spec.name()),
-                "CPUAlloc=%d CPUTot=%d".formatted(NodeWords.heldCores(node), NodeWords.cores(node)),
-                "Gres=%s GresUsed=gpu:%d".formatted(NodeWords.gres(node), NodeWords.heldGpus(node)),
-                "RealMemory=%d AllocMem=%d".formatted(spec.memoryMib(), node.heldMemoryMib()),
+                "NodeName=%s CoresPerSocket=%d".formatted(spec.name(), NodeWords.cores(node)),
+                "CPUAlloc=%d CPUEfctv=%2$d CPUTot=%2$d CPULoad=N/A"
+                        .formatted(NodeWords.heldCores(node), NodeWords.cores(node)),
+                "AvailableFeatures=" + NodeWords.featureText(node),
+                "ActiveFeatures=" + NodeWords.featureText(node),
+                "Gres=" + NodeWords.gres(node),
+                "GresUsed=gpu:" + NodeWords.heldGpus(node),
+                "NodeAddr=%s NodeHostName=%s Version=%s"
+                        .formatted(NodeWords.address(node), spec.name(), SlurmText.RELEASE),
+                "RealMemory=%d AllocMem=%d FreeMem=%d Sockets=1 Boards=1"
+                        .formatted(
+                                spec.memoryMib(),
+                                node.heldMemoryMib(),
+                                spec.memoryMib() - node.heldMemoryMib()),
+                "State=%s ThreadsPerCore=1 TmpDisk=%d Weight=1"
+                        .formatted(String.join("+", NodeWords.states(node)), spec.scratchMib()),
+                "Partitions="
+                        + String.join(",", views.queues().stream().map(QueueSpec::name).toList()),
                 "CfgTRES="
                         + tres.formatted(
                                 NodeWords.cores(node), spec.memoryMib(), spec.gpus().size()),
@@ -34,33 +45,32 @@ final class ClusterRecords {
                                 NodeWords.heldCores(node),
                                 node.heldMemoryMib(),
                                 NodeWords.heldGpus(node)),
-                "State=%s%s Reason=%s"
-                        .formatted(
-                                NodeWords.use(node).word.toUpperCase(Locale.ROOT),
-                                NodeWords.mark(node),
-                                NodeWords.reason(node)));
+                "Reason=" + NodeWords.reason(node));
     }
 
-    static List<String> partition(QueueSpec queue, Views views, String user) {
+    List<String> partition(QueueSpec queue) {
         QueueAdmission rules = views.admission(queue.name());
-        List<NodeImage> nodes =
-                views.nodes().stream().filter(node -> node.spec().realm() == Realm.REAL).toList();
+        List<NodeImage> nodes = NodeWords.real(views);
         return List.of(
                 "PartitionName=" + queue.name(),
-                "Default=%s DefaultTime=%s MaxTime=%s MaxNodes=UNLIMITED"
+                "AllowGroups=ALL AllowAccounts=ALL AllowQos=ALL QoS=N/A",
+                "Default=%s DefaultTime=%s MaxTime=%s MaxNodes=UNLIMITED MinNodes=0 MaxCPUsPerNode=UNLIMITED"
                         .formatted(
                                 queue.name().equals(views.defaultQueue(user)) ? "YES" : "NO",
                                 SlurmWords.spanOr(rules.defaultTimeMillis(), "NONE"),
                                 SlurmWords.spanOr(rules.maxTimeMillis(), "UNLIMITED")),
-                "Nodes=" + HostList.of(nodes.stream().map(node -> node.spec().name()).toList()),
+                "Nodes=" + (nodes.isEmpty() ? "(null)" : NodeWords.names(nodes)),
+                "PriorityJobFactor=1 PriorityTier=1 OverSubscribe=NO",
                 "State=%s TotalCPUs=%d TotalNodes=%d"
                         .formatted(
                                 queue.paused() ? "DOWN" : "UP",
                                 nodes.stream().mapToLong(NodeWords::cores).sum(),
-                                nodes.size()));
+                                nodes.size()),
+                "DefMemPerNode=UNLIMITED MaxMemPerNode=UNLIMITED",
+                "TRES=" + NodeWords.resources(nodes));
     }
 
-    static List<String> reservation(ReservationImage one, Views views) {
+    List<String> reservation(ReservationImage one) {
         List<String> nodes =
                 one.nodes().stream()
                         .map(views::node)
@@ -71,8 +81,8 @@ final class ClusterRecords {
                 "ReservationName=%s StartTime=%s EndTime=%s"
                         .formatted(
                                 one.spec().name(),
-                                SlurmWords.time(one.startAt()),
-                                SlurmWords.time(one.endAt() == Long.MAX_VALUE ? 0 : one.endAt())),
+                                style.text(one.startAt()),
+                                style.text(one.endAt() == Long.MAX_VALUE ? 0 : one.endAt())),
                 "Nodes=%s NodeCnt=%d Flags=%s"
                         .formatted(
                                 HostList.of(nodes),
@@ -81,11 +91,17 @@ final class ClusterRecords {
                 "State=" + (one.open() ? "ACTIVE" : "INACTIVE"));
     }
 
-    static String config(Views views) {
+    String config(long now) {
         String line = "%-23s = %s\n";
-        return line.formatted("ClusterName", "stoker")
+        return "Configuration data as of "
+                + style.text(now)
+                + "\n"
+                + line.formatted("AccountingStorageType", "accounting_storage/slurmdbd")
+                + line.formatted("AccountingStoreFlags", "job_comment")
+                + line.formatted("ClusterName", "stoker")
                 + line.formatted("GresTypes", "gpu")
                 + line.formatted("MaxArraySize", ArrayRules.MAX_TASKS)
+                + line.formatted("MinJobAge", JobLines.MIN_JOB_AGE_SECONDS + " sec")
                 + line.formatted("MpiDefault", "none")
                 + line.formatted(
                         "PreemptMode",
@@ -95,6 +111,8 @@ final class ClusterRecords {
                         views.policy().backfill().equals("none")
                                 ? "sched/builtin"
                                 : "sched/backfill")
-                + line.formatted("SelectType", "select/cons_tres");
+                + line.formatted("SelectType", "select/cons_tres")
+                + line.formatted("SelectTypeParameters", "CR_CORE_MEMORY")
+                + line.formatted("SLURM_VERSION", SlurmText.RELEASE);
     }
 }

@@ -26,23 +26,55 @@ record JobActions(Controller controller, Question question) {
         // A text that is no id stops the command before anything is done.
         List<List<JobImage>> named = ids.stream().map(finder::named).toList();
         StringBuilder errors = new StringBuilder();
+        int code = 0;
         for (int i = 0; i < ids.size(); i++) {
             try {
-                if (named.get(i).isEmpty() && !question.options().containsKey("quiet")) {
-                    throw JobIds.invalid(ids.get(i));
+                if (named.get(i).isEmpty()) {
+                    throw SlurmError.unknownJob();
                 }
                 named.get(i).forEach(action);
             } catch (IllegalArgumentException | NotAllowedException refused) {
-                errors.append(
-                        "%s: error: %s\n".formatted(question.command(), refused.getMessage()));
+                Answer failure = failure(ids.get(i), refused);
+                errors.append(failure.errors());
+                code = Math.max(code, failure.code());
             }
         }
-        return new Answer(errors.isEmpty() ? 0 : 1, "", errors.toString());
+        return new Answer(code, "", errors.toString());
+    }
+
+    private Answer failure(String id, RuntimeException refused) {
+        String why = String.valueOf(refused.getMessage());
+        if (refused instanceof NotAllowedException) {
+            Answer denied = failure(id, SlurmError.denied());
+            return new Answer(
+                    denied.code(),
+                    "",
+                    denied.errors() + question.command() + ": error: " + why + "\n");
+        }
+        if (!question.command().equals("scancel")) {
+            return new Answer(
+                    1,
+                    "",
+                    refused instanceof SlurmError
+                            ? why + " for job " + id + "\n"
+                            : "scontrol: error: " + why + "\n");
+        }
+        int code = refused instanceof SlurmError error ? error.code() : 1;
+        // Cancelling what is gone is no error, and only a person hears of it.
+        boolean gone = code == SlurmError.ended().code() || code == SlurmError.unknownJob().code();
+        String kind = gone && !question.options().containsKey("verbose") ? "note" : "error";
+        return new Answer(
+                gone && Scancel.signal(question) == Scancel.KILL ? 0 : code,
+                "",
+                gone && question.options().containsKey("quiet")
+                        ? ""
+                        : "scancel: %s: Kill job error on job id %s: %s\n"
+                                .formatted(kind, id, why));
     }
 
     void requireOwn(JobImage job) {
         if (!job.spec().user().equals(question.user())) {
-            throw new IllegalArgumentException("Access/permission denied for job " + job.id());
+            throw SlurmError.denied();
         }
     }
 
@@ -69,6 +101,10 @@ record JobActions(Controller controller, Question question) {
                 case Outcome.Replayed replayed -> replayed.subject();
                 // Asked again, because the first answer was lost on its way.
                 case Outcome.Refused(Rejection.NothingToDo _) -> 0;
+                case Outcome.Refused(Rejection.WrongState wrong) when wrong.state().terminal() ->
+                        throw question.command().equals("scancel")
+                                ? SlurmError.ended()
+                                : new SlurmError("Job has already finished");
                 case Outcome.Refused(Rejection rejection) ->
                         throw new IllegalArgumentException(rejection.message());
                 case Outcome.NotLeader() ->

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /// The columns of `squeue`.
 ///
 /// @param now epoch milliseconds
-record JobFields(Views views, long now) {
+record JobFields(Views views, long now, TimeStyle style) {
 
     List<Field<JobImage>> all() {
         return Stream.of(identity(), times(), resources(), absent()).flatMap(List::stream).toList();
@@ -60,7 +60,7 @@ record JobFields(Views views, long now) {
                         "WORK_DIR",
                         job -> job.spec().workingDirectory().orElse("(null)")),
                 new Field<>("", "STDOUT", "STDOUT", SlurmWords::output),
-                new Field<>("", "STDERR", "STDERR", SlurmWords::output),
+                new Field<>("", "STDERR", "STDERR", SlurmWords::errorFile),
                 new Field<>("", "RestartCnt", "RESTART_COUNT", job -> "" + job.requeues()),
                 new Field<>("", "Requeue", "REQUEUE", job -> SlurmWords.requeues(job) ? "1" : "0"),
                 new Field<>("", "exit_code", "EXIT_CODE", job -> "" + job.exitCode()),
@@ -76,11 +76,7 @@ record JobFields(Views views, long now) {
                         job -> SlurmWords.span(SlurmWords.ranMillis(job, now))),
                 new Field<>("l", "TimeLimit", "TIME_LIMIT", SlurmWords::limit),
                 new Field<>("L", "TimeLeft", "TIME_LEFT", this::timeLeft),
-                new Field<>(
-                        "V",
-                        "SubmitTime",
-                        "SUBMIT_TIME",
-                        job -> SlurmWords.time(job.submittedAt())),
+                new Field<>("V", "SubmitTime", "SUBMIT_TIME", job -> style.text(job.submittedAt())),
                 new Field<>(
                         "S",
                         "StartTime",
@@ -95,7 +91,7 @@ record JobFields(Views views, long now) {
                         "",
                         "EligibleTime",
                         "ELIGIBLE_TIME",
-                        job -> SlurmWords.time(SlurmWords.eligibleAt(job))),
+                        job -> style.text(SlurmWords.eligibleAt(job))),
                 new Field<>(
                         "",
                         "Deadline",
@@ -164,6 +160,16 @@ record JobFields(Views views, long now) {
                 new Field<>("I", "Cores", "CORES_PER_SOCKET", _ -> "*"),
                 new Field<>("J", "Threads", "THREADS_PER_CORE", _ -> "*"),
                 new Field<>("z", "SCT", "S:C:T", _ -> "*:*:*"),
+                new Field<>("", "STDIN", "STDIN", _ -> "/dev/null"),
+                new Field<>("", "AllocNodes", "ALLOC_NODES", _ -> "(null)"),
+                new Field<>("", "BatchFlag", "BATCH_FLAG", _ -> "1"),
+                new Field<>("", "HetJobID", "HET_JOB_ID", _ -> "N/A"),
+                new Field<>("", "HetJobOffset", "HET_JOB_OFFSET", _ -> "N/A"),
+                new Field<>("", "PreemptTime", "PREEMPT_TIME", _ -> "N/A"),
+                new Field<>("", "tres-per-socket", "TRES_PER_SOCKET", _ -> "N/A"),
+                new Field<>("", "cpus-per-tres", "CPUS_PER_TRES", _ -> "N/A"),
+                new Field<>("", "mem-per-tres", "MEM_PER_TRES", _ -> "N/A"),
+                new Field<>("", "admin_comment", "ADMIN_COMMENT", _ -> "(null)"),
                 new Field<>("X", "CoreSpec", "CORE_SPEC", _ -> "N/A"),
                 new Field<>("", "tres-per-job", "TRES_PER_JOB", _ -> "N/A"),
                 new Field<>("", "tres-per-task", "TRES_PER_TASK", _ -> "N/A"));
@@ -180,7 +186,7 @@ record JobFields(Views views, long now) {
         return limit == 0 ? "UNLIMITED" : SlurmWords.span(limit - SlurmWords.ranMillis(job, now));
     }
 
-    private static String timeOrNone(long at) {
-        return at == 0 ? "N/A" : SlurmWords.time(at);
+    private String timeOrNone(long at) {
+        return at == 0 ? "N/A" : style.text(at);
     }
 }

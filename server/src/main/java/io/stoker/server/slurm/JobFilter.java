@@ -36,7 +36,7 @@ record JobFilter(Views views, Map<String, String> options, String asker)
 
     private static final List<String> STATES =
             List.of(
-                    "all pd pending r running cf configuring cg completing cd completed f failed ca cancelled to timeout dl deadline nf node_fail oom out_of_memory s suspended st stopped pr preempted bf boot_fail rq requeued rh requeue_hold rs resizing rv revoked se special_exit"
+                    "all pd pending r running cf configuring cg completing cd completed f failed ca cancelled to timeout dl deadline nf node_fail oom out_of_memory s suspended st stopped pr preempted bf boot_fail rq requeued rh requeue_hold rs resizing rv revoked se special_exit rd resv_del_hold rf requeue_fed si signaling so stage_out"
                             .split(" "));
 
     JobFilter {

@@ -48,6 +48,10 @@ record JobIds(Views views, boolean old) {
                 .toList();
     }
 
+    static boolean isId(String text) {
+        return ID.matcher(text).matches();
+    }
+
     static boolean namesStep(String id) {
         return id.contains(".");
     }
@@ -172,6 +176,6 @@ record JobIds(Views views, boolean old) {
     }
 
     static IllegalArgumentException invalid(String text) {
-        return new IllegalArgumentException("Invalid job id specified: " + text);
+        return new IllegalArgumentException("Invalid job id: " + text);
     }
 }

@@ -4,6 +4,8 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.view.Views;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -11,20 +13,81 @@ import java.util.stream.Stream;
 /// `squeue`: one line for each job, in its user's format.
 ///
 /// @param now epoch milliseconds
-record JobLines(Views views, long now) {
+record JobLines(Views views, long now, TimeStyle style) {
     private static final String USUAL = "%.18i %.9P %.8j %.8u %.2t %.10M %.6D %R";
     private static final String LONG = "%.18i %.9P %.8j %.8u %.8T %.10M %.9l %.6D %R";
     private static final String STARTS = "%.18i %.9P %.8j %.8u %.2t %.19S %.6D %20Y %R";
 
+    /// Slurm forgets an ended job after this time, and some tools wait for that.
+    static final int MIN_JOB_AGE_SECONDS = 300;
+
+    /// Slurm's `--sort=P,t,-p`.
+    private static final Comparator<JobImage> USUAL_ORDER =
+            Comparator.comparing((JobImage job) -> job.spec().queue())
+                    .thenComparing(SlurmWords::letters)
+                    .thenComparing(job -> -job.spec().priority());
+
     String text(Question question) {
         Map<String, String> options = question.options();
         boolean starts = options.containsKey("start");
-        List<Field<JobImage>> fields = new JobFields(views, now).all();
+        List<Field<JobImage>> fields = new JobFields(views, now, style).all();
         var format =
                 new LineFormat<>(
                         fields,
                         options,
                         starts ? STARTS : options.containsKey("long") ? LONG : USUAL);
+        String sort = options.getOrDefault("sort", starts ? "S" : "");
+        Stream<JobImage> jobs =
+                chosen(question, starts)
+                        .sorted(sort.isEmpty() ? USUAL_ORDER : LineFormat.order(fields, sort));
+        return options.containsKey("json")
+                ? JsonTree.document(
+                        question, now, "jobs", jobs.map(new JobJson(views, now)::queued))
+                : style.preamble(options, now)
+                        + format.text(!options.containsKey("noheader"), jobs.toList());
+    }
+
+    /// `sprio`. A priority is one number here, which counts as the site's factor.
+    String priorities(Question question) {
+        Map<String, String> options = question.options();
+        if (options.containsKey("weights")) {
+            return "          JOBID PARTITION   PRIORITY       SITE\n        Weights                               1\n";
+        }
+        List<Field<JobImage>> fields =
+                new ArrayList<>(
+                        List.of(
+                                new Field<>("i", "", "JOBID", job -> "" + job.id()),
+                                new Field<>("r", "", "PARTITION", job -> job.spec().queue()),
+                                new Field<>("u", "", "USER", job -> job.spec().user()),
+                                new Field<>("o", "", "ACCOUNT", SlurmWords::account),
+                                new Field<>("n", "", "QOSNAME", SlurmWords::qos),
+                                new Field<>("c", "", "CLUSTER", _ -> "stoker"),
+                                new Field<>("T", "", "TRES", _ -> ""),
+                                new Field<>(
+                                        "Yy", "", "PRIORITY", job -> "" + job.spec().priority()),
+                                new Field<>("S", "", "SITE", job -> "" + job.spec().priority())));
+        for (String factor :
+                "Aa:AGE Bb:ASSOC Ff:FAIRSHARE Jj:JOBSIZE Pp:PARTITION Qq:QOS N:NICE".split(" ")) {
+            fields.add(new Field<>(factor.split(":")[0], "", factor.split(":")[1], _ -> "0"));
+        }
+        String usual =
+                options.containsKey("long")
+                        ? "%.15i %9r %.8u %.8o %.10Y %.10S %.10A %.10B %.10F %.10J %.10P %.10n %.10Q %.11N %.20T"
+                        : "%.15i %9r %.10Y %.10S";
+        List<JobImage> jobs =
+                chosen(question, true)
+                        .sorted(LineFormat.order(fields, options.getOrDefault("sort", "")))
+                        .toList();
+        return new LineFormat<>(fields, options, usual)
+                .text(!options.containsKey("noheader"), jobs);
+    }
+
+    static boolean forgotten(JobImage job, long now) {
+        return job.state().terminal() && now - job.finishedAt() > MIN_JOB_AGE_SECONDS * 1_000L;
+    }
+
+    private Stream<JobImage> chosen(Question question, boolean pending) {
+        Map<String, String> options = question.options();
         var filter = new JobFilter(views, options, question.user());
         var ids = new JobIds(views);
         List<String> named =
@@ -34,8 +97,11 @@ record JobLines(Views views, long now) {
                                         question.words().stream())
                                 .toList());
         // Slurm reports an unknown job only when it is the only one asked for.
-        if (named.size() == 1 && ids.named(named.getFirst()).isEmpty()) {
-            throw JobIds.invalid(named.getFirst());
+        if (named.size() == 1
+                && !options.containsKey("only-job-state")
+                && ids.named(named.getFirst()).stream()
+                        .allMatch(job -> !filter.namesStates() && forgotten(job, now))) {
+            throw SlurmError.notLoaded();
         }
         Stream<JobImage> jobs =
                 named.isEmpty()
@@ -44,18 +110,10 @@ record JobLines(Views views, long now) {
         jobs =
                 jobs.filter(job ->
                                 filter.namesStates()
-                                        || (starts
+                                        || (pending
                                                 ? SlurmWords.state(job) == JobState.PENDING
                                                 : !job.state().terminal()))
                         .filter(filter);
-        if (options.containsKey("array")) {
-            jobs = jobs.flatMap(ids::tasks);
-        }
-        return format.text(
-                !options.containsKey("noheader"),
-                jobs.sorted(
-                                LineFormat.order(
-                                        fields, options.getOrDefault("sort", starts ? "S" : "")))
-                        .toList());
+        return options.containsKey("array") ? jobs.flatMap(ids::tasks) : jobs;
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 /// `scontrol show job`: one job as `Name=value` pairs.
 ///
 /// @param now epoch milliseconds
-record JobRecord(Views views, long now) {
+record JobRecord(Views views, long now, TimeStyle style) {
 
     List<String> lines(JobImage job) {
         JobSpec spec = job.spec();
@@ -21,7 +21,9 @@ record JobRecord(Views views, long now) {
                         .orElse("");
         List<String> lines = new ArrayList<>();
         lines.add("JobId=%d %sJobName=%s".formatted(job.id(), array, spec.name()));
-        lines.add("UserId=" + spec.user());
+        lines.add(
+                "UserId=%1$s(%2$d) GroupId=%1$s(%2$d) MCS_label=N/A"
+                        .formatted(spec.user(), SlurmWords.NOBODY));
         lines.add(
                 "Priority=%d Nice=%d Account=%s QOS=%s"
                         .formatted(
@@ -49,28 +51,31 @@ record JobRecord(Views views, long now) {
         }
         lines.addAll(
                 List.of(
-                        "StdErr=" + SlurmWords.output(job),
+                        "StdErr=" + SlurmWords.errorFile(job),
                         "StdIn=/dev/null",
                         "StdOut=" + SlurmWords.output(job)));
+        if (!SlurmWords.notes(job).isEmpty()) {
+            lines.add("SystemComment=" + SlurmWords.notes(job));
+        }
         return lines;
     }
 
     private List<String> times(JobImage job) {
         long deadline = job.spec().time().deadlineAt();
         return List.of(
-                "RunTime=%s TimeLimit=%s"
+                "RunTime=%s TimeLimit=%s TimeMin=N/A"
                         .formatted(
                                 SlurmWords.clock(SlurmWords.ranMillis(job, now)),
                                 SlurmWords.clockLimit(job)),
                 "SubmitTime=%s EligibleTime=%s"
                         .formatted(
-                                SlurmWords.time(job.submittedAt()),
-                                SlurmWords.time(SlurmWords.eligibleAt(job))),
+                                style.text(job.submittedAt()),
+                                style.text(SlurmWords.eligibleAt(job))),
                 "StartTime=%s EndTime=%s Deadline=%s"
                         .formatted(
-                                SlurmWords.time(SlurmWords.startAt(job, views, now)),
-                                SlurmWords.time(SlurmWords.endAt(job, views, now)),
-                                deadline == 0 ? "N/A" : SlurmWords.time(deadline)));
+                                style.text(SlurmWords.startAt(job, views, now)),
+                                style.text(SlurmWords.endAt(job, views, now)),
+                                deadline == 0 ? "N/A" : style.text(deadline)));
     }
 
     private List<String> resources(JobImage job) {

@@ -29,7 +29,9 @@ final class LineFormat<T> {
         String format = options.getOrDefault("format", usual);
         if (options.containsKey("Format") && !options.containsKey("format")) {
             for (String word : options.get("Format").split(",")) {
-                addNamed(known, word);
+                if (!word.isBlank()) {
+                    addNamed(known, word);
+                }
             }
         } else if (format.equals("%all")) {
             known.forEach(field ->
@@ -124,7 +126,7 @@ final class LineFormat<T> {
     }
 
     // Numbers compare by value, and a duration with more parts is the longer one.
-    private static String sortKey(String value) {
+    static String sortKey(String value) {
         String parts = value.matches("[\\d:-]+") ? String.valueOf(value.split("[:-]").length) : "";
         return (value.matches("\\d+_.*") ? "1" : parts)
                 + Pattern.compile("\\d{1,18}")
@@ -165,7 +167,7 @@ final class LineFormat<T> {
                         .append(cell(line.get(i), widths[i], column.right()))
                         .append(column.after());
             }
-            text.append(one.toString().stripTrailing()).append('\n');
+            ColumnTable.withRoom(text).append(one).append('\n');
         }
         return text.toString();
     }

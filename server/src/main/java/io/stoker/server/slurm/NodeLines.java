@@ -6,8 +6,10 @@ import io.stoker.model.NodeState;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
+import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.slurm.NodeWords.Use;
 import io.stoker.server.view.Views;
+import io.stoker.spec.slurm.SlurmText;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -20,9 +22,13 @@ import java.util.function.ToIntFunction;
 
 /// `sinfo`: real nodes by queue and state. Every queue may use every node, so each is a partition
 /// with all of them.
-record NodeLines(Views views, String defaultQueue) {
+record NodeLines(Views views, String defaultQueue, TimeStyle style) {
     private static final String USUAL = "%#P %.5a %.10l %.6D %.6t %N";
-    private static final String LONG = "%#P %.5a %.10l %.6D %.11T %N";
+    private static final String LONG = "%#P %.5a %.10l %.10s %.4r %.8h %.10g %.6D %.11T %.11i %N";
+    private static final String LONG_BY_NODE =
+            "%#N %.6D %#P %.11T %4c %.8z %.6m %.8d %.6w %.8f %20E";
+    private static final String FOR_JSON =
+            "Partition,StateLong,CPUs,Memory,Gres,GresUsed,Features,Reason";
     private static final String SUMMARY = "%#P %.5a %.10l %.16F %N";
     private static final String BY_NODE = "%#N %.6D %#P %6t";
     private static final String REASONS = "%20E %9u %19H %N";
@@ -38,7 +44,11 @@ record NodeLines(Views views, String defaultQueue) {
                             "PARTITION",
                             line -> line.queue() + (line.isDefault() ? "*" : "")),
                     new Field<>("R", "PartitionName", "PARTITION", Line::queue),
-                    new Field<>("a", "Available", "AVAIL", _ -> "up"),
+                    new Field<>(
+                            "a",
+                            "Available",
+                            "AVAIL",
+                            line -> line.spec().paused() ? "down" : "up"),
                     new Field<>(
                             "l",
                             "Time",
@@ -116,10 +126,25 @@ record NodeLines(Views views, String defaultQueue) {
                             "H",
                             "TimeStamp",
                             "TIMESTAMP",
-                            line -> SlurmWords.time(line.first().stateSince())),
-                    new Field<>("f", "Features", "AVAIL_FEATURES", _ -> "(null)"),
-                    new Field<>("b", "features_act", "ACTIVE_FEATURES", _ -> "(null)"),
+                            line -> line.style().text(line.first().stateSince())),
+                    new Field<>(
+                            "f",
+                            "Features",
+                            "AVAIL_FEATURES",
+                            line -> NodeWords.featureText(line.first())),
+                    new Field<>(
+                            "b",
+                            "features_act",
+                            "ACTIVE_FEATURES",
+                            line -> NodeWords.featureText(line.first())),
                     new Field<>("O", "CPUsLoad", "CPU_LOAD", _ -> "N/A"),
+                    new Field<>("p", "PriorityTier", "PRIO_TIER", _ -> "1"),
+                    new Field<>("I", "PriorityJobFactor", "PRIO_JOB_FACTOR", _ -> "1"),
+                    new Field<>("r", "Root", "ROOT", _ -> "no"),
+                    new Field<>("i", "Reservation", "RESERVATION", _ -> ""),
+                    new Field<>("S", "AllocNodes", "ALLOCNODES", _ -> "all"),
+                    new Field<>("B", "MaxCPUsPerNode", "MAX_CPUS_PER_NODE", _ -> "UNLIMITED"),
+                    new Field<>("v", "Version", "VERSION", _ -> SlurmText.RELEASE),
                     new Field<>("w", "Weight", "WEIGHT", _ -> "1"),
                     new Field<>("g", "Groups", "GROUPS", _ -> "all"),
                     new Field<>("s", "Size", "JOB_SIZE", _ -> "1-infinite"),
@@ -136,7 +161,14 @@ record NodeLines(Views views, String defaultQueue) {
 
     /// Nodes that one line is about.
     private record Line(
-            String queue, boolean isDefault, QueueAdmission rules, List<NodeImage> nodes) {
+            QueueSpec spec,
+            boolean isDefault,
+            QueueAdmission rules,
+            TimeStyle style,
+            List<NodeImage> nodes) {
+        String queue() {
+            return spec.name();
+        }
 
         NodeImage first() {
             return nodes.getFirst();
@@ -152,33 +184,50 @@ record NodeLines(Views views, String defaultQueue) {
     }
 
     /// {@return what `sinfo` prints}
-    ///
-    /// @param options by their long names
-    String text(Map<String, String> options) {
+    String text(Question question, long now) {
+        Map<String, String> options = question.options();
+        boolean json = options.containsKey("json");
         boolean byNode = options.containsKey("Node");
         boolean reasons = options.containsKey("list-reasons");
         String usual =
                 reasons
                         ? REASONS
                         : byNode
-                                ? BY_NODE
+                                ? options.containsKey("long") ? LONG_BY_NODE : BY_NODE
                                 : options.containsKey("summarize")
                                         ? SUMMARY
                                         : options.containsKey("long") ? LONG : USUAL;
-        LineFormat<Line> format = new LineFormat<>(FIELDS, options, usual);
+        LineFormat<Line> format =
+                new LineFormat<>(FIELDS, json ? Map.of("Format", FOR_JSON) : options, usual);
+        // Where no column tells partitions apart, each node counts once.
+        boolean once =
+                !byNode
+                        && format.fields().stream()
+                                .noneMatch(field -> field.letters().matches("[PRalL]"));
         List<Line> lines = new ArrayList<>();
         List<NodeImage> nodes = nodes(options, reasons);
         Optional<List<String>> wanted = words(options, "partition");
         for (QueueSpec queue : views.queues()) {
             if (wanted.isEmpty() || wanted.get().contains(queue.name().toLowerCase(Locale.ROOT))) {
-                lines.addAll(lines(queue.name(), nodes, format, byNode));
+                lines.addAll(lines(queue, nodes, format, byNode));
             }
-            if (reasons && !lines.isEmpty()) {
+            if ((reasons || once) && !lines.isEmpty()) {
                 break;
             }
         }
         lines.sort(LineFormat.order(FIELDS, options.getOrDefault("sort", byNode ? "N" : "")));
-        return format.text(!options.containsKey("noheader"), lines);
+        if (json) {
+            var shapes = new ClusterJson(views, question.user());
+            return JsonTree.document(
+                    question,
+                    now,
+                    "sinfo",
+                    lines.stream()
+                            .map(line ->
+                                    shapes.alike(
+                                            line.spec(), line.nodes(), busy(line), idle(line))));
+        }
+        return style.preamble(options, now) + format.text(!options.containsKey("noheader"), lines);
     }
 
     private List<NodeImage> nodes(Map<String, String> options, boolean reasons) {
@@ -208,14 +257,15 @@ record NodeLines(Views views, String defaultQueue) {
 
     /// Nodes that look alike in all fields are one line.
     private List<Line> lines(
-            String queue, List<NodeImage> nodes, LineFormat<Line> format, boolean byNode) {
+            QueueSpec queue, List<NodeImage> nodes, LineFormat<Line> format, boolean byNode) {
         Map<String, List<NodeImage>> alike = new LinkedHashMap<>();
         for (NodeImage node : nodes) {
             Line alone =
                     new Line(
                             queue,
-                            queue.equals(defaultQueue),
-                            views.admission(queue),
+                            queue.name().equals(defaultQueue),
+                            views.admission(queue.name()),
+                            style,
                             List.of(node));
             StringBuilder key = new StringBuilder(byNode ? node.spec().name() : "");
             for (Field<Line> field : format.fields()) {
@@ -226,7 +276,12 @@ record NodeLines(Views views, String defaultQueue) {
         }
         return alike.values().stream()
                 .map(some ->
-                        new Line(queue, queue.equals(defaultQueue), views.admission(queue), some))
+                        new Line(
+                                queue,
+                                queue.name().equals(defaultQueue),
+                                views.admission(queue.name()),
+                                style,
+                                some))
                 .toList();
     }
 

@@ -1,10 +1,16 @@
 package io.stoker.server.slurm;
 
 import io.stoker.model.GpuRequest;
+import io.stoker.model.HostList;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
+import io.stoker.model.Realm;
+import io.stoker.server.view.Views;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Nodes in the words that Slurm's commands print.
 final class NodeWords {
@@ -78,5 +84,59 @@ final class NodeWords {
     static String reason(NodeImage node) {
         String reason = node.drained() ? node.drainReason() : node.stateReason();
         return reason.isEmpty() ? "none" : reason;
+    }
+
+    static List<NodeImage> real(Views views) {
+        return views.nodes().stream().filter(node -> node.spec().realm() == Realm.REAL).toList();
+    }
+
+    static String names(List<NodeImage> nodes) {
+        return HostList.of(nodes.stream().map(node -> node.spec().name()).toList());
+    }
+
+    static String address(NodeImage node) {
+        return node.spec().address().isEmpty() ? node.spec().name() : node.spec().address();
+    }
+
+    static String resources(List<NodeImage> nodes) {
+        return "cpu=%d,mem=%dM,node=%d,gres/gpu=%d"
+                .formatted(
+                        nodes.stream().mapToLong(NodeWords::cores).sum(),
+                        nodes.stream().mapToLong(node -> node.spec().memoryMib()).sum(),
+                        nodes.size(),
+                        nodes.stream().mapToLong(node -> node.spec().gpus().size()).sum());
+    }
+
+    /// {@return the base state, then its flags}
+    static List<String> states(NodeImage node) {
+        List<String> states = new ArrayList<>();
+        states.add(
+                switch (use(node)) {
+                    case DRAINED -> "IDLE";
+                    case DRAINING -> "MIXED";
+                    case IDLE, MIXED, ALLOCATED, DOWN -> use(node).name();
+                });
+        if (node.drained()) {
+            states.add("DRAIN");
+        }
+        if (node.state() != NodeState.UP) {
+            states.add("NOT_RESPONDING");
+        }
+        return states;
+    }
+
+    /// {@return what `--constraint` can name: GPU types, and labels without a value}
+    static List<String> features(NodeImage node) {
+        return Stream.concat(
+                        node.spec().gpus().stream().map(gpu -> gpu.type()),
+                        node.spec().labels().entrySet().stream()
+                                .filter(label -> label.getValue().matches("|true"))
+                                .map(Map.Entry::getKey))
+                .distinct()
+                .toList();
+    }
+
+    static String featureText(NodeImage node) {
+        return features(node).isEmpty() ? "(null)" : String.join(",", features(node));
     }
 }

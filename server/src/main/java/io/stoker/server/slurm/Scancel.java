@@ -15,11 +15,16 @@ import java.util.stream.Stream;
 
 /// `scancel`: cancels or signals the asker's own jobs, by id or by filter.
 record Scancel(Views views, Question question, JobActions actions) {
-    private static final int KILL = 9;
+    static final int KILL = 9;
 
     Answer answer() {
         List<String> ids = JobIds.split(question.words());
-        int signal = signal();
+        for (String id : ids) {
+            if (!JobIds.isId(id)) {
+                throw new IllegalArgumentException("Invalid job id " + id);
+            }
+        }
+        int signal = signal(question);
         boolean filters = JobFilter.OPTIONS.stream().anyMatch(question.options()::containsKey);
         if (ids.stream().anyMatch(JobIds::namesStep)) {
             if (filters) {
@@ -30,7 +35,7 @@ record Scancel(Views views, Question question, JobActions actions) {
                             .map(id -> actions.each(List.of(id), job -> act(job, id, signal)))
                             .toList();
             String errors = answers.stream().map(Answer::errors).collect(Collectors.joining());
-            return new Answer(errors.isEmpty() ? 0 : 1, "", errors);
+            return new Answer(answers.stream().mapToInt(Answer::code).max().orElse(0), "", errors);
         }
         String users = question.options().getOrDefault("user", question.user());
         if (ids.isEmpty()
@@ -39,6 +44,11 @@ record Scancel(Views views, Question question, JobActions actions) {
                     "--user: expected %s, found %s; operators end others' jobs with `stoker cancel`"
                             .formatted(question.user(), users));
         }
+        return byFilter(ids, filters, signal);
+    }
+
+    private Answer byFilter(List<String> named, boolean filters, int signal) {
+        List<String> ids = named;
         if (filters) {
             var filter = new JobFilter(views, question.options(), question.user()).without("name");
             var finder = new JobIds(views);
@@ -70,7 +80,7 @@ record Scancel(Views views, Question question, JobActions actions) {
         return actions.each(ids, job -> act(job, "", signal));
     }
 
-    private int signal() {
+    static int signal(Question question) {
         String text = question.options().getOrDefault("signal", "KILL");
         return SignalNames.number(text)
                 .orElseThrow(() ->
@@ -98,6 +108,9 @@ record Scancel(Views views, Question question, JobActions actions) {
 
     private void signal(JobImage job, JobSignals.Signal signal) {
         actions.requireOwn(job);
+        if (job.state().terminal()) {
+            throw SlurmError.ended();
+        }
         if (job.spec().launch().launcher() != LaunchRules.Launcher.BATCH) {
             throw new IllegalArgumentException(
                     "job %d is not a batch script; `stoker checkpoint` asks it to save"
@@ -120,6 +133,9 @@ record Scancel(Views views, Question question, JobActions actions) {
     }
 
     private void cancel(JobImage job) {
+        if (job.state().terminal() && job.spec().task().isEmpty()) {
+            throw SlurmError.ended();
+        }
         // A job may have ended meanwhile, perhaps with its array.
         if (views.job(job.id()).filter(now -> !now.state().terminal()).isPresent()) {
             actions.act(job, at -> new Command.CancelJob(at, job.id(), question.user(), "scancel"));

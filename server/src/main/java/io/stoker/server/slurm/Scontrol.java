@@ -16,6 +16,7 @@ import io.stoker.spec.document.Tree;
 import io.stoker.spec.jobfile.JobFile;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -38,7 +39,8 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
                     "hostnames",
                     "hostlist",
                     "hostlistsorted",
-                    "config");
+                    "config",
+                    "licenses");
 
     /// They change nothing about how a job runs, so a script goes on without them.
     private static final List<String> ANNOTATIONS =
@@ -46,14 +48,14 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
 
     Answer answer() {
         List<String> words = question.words();
-        String verb = keyword(words.isEmpty() ? "" : words.getFirst(), VERBS, "keyword");
+        String verb = keyword(question, words.isEmpty() ? "" : words.getFirst(), VERBS, "keyword");
         List<String> rest = words.subList(1, words.size());
         if (rest.isEmpty() && !verb.equals("ping")) {
-            throw new IllegalArgumentException("too few arguments for keyword:" + verb);
+            throw new SlurmError("too few arguments for keyword:" + verb);
         }
         return switch (verb) {
             case "ping" -> new Answer(0, "Slurmctld(primary) at stoker is UP\n", "");
-            case "show" -> new Answer(0, show(rest), "");
+            case "show" -> show(rest);
             case "update" -> update(rest);
             default ->
                     actions.each(
@@ -65,15 +67,19 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
     }
 
     /// Keywords may be shortened, in any letter case.
-    private static String keyword(String word, List<String> known, String what) {
+    static String keyword(Question question, String word, List<String> known, String what) {
         String lower = word.toLowerCase(Locale.ROOT);
         return known.stream()
                 .filter(one -> !lower.isEmpty() && one.startsWith(lower))
                 .findFirst()
                 .orElseThrow(() ->
-                        new IllegalArgumentException(
-                                "invalid %s: %s; here are %s"
-                                        .formatted(what, word, String.join(", ", known))));
+                        new SlurmError(
+                                "invalid %s: %s\n%s: note: here are %s"
+                                        .formatted(
+                                                what,
+                                                word,
+                                                question.command(),
+                                                String.join(", ", known))));
     }
 
     private void act(String verb, JobImage job) {
@@ -166,78 +172,119 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
         return rules;
     }
 
-    private String show(List<String> words) {
+    private Answer show(List<String> words) {
         String[] first = words.getFirst().split("=", 2);
         String entity =
                 keyword(
+                        question,
                         first[0].replaceFirst("(?i)(?<=node|partition|reservation)name$", ""),
                         ENTITIES,
                         "entity");
         String names =
                 String.join(
                         ",", first.length > 1 ? List.of(first[1]) : words.subList(1, words.size()));
+        var records = new ClusterRecords(views, question.user(), TimeStyle.of(question));
+        var json = new ClusterJson(views, question.user());
+        List<String> listed = JobIds.split(List.of(names));
         return switch (entity) {
-            case "jobs", "jobid" -> jobs(JobIds.split(List.of(names)));
+            case "jobs", "jobid" ->
+                    records(
+                            "Job",
+                            List.of(),
+                            jobs(listed),
+                            SlurmWords::id,
+                            new JobRecord(views, now, records.style())::lines,
+                            new JobJson(views, now)::queued);
             case "nodes" ->
                     records(
                             "Node",
                             HostList.names(names),
                             views.nodes(),
                             node -> node.spec().name(),
-                            ClusterRecords::node);
+                            records::node,
+                            json::node);
             case "partitions" ->
                     records(
                             "Partition",
-                            JobIds.split(List.of(names)),
+                            listed,
                             views.queues(),
                             QueueSpec::name,
-                            queue -> ClusterRecords.partition(queue, views, question.user()));
+                            records::partition,
+                            json::partition);
             case "reservations" ->
                     records(
                             "Reservation",
-                            JobIds.split(List.of(names)),
+                            listed,
                             views.reservations(),
                             one -> one.spec().name(),
-                            one -> ClusterRecords.reservation(one, views));
-            case "hostnames" -> String.join("\n", HostList.names(names)) + "\n";
-            case "config" -> ClusterRecords.config(views);
-            default -> HostList.of(HostList.names(names)) + "\n";
+                            records::reservation,
+                            json::reservation);
+            case "licenses" -> plain("No licenses configured in Slurm.\n");
+            case "config" -> plain(records.config(now));
+            case String _ when names.isEmpty() ->
+                    throw new IllegalArgumentException("host list is empty");
+            case "hostnames" -> plain(String.join("\n", HostList.names(names)) + "\n");
+            case "hostlistsorted" ->
+                    plain(
+                            HostList.of(
+                                            HostList.names(names).stream()
+                                                    .sorted(
+                                                            Comparator.comparing(
+                                                                    LineFormat::sortKey))
+                                                    .toList())
+                                    + "\n");
+            default -> plain(HostList.of(HostList.names(names)) + "\n");
         };
     }
 
-    private String jobs(List<String> ids) {
-        List<JobImage> jobs =
-                ids.isEmpty()
-                        ? views.jobs().stream()
-                                .filter(job -> !job.state().terminal() && SlurmWords.stillOne(job))
-                                .toList()
-                        : new JobIds(views).rows(ids);
-        if (jobs.isEmpty() && !ids.isEmpty()) {
-            throw JobIds.invalid(String.join(",", ids));
+    private Answer plain(String text) {
+        if (question.options().containsKey("json")) {
+            throw new IllegalArgumentException(
+                    "--json: expected jobs, nodes, partitions or reservations; leave it out");
         }
-        return jobs.stream()
-                .map(new JobRecord(views, now)::lines)
-                .map(this::text)
-                .collect(Collectors.joining());
+        return new Answer(0, text, "");
     }
 
-    private <T> String records(
+    private List<JobImage> jobs(List<String> ids) {
+        if (ids.isEmpty()) {
+            return views.jobs().stream()
+                    .filter(job -> !JobLines.forgotten(job, now) && SlurmWords.stillOne(job))
+                    .toList();
+        }
+        List<JobImage> jobs = new JobIds(views).rows(ids);
+        if (jobs.isEmpty()) {
+            throw SlurmError.notLoaded();
+        }
+        return jobs;
+    }
+
+    private <T> Answer records(
             String kind,
             List<String> names,
             Collection<T> all,
             Function<T, String> name,
-            Function<T, List<String>> lines) {
-        String text =
+            Function<T, List<String>> lines,
+            Function<T, JsonTree> json) {
+        List<T> found =
                 all.stream()
                         .filter(one -> names.isEmpty() || names.contains(name.apply(one)))
-                        .map(lines)
-                        .map(this::text)
-                        .collect(Collectors.joining());
-        if (text.isEmpty() && !names.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "%s %s not found".formatted(kind, String.join(",", names)));
+                        .toList();
+        String plural = kind.toLowerCase(Locale.ROOT) + "s";
+        if (found.isEmpty() && !names.isEmpty()) {
+            // Slurm says this on standard output.
+            return new Answer(
+                    1,
+                    SlurmWords.printable(kind + " " + String.join(",", names)) + " not found\n",
+                    "");
         }
-        return text;
+        if (question.options().containsKey("json")) {
+            return new Answer(
+                    0, JsonTree.document(question, now, plural, found.stream().map(json)), "");
+        }
+        StringBuilder text =
+                new StringBuilder(found.isEmpty() ? "No " + plural + " in the system\n" : "");
+        found.forEach(one -> ColumnTable.withRoom(text).append(text(lines.apply(one))));
+        return plain(text.toString());
     }
 
     private String text(List<String> lines) {

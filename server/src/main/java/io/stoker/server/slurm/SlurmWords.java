@@ -13,20 +13,22 @@ import io.stoker.model.JobState;
 import io.stoker.model.Workload;
 import io.stoker.server.view.Ranks;
 import io.stoker.server.view.Views;
-import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
+import io.stoker.server.view.WorkerUse;
+import io.stoker.spec.sbatch.OptionVariables;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /// Jobs in the words that Slurm's commands print.
 final class SlurmWords {
+
+    /// Stands for every user and group id: those of the nodes are not known here.
+    static final int NOBODY = 65_534;
 
     private SlurmWords() {}
 
@@ -109,13 +111,9 @@ final class SlurmWords {
                 : "%d:%02d".formatted(minutes, seconds % 60);
     }
 
-    /// {@return a time in the controller's zone, `Unknown` for none}
-    static String time(long at) {
-        return at == 0
-                ? "Unknown"
-                : LocalDateTime.ofInstant(Instant.ofEpochMilli(at), ZoneId.systemDefault())
-                        .truncatedTo(ChronoUnit.SECONDS)
-                        .format(DateTimeFormatter.ISO_LOCAL_DATE_TIME);
+    /// {@return what `sbatch` had to say of it}
+    static String notes(JobImage job) {
+        return job.spec().environment().getOrDefault(Sbatch.NOTES, "");
     }
 
     /// {@return the limit of its run time, as Slurm writes it}
@@ -154,8 +152,13 @@ final class SlurmWords {
     /// {@return why it waits, in Slurm's word where there is one; `None` when it does not}
     static String reason(JobImage job, Views views) {
         return switch (state(job)) {
-            case PENDING -> views.reason(job).code();
-            case FAILED -> "NonZeroExitCode";
+            case PENDING ->
+                    switch (views.reason(job).code()) {
+                        case "NotEvaluated" -> "None";
+                        case "QueuePaused" -> "PartitionDown";
+                        case String code -> code;
+                    };
+            case FAILED, REJECTED -> "NonZeroExitCode";
             case TIMED_OUT -> "TimeLimit";
             default -> "None";
         };
@@ -169,7 +172,7 @@ final class SlurmWords {
     }
 
     /// {@return the attempt that Slurm would show: none while a job waits, also after a requeue}
-    private static Optional<AttemptImage> attempt(JobImage job) {
+    static Optional<AttemptImage> attempt(JobImage job) {
         return job.attempts().isEmpty() || job.state() == JobState.PENDING
                 ? Optional.empty()
                 : Optional.of(job.attempts().getLast());
@@ -269,7 +272,7 @@ final class SlurmWords {
 
     static String gres(JobImage job) {
         int count = job.spec().worker().gpus().count();
-        return count == 0 ? "N/A" : "gres:gpu:" + count;
+        return count == 0 ? "N/A" : "gres/gpu:" + count;
     }
 
     static String resources(JobImage job) {
@@ -313,16 +316,27 @@ final class SlurmWords {
                                 && rule.action() == FailureRules.Action.FAIL);
     }
 
-    /// {@return its program; `(null)` for a script, whose text is kept but not its path}
+    /// {@return its program, or the file that `sbatch` read}
     static String command(JobImage job) {
         return job.spec().workload() instanceof Workload.Exec exec
                 ? String.join(" ", exec.argv())
-                : "(null)";
+                : job.spec().environment().getOrDefault(Sbatch.SCRIPT, "(null)");
     }
 
     /// {@return its output file, with the patterns filled in that are known before it starts}
     static String output(JobImage job) {
-        String file = job.spec().output().file();
+        return filled(job, job.spec().output().file());
+    }
+
+    static String errorFile(JobImage job) {
+        return filled(
+                job,
+                job.spec()
+                        .environment()
+                        .getOrDefault(OptionVariables.ERROR_FILE, job.spec().output().file()));
+    }
+
+    private static String filled(JobImage job, String file) {
         if (file.isEmpty()) {
             return "(null)";
         }
@@ -357,5 +371,14 @@ final class SlurmWords {
 
     static String spanOr(long millis, String unset) {
         return millis == 0 ? unset : span(millis);
+    }
+
+    /// {@return a measure over the workers of the newest attempt}
+    static LongSummaryStatistics use(JobImage job, Views views, ToLongFunction<WorkerUse> measure) {
+        long epoch = job.attempts().isEmpty() ? -1 : job.attempts().getLast().epoch();
+        return views.use(job.id()).stream()
+                .filter(one -> one.epoch() == epoch)
+                .mapToLong(measure)
+                .summaryStatistics();
     }
 }

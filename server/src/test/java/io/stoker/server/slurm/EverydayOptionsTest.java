@@ -12,6 +12,7 @@ import io.stoker.model.TimeRules;
 import io.stoker.server.TestWaits;
 import io.stoker.server.http.TestCluster;
 import io.stoker.server.port.ScriptCommands;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,16 +89,18 @@ class EverydayOptionsTest {
     void squeueKnowsTheEverydayColumnsFiltersAndOrders() {
         long endAt = cluster.controller().views().job(1).orElseThrow().firstStartedAt() + 600_000;
         assertThat(run("squeue --jobs=1 --format=%e|%Z|%k|%B|%E"))
-                .isEqualTo(SlurmWords.time(endAt) + "|/home/ana|red?[31m|n1|(null)");
+                .isEqualTo(
+                        new TimeStyle(ZoneId.systemDefault(), "").text(endAt)
+                                + "|/home/ana|red?[31m|n1|(null)");
         assertThat(run("squeue --account=LAB --Format=JobID:3,name:.7|,StdOut:"))
                 .isEqualTo("1    train|/home/ana/train-001.out");
         assertThat(run("squeue --sort=-i --format=%i")).isEqualTo("2_[0-5]/1");
         assertThat(run("squeue --start --format=%i")).isEqualTo("2_[0-5]");
-        assertThat(run("squeue --array --jobs=2_[1-2],1,99 --format=%i")).isEqualTo("1/2_1/2_2");
+        assertThat(run("squeue --array --jobs=2_[1-2],1,99 --format=%i")).isEqualTo("2_1/2_2/1");
         assertThat(run("squeue --nodelist=n[1-3] --format=%i")).isEqualTo("1");
         assertThat(run("squeue --Format=Nmae")).contains("Invalid format specification: Nmae");
         assertThat(run("squeue --states=RUNING")).contains("Invalid job state specified");
-        assertThat(run("squeue --jobs=99")).contains("Invalid job id specified: 99");
+        assertThat(run("squeue --jobs=99")).contains("Invalid job id specified");
     }
 
     @Test
@@ -105,9 +108,10 @@ class EverydayOptionsTest {
         assertThat(
                         run(
                                 "sacct --parsable2 --jobs=1.batch,99,2_3 --format=jobid,stat,Timelimit,MaxRSS,TotalCPU"))
-                .isEqualTo("1|RUNNING|00:10:00||00:00:00/2_3|PENDING|UNLIMITED||00:00:00");
+                .isEqualTo(
+                        "1|RUNNING|00:10:00||00:00:00/1.batch|RUNNING|||00:00:00/2_3|PENDING|UNLIMITED||00:00:00");
         assertThat(run("sacct --parsable2 --jobs=1 --format=JobID,MaxDiskReadNode,ReqCPUFreq"))
-                .isEqualTo("1||");
+                .isEqualTo("1||/1.batch||");
         assertThat(run("sacct --parsable2 --jobs=1,2 --state=PD --format=JobID"))
                 .isEqualTo("2_[0-5]");
     }
@@ -124,7 +128,7 @@ class EverydayOptionsTest {
     @Test
     void scancelTakesRangesAndGoesOnAfterAnUnknownJob() {
         assertThat(run("scancel 99 2_[0-1,4],2_5"))
-                .isEqualTo("scancel: error: Invalid job id specified: 99");
+                .isEqualTo("scancel: note: Kill job error on job id 99: Invalid job id specified");
         assertThat(run("squeue --jobs=2 --format=%i")).isEqualTo("2_[2-3]");
         assertThat(run("scancel --quiet 99 2_*")).isEmpty();
         assertThat(run("squeue --format=%i")).isEqualTo("1");
@@ -158,7 +162,7 @@ class EverydayOptionsTest {
         assertThat(run("scancel --name=train,many")).isEmpty();
         assertThat(run("scancel --clusters=other 1")).contains("--clusters: expected stoker");
         assertThat(run("squeue --clusters=other --format=%i"))
-                .startsWith("1/2_[0-5]/squeue: note: --clusters is ignored");
+                .startsWith("2_[0-5]/1/squeue: note: --clusters is ignored");
         assertThat(run("scancel --name=many")).isEmpty();
         assertThat(run("squeue --format=%i")).isEqualTo("1");
     }

@@ -1,6 +1,7 @@
 package io.stoker.server.slurm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.control.Outcome;
 import io.stoker.model.ArrayRules;
@@ -15,11 +16,13 @@ import io.stoker.server.http.TestCluster;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.port.ScriptCommands.Reply;
 import io.stoker.server.port.ScriptCommands.Reply.Answer;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -150,9 +153,10 @@ class SlurmCommandsTest {
     void actsOnJobsOfItsOwnUserOnly() {
         Answer denied = ask("scancel", Map.of(), "2");
 
-        assertThat(denied.code()).isEqualTo(1);
+        assertThat(denied.code()).isEqualTo(210);
         assertThat(denied.errors())
-                .isEqualTo("scancel: error: Access/permission denied for job 2\n");
+                .isEqualTo(
+                        "scancel: error: Kill job error on job id 2: Access/permission denied\n");
         assertThat(job(2).state()).isNotEqualTo(JobState.CANCELLED);
     }
 
@@ -177,7 +181,8 @@ class SlurmCommandsTest {
 
     @Test
     void timesHaveSecondsAlsoAtAFullMinute() {
-        assertThat(SlurmWords.time(60_000)).matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:00");
+        assertThat(new TimeStyle(ZoneOffset.UTC, "").text(60_000))
+                .matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:00");
     }
 
     @Test
@@ -248,15 +253,41 @@ class SlurmCommandsTest {
         cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
         assertThat(ask("scontrol", Map.of(), "update", "JobId=1", "NumNodes=2").errors())
                 .contains("Nice or Dependency, found numnodes");
-        assertThat(ask("scontrol", Map.of(), "show", "licenses").errors())
-                .contains("invalid entity: licenses; here are jobs,");
-        assertThat(ask("scontrol", Map.of()).errors()).contains("invalid keyword: ;");
+        assertThat(ask("scontrol", Map.of(), "show", "burst").errors())
+                .contains("invalid entity: burst\nscontrol: note: here are jobs,");
+        assertThat(ask("scontrol", Map.of()).errors()).contains("invalid keyword: \n");
         assertThat(ask("sinfo", Map.of("nodes", "n[1-")).errors())
                 .contains("expected names such as");
-        assertThat(ask("scancel", Map.of(), "x1").errors())
-                .contains("Invalid job id specified: x1");
+        assertThat(ask("scancel", Map.of(), "x1").errors()).contains("Invalid job id x1");
         assertThat(sbatch("#!/bin/sh\n", "c", "--constraint=a100", "next.sh").errors())
                 .startsWith("sbatch: error: ")
                 .contains("found room for 0 on those that match a100");
+    }
+
+    @Test
+    void squeueForgetsAJobFiveMinutesAfterItsEnd() {
+        String id = sbatch("#!/bin/sh\n", "old", "-H", "--parsable").output().strip();
+        ask("scancel", Map.of(), id);
+        var question =
+                new Question(
+                        "ana",
+                        "squeue",
+                        new TreeMap<>(),
+                        List.of(id),
+                        Optional.empty(),
+                        new TreeMap<>(),
+                        "",
+                        "",
+                        OptionalLong.empty());
+        LongFunction<String> after =
+                millis ->
+                        new JobLines(
+                                        cluster.controller().views(),
+                                        job(Long.parseLong(id)).finishedAt() + millis,
+                                        TimeStyle.of(question))
+                                .text(question);
+        assertThat(after.apply(300_000)).hasLineCount(1);
+        assertThatThrownBy(() -> after.apply(300_001))
+                .hasMessage("slurm_load_jobs error: Invalid job id specified");
     }
 }

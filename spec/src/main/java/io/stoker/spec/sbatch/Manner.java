@@ -10,4 +10,9 @@ public record Manner(boolean waits, boolean parsable, boolean testOnly, boolean 
 
     /// Says the job's id and where it can be followed.
     public static final Manner USUAL = new Manner(false, false, false, false);
+
+    /// {@return what `sbatch` prints of a new job}
+    public String receipt(String id) {
+        return parsable ? id + "\n" : quiet ? "" : "Submitted batch job " + id + "\n";
+    }
 }

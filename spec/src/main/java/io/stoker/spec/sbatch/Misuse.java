@@ -5,9 +5,21 @@ package io.stoker.spec.sbatch;
 public final class Misuse extends Exception {
     private static final long serialVersionUID = 1;
 
+    private final String complaint;
+
     /// @param message what is wrong
     public Misuse(String message) {
+        this(message, "");
+    }
+
+    Misuse(String message, String complaint) {
         super(message);
+        this.complaint = complaint;
+    }
+
+    /// {@return what `getopt` says of it; empty when the options are well formed}
+    public String complaint() {
+        return complaint;
     }
 
     static Misuse of(GivenOption given, String expected) {

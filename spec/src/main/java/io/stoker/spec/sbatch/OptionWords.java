@@ -6,9 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
-/// Reads words as `sbatch` and `srun` do: `-n4`, `-n 4`, `--ntasks=4`, `--ntasks 4`, letters
-/// together (`-HW`), and long names cut short where they stay clear.
+/// Reads words as Slurm's commands do: `-n4`, `-n 4`, `--ntasks=4`, `--ntasks 4`, letters together
+/// (`-HW`), and long names cut short where they stay clear.
 final class OptionWords {
 
     /// Other names that Slurm takes, or took.
@@ -36,7 +37,8 @@ final class OptionWords {
     /// An option that `sbatch` does not have either.
     ///
     /// @param hint the option that was probably meant, with a question mark, or nothing
-    record Unknown(Word word, String hint) {
+    /// @param complaint what `getopt` says of it
+    record Unknown(Word word, String hint, String complaint) {
         String message() {
             return "%s: unknown option %s%s".formatted(word.origin(), word.text(), hint);
         }
@@ -57,24 +59,35 @@ final class OptionWords {
 
     /// {@return the same for a command with other options}
     static Read read(List<SbatchOption> known, List<Word> words, boolean directive) throws Misuse {
+        return read(known, words, directive, false);
+    }
+
+    /// @param late whether options may follow other words, as everywhere but before a program
+    static Read read(List<SbatchOption> known, List<Word> words, boolean directive, boolean late)
+            throws Misuse {
         OptionWords reader = new OptionWords(known, words, directive);
+        List<Word> rest = new ArrayList<>();
         while (reader.next < words.size()) {
             Word word = words.get(reader.next);
             if (word.text().equals("--")) {
                 reader.next++;
                 break;
             }
-            if (word.text().length() < 2 || !word.text().startsWith("-")) {
+            boolean plain = word.text().length() < 2 || !word.text().startsWith("-");
+            if (plain && !late) {
                 break;
             }
             reader.next++;
-            if (word.text().startsWith("--")) {
+            if (plain) {
+                rest.add(word);
+            } else if (word.text().startsWith("--")) {
                 reader.longName(word);
             } else {
                 reader.letters(word);
             }
         }
-        return new Read(reader.given, reader.unknown, words.subList(reader.next, words.size()));
+        rest.addAll(words.subList(reader.next, words.size()));
+        return new Read(reader.given, reader.unknown, rest);
     }
 
     private void longName(Word word) throws Misuse {
@@ -91,7 +104,14 @@ final class OptionWords {
                                     .map(SbatchOption::name)
                                     .reduce((a, b) -> a + " or --" + b);
             String hint = near.map(one -> "; did you mean --" + one + "?").orElse("");
-            unknown.add(new Unknown(word, hint));
+            String complaint =
+                    meant.isEmpty()
+                            ? "unrecognized option '%s'".formatted(word.text())
+                            : "option '%s' is ambiguous; possibilities:".formatted(word.text())
+                                    + meant.stream()
+                                            .map(one -> " '--" + one.name() + "'")
+                                            .collect(Collectors.joining());
+            unknown.add(new Unknown(word, hint, complaint));
             boolean value = next < words.size() && !words.get(next).text().startsWith("-");
             next += directive && equals < 0 && value ? 1 : 0;
         } else if (equals < 0) {
@@ -99,7 +119,8 @@ final class OptionWords {
         } else if (option.get().value() == Value.NONE) {
             throw new Misuse(
                     "%s: --%s: expected no value, found %s"
-                            .formatted(word.origin(), name, word.text().substring(equals + 1)));
+                            .formatted(word.origin(), name, word.text().substring(equals + 1)),
+                    "option '--%s' doesn't allow an argument".formatted(name));
         } else {
             String value = word.text().substring(equals + 1);
             given.add(new GivenOption(option.get(), value, word.origin()));
@@ -127,7 +148,11 @@ final class OptionWords {
             Optional<SbatchOption> option =
                     known.stream().filter(one -> one.letter() == letter).findFirst();
             if (option.isEmpty()) {
-                unknown.add(new Unknown(new Word("-" + letter, word.origin()), ""));
+                unknown.add(
+                        new Unknown(
+                                new Word("-" + letter, word.origin()),
+                                "",
+                                "invalid option -- '" + letter + "'"));
                 return;
             }
             if (option.get().value() != Value.NONE && i + 1 < text.length()) {
@@ -140,12 +165,15 @@ final class OptionWords {
 
     /// Adds an option whose value, if it needs one, is the next word.
     private void add(SbatchOption option, Word word) throws Misuse {
-        if (option.value() != Value.NEEDED) {
+        if (option.value() != Value.NEEDED && option.value() != Value.LIST) {
             given.add(new GivenOption(option, "", word.origin()));
         } else if (next == words.size()) {
             throw new Misuse(
                     "%s: --%s: expected a value, found none"
-                            .formatted(word.origin(), option.name()));
+                            .formatted(word.origin(), option.name()),
+                    word.text().startsWith("--")
+                            ? "option '--%s' requires an argument".formatted(option.name())
+                            : "option requires an argument -- '%c'".formatted(option.letter()));
         } else {
             given.add(new GivenOption(option, words.get(next++).text(), word.origin()));
         }

@@ -87,7 +87,7 @@ public record PassedOn(
         return new PassedOn(variables, secrets, functions);
     }
 
-    private static boolean isSecret(String name, String value) {
+    public static boolean isSecret(String name, String value) {
         return SECRET.matcher(name).matches()
                 || KEY.matcher(name).matches()
                         && !TEXT_TOKEN.matcher(name).matches()

@@ -15,6 +15,8 @@ public record SbatchOption(
     public enum Value {
         NONE,
         NEEDED,
+        /// Needed, and repeating the option adds to it.
+        LIST,
         /// Only behind an equals sign, or joined to the letter.
         POSSIBLE
     }
@@ -24,7 +26,7 @@ public record SbatchOption(
         String value =
                 switch (this.value) {
                     case NONE -> "";
-                    case NEEDED -> "=VALUE";
+                    case NEEDED, LIST -> "=VALUE";
                     case POSSIBLE -> "[=VALUE]";
                 };
         return (letter == ' ' ? "" : "-" + letter + ", ") + "--" + name + value;

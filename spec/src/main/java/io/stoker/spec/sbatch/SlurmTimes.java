@@ -105,7 +105,8 @@ public final class SlurmTimes {
         if (word.matches("\\d+")) {
             return OptionalLong.empty();
         }
-        String clock = NAMED.getOrDefault(word, word);
+        String clock =
+                NAMED.getOrDefault(word, word).replaceFirst("^(\\d{4}-\\d\\d-\\d\\d)-", "$1 ");
         boolean today = past && TIME_OF_DAY.matcher(clock).matches();
         return BeginTimes.millis(today ? "today " + clock : clock, now, zone);
     }

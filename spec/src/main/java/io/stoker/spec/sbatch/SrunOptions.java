@@ -1,7 +1,6 @@
 package io.stoker.spec.sbatch;
 
 import io.stoker.model.feature.JobFeature;
-import io.stoker.spec.sbatch.SbatchOption.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -17,6 +16,11 @@ import java.util.stream.Collectors;
 /// @param options values by long name; of a repeated option, the last one
 /// @param argv the program and its arguments
 public record SrunOptions(Map<String, String> options, List<String> argv) {
+
+    /// The release of Slurm whose output is imitated. Tools choose their options by it.
+    public static final String RELEASE = "24.05.0";
+
+    public static final String VERSION_LINE = "slurm " + RELEASE + "\n";
 
     /// Set in a job that was submitted leniently: its steps leave out what would be refused.
     public static final String LENIENT = JobFeature.LENIENT_SRUN.reservedNames().getFirst();
@@ -101,15 +105,7 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
     }
 
     private static void add(List<SbatchOption> all, String names, Fate fate, String why) {
-        for (String one : names.strip().split("\\s+")) {
-            Value value =
-                    one.endsWith("=")
-                            ? Value.NEEDED
-                            : one.endsWith("?") ? Value.POSSIBLE : Value.NONE;
-            String name = one.substring(one.indexOf(':') + 1).replaceAll("[=?]", "");
-            char letter = one.startsWith(":") ? ' ' : one.charAt(0);
-            all.add(new SbatchOption(name, letter, value, "", fate, why));
-        }
+        all.addAll(CommandLine.known(names, fate, why));
     }
 
     /// {@return the options of a command line}
@@ -177,7 +173,7 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
     /// {@return what `--version` or `--help` prints}
     public String about() {
         if (has("version")) {
-            return "srun of Stoker\n";
+            return VERSION_LINE;
         }
         return KNOWN.stream()
                 .filter(one -> one.fate() == Fate.MAPPED)

@@ -41,6 +41,11 @@ final class Translation {
             String name = option.option().name();
             if (name.equals("tres-per-task")) {
                 addPerTask(option);
+                continue;
+            }
+            // Tools pass on the name that `sacctmgr` gave them.
+            if (name.equals("clusters") && option.value().matches("stoker|all")) {
+                continue;
             }
             RIVALS.stream()
                     .filter(group -> group.contains(name))

@@ -1,22 +1,13 @@
 package io.stoker.dist.verb.slurm;
 
-import io.stoker.agent.slurm.CommandLine;
-import io.stoker.agent.slurm.SlurmOptions;
-import io.stoker.api.compat.SlurmReply;
-import io.stoker.api.compat.SlurmRequest;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
-import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.core.Version;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.attach.RemoteCommand;
-import io.stoker.cli.verb.job.EstimateVerb;
 import io.stoker.cli.verb.job.JobRequest;
-import io.stoker.cli.verb.job.JobWatch;
 import io.stoker.cli.verb.job.RunVerb;
-import io.stoker.cli.verb.job.ScriptNotes;
 import io.stoker.cli.verb.job.SubmittedFile;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
@@ -24,12 +15,14 @@ import io.stoker.client.wire.ClientException;
 import io.stoker.model.interactive.Interactive;
 import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.foreign.ShellText;
-import io.stoker.spec.sbatch.Manner;
 import io.stoker.spec.sbatch.Misuse;
+import io.stoker.spec.sbatch.MpiTypes;
 import io.stoker.spec.sbatch.SbatchOption;
 import io.stoker.spec.sbatch.SbatchOptions;
 import io.stoker.spec.sbatch.SlurmScript;
 import io.stoker.spec.sbatch.SrunOptions;
+import io.stoker.spec.slurm.SlurmOptions;
+import io.stoker.spec.slurm.SlurmText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,7 +34,7 @@ import java.util.stream.Stream;
 /// Slurm's commands for users outside a job. They print, and end, as Slurm's own do.
 final class SlurmProgram {
     static final List<String> NAMES =
-            List.of("sbatch", "srun", "salloc", "squeue", "scancel", "sinfo", "sacct", "scontrol");
+            Stream.concat(Stream.of("srun", "salloc"), SlurmOptions.COMMANDS.stream()).toList();
 
     /// Options that mean the step and not its job: the `srun` inside the job minds them.
     private static final Set<String> OF_STEP =
@@ -76,27 +69,20 @@ final class SlurmProgram {
                                     String.join(", ", NAMES), name, Suggestions.hint(name, NAMES)));
         }
         if (rest.equals(List.of("--version")) || rest.equals(List.of("-V"))) {
-            session.out().println(Version.line());
-            return ExitCode.OK;
-        }
-        Optional<String> help = SlurmOptions.help(name, rest);
-        if (help.isPresent()) {
-            session.out().print(help.get());
+            session.out().print(SlurmText.VERSION_LINE);
             return ExitCode.OK;
         }
         try {
             return switch (name) {
-                case "sbatch" -> sbatch(rest);
                 case "salloc" -> salloc(rest);
                 case "srun" -> srun(rest);
                 default -> ask(name, rest);
             };
         } catch (Misuse misuse) {
             return refused(name, misuse.words());
-        } catch (CommandLine.Misuse misuse) {
-            return refused(name, String.valueOf(misuse.getMessage()));
+
         } catch (ClientException failed) {
-            return refused(name, CliFailure.of(failed).words());
+            return failed(name, rest, failed);
         } catch (CliFailure failure) {
             return refused(name, failure.words());
         }
@@ -107,52 +93,31 @@ final class SlurmProgram {
         return ExitCode.FAILURE;
     }
 
-    private int ask(String name, List<String> words) throws CommandLine.Misuse {
-        CommandLine line = SlurmOptions.parse(name, words, session.environment());
-        if (name.equals("scontrol") && line.rest().isEmpty()) {
-            return refused(name, "expected a command such as show job, requeue or hold");
+    /// Tools tell an outage from a job's end by the first line.
+    private int failed(String name, List<String> words, ClientException failure) {
+        switch (failure.kind()) {
+            case NO_CONTROLLER, UNTRUSTED ->
+                    session.err().print(SlurmText.failure(name, words, SlurmText.NO_CONTROLLER));
+            case UNAVAILABLE ->
+                    session.err().print(SlurmText.failure(name, words, SlurmText.NO_ANSWER));
+            case NOT_ALLOWED ->
+                    session.err().print(SlurmText.failure(name, words, SlurmText.DENIED));
+            case INVALID, NOT_FOUND, CONFLICT, UNSCHEDULABLE, FAILED -> {}
         }
-        SlurmReply answer =
-                Servers.client(arguments, session)
-                        .slurm(name, session.user(), new SlurmRequest(line.options(), line.rest()))
-                        .value();
-        session.out().print(answer.output());
-        session.out().flush();
-        session.err().print(answer.errors());
-        return answer.code();
+        return failure.kind() == ClientException.Kind.NO_CONTROLLER
+                        && !session.terminal().errInteractive()
+                ? ExitCode.FAILURE
+                : refused(name, CliFailure.of(failure).words());
     }
 
-    private int sbatch(List<String> words) throws Misuse, IOException {
-        List<String> behind = SlurmScript.behindOptions(words);
-        List<String> options = words.subList(0, words.size() - behind.size());
-        SubmittedFile file =
-                SlurmScript.wraps(words)
-                        ? new SubmittedFile("wrap", "")
-                        : SubmittedFile.read(behind.isEmpty() ? "-" : behind.getFirst(), session);
-        List<String> own = behind.isEmpty() ? behind : behind.subList(1, behind.size());
-        SlurmScript.Job script =
-                file.script(
-                        own,
-                        options,
-                        SlurmScript.USUAL_OUTPUT,
-                        session.environment(),
-                        session.workingDirectory(),
-                        false);
-        ScriptNotes.tell(script, file.name(), session);
-        Manner manner = script.manner();
-        JobRequest request = JobRequest.ofScript(script, "");
-        StokerClient client = Servers.client(arguments, session);
-        if (manner.testOnly()) {
-            return EstimateVerb.estimate(client, request, OutputFormat.TABLE, session);
+    private int ask(String name, List<String> words) throws Misuse, IOException {
+        Optional<String> local = SlurmText.withoutController(name, words, session.environment());
+        if (local.isPresent()) {
+            session.out().print(local.get());
+            return ExitCode.OK;
         }
-        String id = request.submit(client, session);
-        if (manner.parsable()) {
-            session.out().println(id);
-        } else if (!manner.quiet()) {
-            session.out().println("Submitted batch job " + id);
-        }
-        session.out().flush();
-        return manner.waits() ? new JobWatch(client, session).waitFor(id) : ExitCode.OK;
+        return new ControllerCall(session, Servers.client(arguments, session), name, words)
+                .run(new ConnectionCache(arguments, session));
     }
 
     /// Outside a job, `srun` is a batch job of one step: what it asks for is the job's size too.
@@ -178,8 +143,12 @@ final class SlurmProgram {
                             Query.NONE,
                             session);
         }
-        if (line.has("help", "usage")) {
+        if (line.has("help", "usage", "version")) {
             session.out().print(line.about());
+            return ExitCode.OK;
+        }
+        if (line.text("mpi").filter("list"::equals).isPresent()) {
+            session.out().print(MpiTypes.LIST);
             return ExitCode.OK;
         }
         if (line.has("jobid")) {

@@ -13,9 +13,9 @@ import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.port.ScriptCommands.Reply.Answer;
-import io.stoker.server.port.ScriptCommands.Reply.Later;
-import io.stoker.server.port.ScriptCommands.Reply.Wants;
 import io.stoker.server.slurm.SlurmCommands;
+import io.stoker.spec.slurm.SlurmOptions;
+import io.stoker.spec.slurm.SlurmWire;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,8 +24,7 @@ import java.util.TreeMap;
 /// `/api/v1/slurm`: what Slurm's commands print, for users outside a job.
 public final class SlurmRoutes implements ResourceApi {
     private static final String PATH = "/api/v1/slurm/{command}";
-    private static final List<String> COMMANDS =
-            List.of("squeue", "sinfo", "sacct", "scontrol", "scancel");
+    private static final List<String> COMMANDS = SlurmOptions.COMMANDS;
 
     private final SlurmCommands commands;
 
@@ -39,7 +38,7 @@ public final class SlurmRoutes implements ResourceApi {
                 Route.post(
                                 PATH,
                                 "jobs",
-                                "Runs squeue, sinfo, sacct, scontrol or scancel",
+                                "Runs squeue, sacct or another of Slurm's commands",
                                 this::answer)
                         .needs(AccessRole.VIEWER)
                         .query(
@@ -57,6 +56,13 @@ public final class SlurmRoutes implements ResourceApi {
                     "command",
                     "expected one of %s, found %s".formatted(String.join(", ", COMMANDS), command));
         }
+        if (request.header("content-type").filter(SlurmWire.MEDIA_TYPE::equals).isPresent()) {
+            return new SlurmWordsBody(request).answer(commands);
+        }
+        if (command.equals("sbatch")) {
+            throw Problem.parameter(
+                    "command", "sbatch: expected a body of the type " + SlurmWire.MEDIA_TYPE);
+        }
         Question question =
                 Bodies.fields(
                         request,
@@ -71,10 +77,9 @@ public final class SlurmRoutes implements ResourceApi {
                                         "",
                                         "",
                                         OptionalLong.empty()));
-        return switch (commands.answer(question)) {
-            case Answer(int code, String output, String errors) ->
-                    Reply.json(new SlurmReply(code, output, errors));
-            case Wants _, Later _ -> throw new IllegalStateException("only sbatch asks back");
-        };
+        // Only sbatch asks back.
+        var answer = (Answer) commands.answer(question);
+        return Reply.json(
+                new SlurmReply(Math.min(1, answer.code()), answer.output(), answer.errors()));
     }
 }

@@ -1,20 +1,22 @@
-package io.stoker.agent.slurm;
+package io.stoker.spec.slurm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.spec.sbatch.CommandLine;
+import io.stoker.spec.sbatch.Misuse;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class QueryOptionsTest {
-    private static CommandLine parse(String line) throws CommandLine.Misuse {
+    private static CommandLine parse(String line) throws Misuse {
         List<String> words = List.of(line.split(" "));
         return SlurmOptions.parse(words.getFirst(), words.subList(1, words.size()));
     }
 
     @Test
-    void optionsMayBeLateShortenedAndRepeated() throws CommandLine.Misuse {
+    void optionsMayBeLateShortenedAndRepeated() throws Misuse {
         assertThat(parse("sacct -j 2 --job 5 -o JobID --form=State -A a").options())
                 .isEqualTo(Map.of("jobs", "2,5", "format", "JobID,State", "account", "a"));
         assertThat(parse("scontrol show job 1 -o"))
@@ -25,7 +27,8 @@ class QueryOptionsTest {
     @Test
     void anAmbiguousOptionNamesItsPossibilities() {
         assertThatThrownBy(() -> parse("squeue --st"))
-                .hasMessage(
+                .extracting(misuse -> ((Misuse) misuse).complaint())
+                .isEqualTo(
                         "option '--st' is ambiguous; possibilities: '--states' '--start' '--steps'");
     }
 
@@ -38,7 +41,7 @@ class QueryOptionsTest {
     }
 
     @Test
-    void variablesGiveOptionsThatTheLineDoesNot() throws CommandLine.Misuse {
+    void variablesGiveOptionsThatTheLineDoesNot() throws Misuse {
         var variables =
                 Map.of(
                         "SQUEUE_FORMAT",
@@ -58,10 +61,10 @@ class QueryOptionsTest {
 
     @Test
     void helpListsTheOptions() {
-        assertThat(SlurmOptions.help("sbatch", List.of("-h")).orElseThrow())
+        assertThat(SlurmText.withoutController("sbatch", List.of("-h"), Map.of()).orElseThrow())
                 .contains("-N, --nodes=VALUE");
-        assertThat(SlurmOptions.help("squeue", List.of("--help")).orElseThrow())
+        assertThat(SlurmText.withoutController("squeue", List.of("--help"), Map.of()).orElseThrow())
                 .contains("-h, --noheader\n");
-        assertThat(SlurmOptions.help("squeue", List.of("-h"))).isEmpty();
+        assertThat(SlurmText.withoutController("squeue", List.of("-h"), Map.of())).isEmpty();
     }
 }

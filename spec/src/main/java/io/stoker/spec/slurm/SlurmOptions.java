@@ -1,7 +1,8 @@
-package io.stoker.agent.slurm;
+package io.stoker.spec.slurm;
 
-import io.stoker.agent.slurm.CommandLine.Misuse;
+import io.stoker.spec.sbatch.CommandLine;
 import io.stoker.spec.sbatch.Fate;
+import io.stoker.spec.sbatch.Misuse;
 import io.stoker.spec.sbatch.SbatchOption;
 import io.stoker.spec.sbatch.SbatchOptions;
 import java.util.ArrayList;
@@ -12,39 +13,70 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Options of Slurm's commands, inside a job and outside; those of `sbatch` are the controller's.
+/// Options of Slurm's commands, inside a job and outside.
 public final class SlurmOptions {
-    private static final Map<String, List<CommandLine.Option>> KNOWN =
+    /// The commands that the controller answers.
+    public static final List<String> COMMANDS =
+            List.of(
+                    "sbatch",
+                    "squeue",
+                    "scancel",
+                    "sinfo",
+                    "sacct",
+                    "scontrol",
+                    "sacctmgr",
+                    "sshare",
+                    "sprio",
+                    "sstat",
+                    "seff");
+
+    /// The letter `h` means help only where the command has no other use for it.
+    private static final List<SbatchOption> COMMON = options("h:help :usage V:version");
+
+    private static final Map<String, List<SbatchOption>> KNOWN =
             Map.of(
                     "squeue",
-                    CommandLine.known(
+                    options(
                             """
-                            a:all u:user= :me j:jobs= n:name= p:partition= t:states= h:noheader
+                            a:all u:user= :users= :me j:jobs= n:name= p:partition= t:states= h:noheader
                             o:format= O:Format= r:array l:long w:nodelist= M:clusters= A:account=
                             q:qos= R:reservation= S:sort= :start :noconvert :local :hide v:verbose
-                            P:priority :federation :expand-patterns
+                            P:priority :federation :expand-patterns :json? :only-job-state :array-unique
                             """),
                     "sinfo",
-                    CommandLine.known(
+                    options(
                             """
                             a:all N:Node l:long s:summarize R:list-reasons h:noheader n:nodes=
                             o:format= O:Format= p:partition= t:states= e:exact M:clusters= S:sort=
-                            d:dead r:responding :noconvert :local :hide v:verbose
+                            d:dead :json? :federation r:responding :noconvert :local :hide v:verbose
                             """),
                     "sacct",
-                    CommandLine.known(
+                    options(
                             """
                             a:allusers u:user+ j:jobs+ :name+ r:partition+ s:state+ S:starttime=
                             E:endtime= o:format+ e:helpformat b:brief n:noheader p:parsable
                             P:parsable2 :delimiter= X:allocations D:duplicates T:truncate
                             M:clusters= :noconvert :units= l:long A:accounts+ q:qos+ N:nodelist=
                             :array :local L:allclusters v:verbose :fields+ :uid+ :expand-patterns
-                            :federation W:wckeys+
+                            :federation W:wckeys+ :json?
                             """),
                     "scontrol",
-                    CommandLine.known("o:oneliner d:details a:all Q:quiet v:verbose M:clusters="),
+                    options(
+                            "o:oneliner d:details a:all Q:quiet v:verbose M:clusters= :json? :local :hide F:future"),
+                    "sacctmgr",
+                    options(
+                            "n:noheader p:parsable P:parsable2 s:associations i:immediate Q:quiet r:readonly v:verbose"),
+                    "sshare",
+                    options(
+                            "A:accounts+ a:all l:long M:clusters= m:partition n:noheader o:format+ p:parsable P:parsable2 u:users+ U:Users v:verbose e:helpformat"),
+                    "sprio",
+                    options(
+                            "h:noheader j:jobs= l:long M:clusters= n:norm o:format= p:partition= S:sort= u:user= v:verbose w:weights :local :federation"),
+                    "sstat",
+                    options(
+                            "a:allsteps e:helpformat j:jobs+ n:noheader :noconvert o:format+ :fields+ p:parsable P:parsable2 v:verbose"),
                     "scancel",
-                    CommandLine.known(
+                    options(
                             """
                             u:user= :me n:name= :jobname= p:partition= t:state= Q:quiet v:verbose
                             f:full b:batch s:signal= A:account= q:qos= R:reservation= :wckey=
@@ -52,28 +84,31 @@ public final class SlurmOptions {
                             """));
 
     /// Options of Slurm's manual pages that have no counterpart here.
-    private static final Map<String, List<CommandLine.Option>> UNSUPPORTED =
+    private static final Map<String, List<SbatchOption>> UNSUPPORTED =
             Map.of(
-                    "squeue",
-                            CommandLine.known(
-                                    ":array-unique i:iterate= L:licenses= :sibling s:steps? :json? :yaml?"),
+                    "squeue", options("i:iterate= L:licenses= :sibling s:steps? :yaml?"),
                     "sacct",
-                            CommandLine.known(
+                            options(
                                     """
                                     x:associations= B:batch-script c:completion C:constraints= :env-vars f:file=
-                                    F:flags= g:gid= :group= :json? i:nnodes= I:ncpus= R:reason= K:timelimit-max=
+                                    F:flags= g:gid= :group= i:nnodes= I:ncpus= R:reason= K:timelimit-max=
                                     k:timelimit-min= :use-local-uid :whole-hetjob? :yaml?
                                     """),
-                    "scancel", CommandLine.known("i:interactive :sibling="));
+                    "scancel", options("i:interactive :sibling="));
 
     /// Variables that give options, behind the command's name and an underscore.
     private static final Map<String, String> VARIABLES =
             Map.of(
                     "squeue",
-                            "ACCOUNT=account NAMES=name PARTITION=partition QOS=qos SORT=sort STATES=states USERS=user FORMAT=format FORMAT2=Format ARRAY=array",
-                    "sacct", "FORMAT=format",
+                    "ACCOUNT=account NAMES=name PARTITION=partition QOS=qos SORT=sort STATES=states USERS=user FORMAT=format FORMAT2=Format ARRAY=array",
+                    "sacct",
+                    "FORMAT=format",
+                    "sinfo",
+                    "FORMAT=format PARTITION=partition SORT=sort",
+                    "sprio",
+                    "FORMAT=format",
                     "scancel",
-                            "ACCOUNT=account NAME=name PARTITION=partition QOS=qos STATE=state USER=user WCKEY=wckey BATCH=batch FULL=full INTERACTIVE=interactive");
+                    "ACCOUNT=account NAME=name PARTITION=partition QOS=qos STATE=state USER=user WCKEY=wckey BATCH=batch FULL=full INTERACTIVE=interactive");
 
     private static final Map<String, String> SYNONYMS =
             Map.of(
@@ -82,6 +117,8 @@ public final class SlurmOptions {
                     "fields",
                     "format",
                     "uid",
+                    "user",
+                    "users",
                     "user",
                     "jobname",
                     "name",
@@ -102,15 +139,16 @@ public final class SlurmOptions {
     /// {@return the same, with the options that variables such as `SQUEUE_FORMAT` give}
     public static CommandLine parse(
             String command, List<String> words, Map<String, String> environment) throws Misuse {
-        List<CommandLine.Option> unsupported = UNSUPPORTED.getOrDefault(command, List.of());
-        List<CommandLine.Option> known = new ArrayList<>(KNOWN.getOrDefault(command, List.of()));
+        List<SbatchOption> unsupported = UNSUPPORTED.getOrDefault(command, List.of());
+        List<SbatchOption> known = new ArrayList<>(known(command));
         known.addAll(unsupported);
-        CommandLine line = CommandLine.parse(words, known, !command.equals("srun"));
+        known.addAll(COMMON);
+        CommandLine line = CommandLine.parse(words, known, !command.equals("sbatch"));
         SYNONYMS.forEach((other, name) ->
                 Optional.ofNullable(line.options().remove(other))
                         .ifPresent(value -> line.options().put(name, value)));
         inherit(command, line, environment);
-        for (CommandLine.Option option : unsupported) {
+        for (SbatchOption option : unsupported) {
             if (line.has(option.name())) {
                 throw new Misuse("--%s: not supported; leave it out".formatted(option.name()));
             }
@@ -118,31 +156,29 @@ public final class SlurmOptions {
         return line;
     }
 
-    /// {@return what a command prints for `--help` or `--usage`; empty for other words, and for
-    /// `srun`}
-    public static Optional<String> help(String command, List<String> words) {
-        boolean letter = words.equals(List.of("-h")) && command.matches("sbatch|sacct|scontrol");
-        boolean asked =
-                letter || words.equals(List.of("--help")) || words.equals(List.of("--usage"));
-        if (!asked || command.equals("srun")) {
-            return Optional.empty();
-        }
-        Stream<String> options =
-                command.equals("sbatch")
-                        ? SbatchOptions.all().stream()
-                                .filter(one -> one.fate() != Fate.REFUSED)
-                                .map(SbatchOption::usage)
-                        : KNOWN.getOrDefault(command, List.of()).stream().map(SlurmOptions::usage);
-        return Optional.of(
-                options.collect(
-                        Collectors.joining("\n  ", "Options of " + command + ":\n  ", "\n")));
+    /// {@return whether a command other than `sbatch` reads a variable}
+    public static boolean reads(String command, String variable) {
+        return variable.startsWith(command.toUpperCase(Locale.ROOT) + "_")
+                || variable.matches("TZ|SLURM_(TIME_FORMAT|JOB_NODELIST)");
     }
 
-    private static String usage(CommandLine.Option option) {
-        return (option.letter() == ' ' ? "" : "-" + option.letter() + ", ")
-                + "--"
-                + option.name()
-                + (option.value() == CommandLine.Value.NONE ? "" : "=VALUE");
+    static String help(String command) {
+        return Stream.concat(
+                        known(command).stream()
+                                .filter(one -> one.fate() != Fate.REFUSED)
+                                .map(SbatchOption::usage),
+                        Stream.of("-V, --version"))
+                .collect(Collectors.joining("\n  ", "Usage: " + command + " [OPTIONS]\n  ", "\n"));
+    }
+
+    private static List<SbatchOption> known(String command) {
+        return command.equals("sbatch")
+                ? SbatchOptions.all()
+                : KNOWN.getOrDefault(command, List.of());
+    }
+
+    private static List<SbatchOption> options(String text) {
+        return CommandLine.known(text, Fate.MAPPED, "");
     }
 
     private static void inherit(String command, CommandLine line, Map<String, String> environment) {
@@ -150,7 +186,8 @@ public final class SlurmOptions {
             return;
         }
         boolean formatted =
-                Stream.of("format", "Format", "long", "brief", "start").anyMatch(line::has);
+                Stream.of("format", "Format", "long", "brief", "start", "summarize", "list-reasons")
+                        .anyMatch(line::has);
         for (String pair : VARIABLES.get(command).split(" ")) {
             String[] names = pair.split("=");
             String option = names[1];

@@ -1,0 +1,180 @@
+# shellcheck shell=bash
+# Runs Slurm's commands over curl, for the launcher, which sources this file. Java finds the controller once
+# (ConnectionCache), and takes over whatever is not finished here (ControllerCall). SlurmWire has the format.
+
+# Sets $cache, $url, $token, $user, $zone and $tls from what Java wrote down, if that still holds.
+slurm_connection() {
+    local settings="1 $EUID $HOSTNAME ${STOKER_TOKEN:+token}" name sum saved owner
+    for name in USER TZ STOKER_{SERVER,CLUSTER,API,LISTEN,HTTP,TLS}; do
+        settings+="|${!name:-}"
+    done
+    for name in HOME XDG_{CONFIG,DATA,STATE}_HOME STOKER_{CONFIG,DATA_DIR,CA,API_CA,TOKEN_FILE,SIGN_IN_SOCKET}; do
+        settings+="|${!name:-}"
+        [[ ${!name:-/} = /* ]] || settings+=" $PWD"
+    done
+    [ -e stoker.yaml ] && settings+="|$PWD"
+    sum="$(cksum <<<"$settings")" || return
+    if [ -O "${XDG_RUNTIME_DIR:-}" ]; then
+        cache="$XDG_RUNTIME_DIR"
+    elif [ -O ~ ]; then
+        cache=${XDG_STATE_HOME:-~/.local/state}
+    else
+        return 1
+    fi
+    cache+="/stoker/slurm/$((${sum%% *} % 1000))"
+    properties+=("-Dstoker.slurm.cache=$cache" "-Dstoker.slurm.settings=$settings")
+    [ -O "$cache" ] && mapfile -d '' saved <"$cache" || return
+    [[ ${#saved[@]} -gt 10 && ${saved[0]} = "$settings" ]] && [ "$now" -lt "${saved[1]}" ] || return
+    [ "$(LC_ALL=C stat -Lc '%i %s %.3Y %n' -- "${saved[@]:10}" 2>/dev/null)" = "${saved[9]}" ] || return
+    url="${saved[2]}" user="${saved[7]}" zone="${saved[8]}"
+    case "${saved[4]}" in
+        variable) token="$STOKER_TOKEN" ;;
+        text:*) token="${saved[4]#text:}" ;;
+        file:*) [[ -f ${saved[4]#file:} && -r ${saved[4]#file:} ]] && token="$(<"${saved[4]#file:}")" || return ;;
+    esac
+    [[ $token != *[^[:graph:]]* ]] || return
+    if [[ $url = https:* ]]; then
+        # Only the key that Java has verified is accepted: curl could not tell a controller's certificate from a node's.
+        tls=(--insecure --pinnedpubkey "sha256//${saved[3]}")
+    elif [ -n "$token" ]; then
+        # Another user's program may have taken the port since.
+        while read -r _ _ _ _ _ _ _ owner _; do
+            [[ " ${saved[6]} " = *" $owner "* ]] || return
+        done < <(grep -hs "${saved[5]} 0*:0000 0A" /proc/net/tcp /proc/net/tcp6)
+    fi
+}
+
+# Sets $reply, $status and $sent (bytes). The token goes through a pipe. usage: slurm_request PATH [OPTION...]
+slurm_request() {
+    local code=0 trailer
+    reply="$(curl -q -sg --noproxy '*' --http1.1 --connect-timeout 3 --max-time 40 "${tls[@]}" \
+        -H @<(printf '%s\n' "Authorization:${token:+ Bearer $token}") -H Expect: \
+        -w ' %{http_code}:%{size_request}' "${@:2}" "$url/api/v1/$1" 2>/dev/null)" || code=$?
+    trailer="${reply:${#reply} > 20 ? -20 : 0}"
+    trailer="${trailer##* }"
+    status="${trailer%:*}" sent="${trailer#*:}"
+    [ -z "$reply" ] || reply="${reply:0:${#reply}-${#trailer}-1}"
+    [[ $code = 0 && $status = 200 ]]
+}
+
+# Whether a variable stays on this machine unless --export names it; as PassedOn.isSecret. usage: NAME VALUE
+slurm_withholds() {
+    [[ $1 = STOKER_* || $1 = BASH_FUNC_* ]] && return
+    case "_${1^^}_" in
+        *SECRET* | *PASSWORD* | *PASSWD* | *PASSPHRASE* | *CREDENTIAL*) ;;
+        *TOKEN* | *KEY*)
+            [[ _${1^^}_ =~ _(TOKEN|API_?KEY|ACCESS_KEY|PRIVATE_KEY)S?_ &&
+                ! _${1^^}_ =~ _(BOS|EOS|EOT|PAD|UNK|SEP|CLS|MASK|STOP|SPECIAL)_TOKENS?_ &&
+                ! ${2,,} =~ ^([0-9]{1,15}(\.[0-9]{1,6})?(e[0-9]{1,2}|[kmbt])?|true|false)?$ ]]
+            ;;
+        *) return 1 ;;
+    esac
+}
+
+# Sets $fields and $withheld. usage: slurm_fields WORD...
+slurm_fields() {
+    local all entry name key
+    read -r key </proc/sys/kernel/random/uuid && mapfile -d '' all </proc/$$/environ || return
+    properties+=("-Dstoker.slurm.key=$key")
+    fields=("${@/#/word=}" "key=$key" "zone=$zone" "directory=$(pwd -P)")
+    [ -t 2 ] && fields+=(terminal=true)
+    [ /dev/fd/1 -ef /dev/fd/2 ] && fields+=(merged=true)
+    for entry in "${all[@]}"; do
+        name="${entry%%=*}"
+        case "$command:$name" in
+            sbatch:* | *:"${command^^}"_* | *:SLURM_TIME_FORMAT | *:SLURM_JOB_NODELIST) ;;
+            *) continue ;;
+        esac
+        if slurm_withholds "$name" "${entry:${#name}+1}"; then
+            withheld["$name"]="$entry"
+            entry="$name=(withheld by the client)"
+        fi
+        fields+=("env=$entry")
+    done
+}
+
+# Adds the script, if the user has named this file. usage: slurm_script FILE WORD...
+slurm_script() {
+    local word
+    for word in "${@:2}" -; do
+        [ "$word" = "$1" ] || continue
+        if [[ $1 != - && (! -r $1 || -d $1) ]]; then
+            echo "sbatch: error: Unable to open file $1" >&2
+            exit 1
+        fi
+        # A variable holds no NUL; the byte in its place is no UTF-8, so the script is refused all the same.
+        script="$(head -c 262145 -- "$1" | LC_ALL=C tr '\0' '\377' && echo .)"
+        script="${script%.}"
+        [[ $1 != - && -f $1 ]] || piped=yes
+        fields+=("script=$script")
+        [ "${#script}" -le 262144 ]
+        return
+    done
+    return 1
+}
+
+slurm_wait() {
+    local tenths=2
+    fields+=("submitted=$1")
+    properties+=("-Dstoker.slurm.submitted=$1")
+    while sleep "$((tenths / 10)).$((tenths % 10))" && slurm_request "jobs/$1?fields=status.state"; do
+        [[ $reply =~ PENDING|SCHEDULED|RUNNING ]] || return 0
+        ((tenths < 50)) && tenths=$((tenths + 1))
+    done
+    return 1
+}
+
+# Exits as the command does, or returns for Java to go on. usage: slurm_exchange WORD...
+slurm_exchange() {
+    local type=application/x-stoker-slurm header=$'^([A-Z]+) ([0-9]+) ([0-9]+)\n' next number errors output name names
+    while slurm_request "slurm/$command?user=$user" -H "Content-Type: $type" -H "Accept: $type" \
+        --data-binary @- < <(printf '%s\0' "${fields[@]}") && [[ ${reply:0:60} =~ $header ]]; do
+        next="${BASH_REMATCH[1]}" number="${BASH_REMATCH[2]}"
+        errors="${reply:${#BASH_REMATCH[0]}:BASH_REMATCH[3]}" output="${reply:${#BASH_REMATCH[0]}+BASH_REMATCH[3]}"
+        case "$command:$next" in
+            *:EXIT | sbatch:WAIT)
+                printf %s "$errors" >&2
+                printf %s "$output"
+                [ "$next" = WAIT ] || exit "$number"
+                slurm_wait "$number" || return
+                ;;
+            sbatch:FILE) slurm_script "$output" "$@" || return ;;
+            sbatch:VARIABLES)
+                read -ra names <<<"$output"
+                for name in "${names[@]}"; do
+                    [[ "$* $script ${SBATCH_EXPORT:-}" = *"$name"* && -n ${withheld["$name"]:-} ]] || return
+                    fields+=("env=${withheld["$name"]}")
+                    withheld["$name"]=""
+                done
+                ;;
+            *) return ;;
+        esac
+    done
+    rm -f -- "$cache"
+    # A signal, a requeue or added time must not be repeated when it may have arrived.
+    if [[ ($command = scancel || $command = scontrol && " $* " != *" show "*) &&
+        ${sent:-0} != 0 && $status != 4* && $reply != *_leader\"* ]]; then
+        echo "$command: error: Socket timed out on send/recv operation" >&2
+        exit 1
+    fi
+}
+
+# usage: slurm_command NAME WORD...
+slurm_command() {
+    [[ $1 =~ ^s(batch|queue|cancel|info|acct|control|acctmgr|share|prio|stat|eff|run|alloc)$ ]] || return
+    if [[ $# = 2 && ($2 = --version || $2 = -V) ]]; then
+        echo "slurm 24.05.0"
+        exit 0
+    fi
+    [ /dev/fd/1 -ef /dev/fd/2 ] && properties+=(-Dstoker.slurm.merged=true)
+    [[ $1 != srun && $1 != salloc && -r /proc/$$/environ ]] && type -P curl >/dev/null || return
+    ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] >= 404)) || return
+    local LC_ALL=C command="$1" now cache url token="" user zone tls=() fields reply status sent script="" piped=""
+    local -A withheld=()
+    printf -v now '%(%s)T' -1
+    slurm_connection && slurm_fields "${@:2}" && slurm_exchange "${@:2}"
+    if [ -n "$piped" ]; then
+        properties+=(-Dstoker.slurm.piped=true)
+        exec < <(printf %s "$script")
+    fi
+}

@@ -1,0 +1,225 @@
+package io.stoker.dist.verb.slurm;
+
+import io.stoker.api.compat.SlurmReply;
+import io.stoker.api.compat.SlurmRequest;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.OutputFormat;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.job.EstimateVerb;
+import io.stoker.cli.verb.job.JobRequest;
+import io.stoker.cli.verb.job.JobWatch;
+import io.stoker.cli.verb.job.ScriptNotes;
+import io.stoker.cli.verb.job.SubmittedFile;
+import io.stoker.client.StokerClient;
+import io.stoker.client.wire.ClientException;
+import io.stoker.client.wire.ServerClient;
+import io.stoker.spec.sbatch.CommandLine;
+import io.stoker.spec.sbatch.Misuse;
+import io.stoker.spec.sbatch.PassedOn;
+import io.stoker.spec.sbatch.SlurmScript;
+import io.stoker.spec.slurm.SlurmOptions;
+import io.stoker.spec.slurm.SlurmWire;
+import io.stoker.spec.text.TextInput;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+
+/// Sends the words of one of Slurm's commands to the controller, and prints its answer.
+/// `slurm-commands.sh` does the same without Java, and hands over what it cannot finish.
+final class ControllerCall {
+    private static final int MAX_SCRIPT_BYTES = 1 << 20;
+
+    private final Session session;
+    private final StokerClient client;
+    private final String name;
+    private final List<String> words;
+    private final StringBuilder body = new StringBuilder();
+    private Optional<SubmittedFile> script = Optional.empty();
+
+    ControllerCall(Session session, StokerClient client, String name, List<String> words) {
+        this.session = session;
+        this.client = client;
+        this.name = name;
+        this.words = words;
+        words.forEach(word -> add("word", word));
+        add("directory", session.workingDirectory());
+        add("zone", ZoneId.systemDefault().getId());
+        add("terminal", session.terminal().errInteractive());
+        add("merged", session.properties().containsKey("stoker.slurm.merged"));
+        add("key", session.properties().getOrDefault("stoker.slurm.key", ServerClient.newKey()));
+        session.environment()
+                .forEach((variable, value) -> {
+                    if (name.equals("sbatch") || SlurmOptions.reads(name, variable)) {
+                        boolean stays =
+                                PassedOn.isSecret(variable, value)
+                                        || variable.matches("(STOKER|BASH_FUNC)_.*");
+                        add("env", variable + "=" + (stays ? SlurmWire.WITHHELD : value));
+                    }
+                });
+    }
+
+    private void add(String field, Object value) {
+        body.append(field).append('=').append(value).append('\0');
+    }
+
+    /// {@return the exit code}
+    int run(ConnectionCache cache) throws IOException, Misuse {
+        String submitted = session.properties().get("stoker.slurm.submitted");
+        if (submitted != null) {
+            await(submitted);
+        }
+        SlurmWire reply;
+        try {
+            reply = ask();
+        } catch (ClientException refused) {
+            if (refused.code().matches("unsupported_media_type|invalid_parameter")) {
+                return askOlderController();
+            }
+            throw refused;
+        }
+        cache.write(client.connection());
+        while (true) {
+            switch (reply.next()) {
+                case EXIT -> {
+                    print(reply.output(), reply.errors());
+                    return (int) reply.number();
+                }
+                case WAIT -> {
+                    print(reply.output(), reply.errors());
+                    await(Long.toString(reply.number()));
+                }
+                case FILE -> add("script", script().text());
+                case VARIABLES -> reveal(reply.output().split(" "));
+                case SUBMIT -> {
+                    return submitAsJobFile();
+                }
+            }
+            reply = ask();
+        }
+    }
+
+    private SlurmWire ask() {
+        String path = "/api/v1/slurm/" + name + "?user=" + ServerClient.encode(session.user());
+        return SlurmWire.parse(
+                client.connection()
+                        .call("POST", path, SlurmWire.MEDIA_TYPE, body.toString())
+                        .body()
+                        .text());
+    }
+
+    /// Tools separate fields by control characters; the controller removes those of users' text.
+    private void print(String output, String errors) {
+        session.err().print(errors);
+        session.err().flush();
+        session.rawOut().print(output);
+        session.rawOut().flush();
+    }
+
+    private int await(String id) throws IOException {
+        add("submitted", id);
+        return new JobWatch(client, notes()).waitFor(id);
+    }
+
+    /// {@return a session whose messages reach only a person}
+    private Session notes() {
+        return session.terminal().errInteractive()
+                ? session
+                : new Session(
+                        session.in(),
+                        session.out(),
+                        new PrintStream(
+                                OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8),
+                        session.terminal(),
+                        session.environment(),
+                        session.properties(),
+                        session.workingDirectory());
+    }
+
+    private void reveal(String[] variables) throws Misuse {
+        String written = words + script().text() + session.environment().get("SBATCH_EXPORT");
+        for (String variable : variables) {
+            String value = session.environment().getOrDefault(variable, SlurmWire.WITHHELD);
+            if (!written.contains(variable) || value.equals(SlurmWire.WITHHELD)) {
+                throw new Misuse(
+                        "%s: expected a value that --export names; unset it".formatted(variable));
+            }
+            add("env", variable + "=" + value);
+        }
+    }
+
+    private SubmittedFile script() throws Misuse {
+        if (script.isEmpty()) {
+            List<String> behind = SlurmScript.behindOptions(words);
+            script =
+                    Optional.of(
+                            SlurmScript.wraps(words)
+                                    ? new SubmittedFile("wrap", "")
+                                    : read(behind.isEmpty() ? "-" : behind.getFirst()));
+        }
+        return script.get();
+    }
+
+    private SubmittedFile read(String file) throws Misuse {
+        // A pipe that the launcher has read comes in again.
+        boolean piped = file.equals("-") || session.properties().containsKey("stoker.slurm.piped");
+        try (InputStream in = piped ? session.in() : Files.newInputStream(session.path(file))) {
+            byte[] bytes = in.readNBytes(MAX_SCRIPT_BYTES);
+            if (bytes.length > SlurmScript.MAX_BYTES) {
+                throw new Misuse(
+                        "%s: expected a script of at most %d KiB, found more; keep data in a file of its own"
+                                .formatted(file, SlurmScript.MAX_BYTES >> 10));
+            }
+            String text = TextInput.decode(bytes);
+            if (text.indexOf('\0') >= 0) {
+                throw new CharacterCodingException();
+            }
+            return new SubmittedFile(file, text);
+        } catch (CharacterCodingException binary) {
+            throw new Misuse(file + ": expected text in UTF-8, found a binary file");
+        } catch (IOException unreadable) {
+            throw new Misuse("Unable to open file " + file);
+        }
+    }
+
+    private int askOlderController() throws IOException, Misuse {
+        if (name.equals("sbatch")) {
+            return submitAsJobFile();
+        }
+        CommandLine line = SlurmOptions.parse(name, words, session.environment());
+        if (line.has("json")) {
+            throw new Misuse("--json: the controller is too old for it; upgrade it");
+        }
+        SlurmReply reply =
+                client.slurm(name, session.user(), new SlurmRequest(line.options(), line.rest()))
+                        .value();
+        print(reply.output(), reply.errors());
+        return reply.code();
+    }
+
+    private int submitAsJobFile() throws IOException, Misuse {
+        List<String> behind = SlurmScript.behindOptions(words);
+        SlurmScript.Job job =
+                script().script(
+                                behind.stream().skip(1).toList(),
+                                words.subList(0, words.size() - behind.size()),
+                                SlurmScript.USUAL_OUTPUT,
+                                session.environment(),
+                                session.workingDirectory(),
+                                false);
+        ScriptNotes.tell(job, script().name(), notes());
+        JobRequest request = JobRequest.ofScript(job, "");
+        if (job.manner().testOnly()) {
+            return EstimateVerb.estimate(client, request, OutputFormat.TABLE, session);
+        }
+        String id = request.submit(client, notes());
+        print(job.manner().receipt(id), "");
+        return job.manner().waits() ? await(id) : ExitCode.OK;
+    }
+}

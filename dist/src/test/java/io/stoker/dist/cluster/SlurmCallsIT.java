@@ -1,0 +1,231 @@
+package io.stoker.dist.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
+import io.stoker.spec.sbatch.PassedOn;
+import io.stoker.spec.slurm.SlurmOptions;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Runs `slurm-calls.txt` against a real cluster under TLS: through the launcher, and in a job.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SlurmCallsIT {
+    private static final String FUNCTIONS =
+            """
+            new() { sbatch --parsable job.sh; }
+            json() { python3 -c 'import functools, json, sys
+            top = json.load(sys.stdin)
+            step = lambda at, key: at[int(key) if key.isdigit() else key]
+            print(*(functools.reduce(step, path.split("."), top) for path in sys.argv[1:]))' "$@"; }
+            """;
+
+    private final Map<String, String> variables = new TreeMap<>();
+    private Path folder;
+    private LiveProcess cluster;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws Exception {
+        folder = temporary;
+        cluster = LiveProcess.start("up", folder, "--tls", "on", "--gpus", "2", "--name", "n1");
+        String url = cluster.url().replace("http:", "https:");
+        String user = System.getProperty("user.name");
+        install();
+        variables.putAll(
+                Map.of(
+                        "HOME",
+                        folder.toString(),
+                        "PATH",
+                        folder + "/bin:" + System.getenv("PATH"),
+                        "STOKER_SERVER",
+                        url,
+                        "USER",
+                        user,
+                        "STOKER_TOKEN_FILE",
+                        folder + "/token"));
+        Files.writeString(
+                folder.resolve("job.sh"), "#!/bin/sh\n#SBATCH -H --mail-type=END\ntrue\n");
+        signIn("another", "submitter");
+        variables.put(
+                "OTHER",
+                bash(
+                        "cp job.sh private.sh; A=private PRIVATE_TOKEN=x sbatch --parsable -J of-another private.sh private"));
+        signIn(user, "submitter");
+        variables.put("RUN", bash("sbatch --parsable -J trainer-0 -G1 -t10 --wrap 'sleep 600'"));
+        variables.put("HELD", bash("sbatch --parsable job.sh"));
+        variables.put("ARRAY", bash("sbatch --parsable -a1-2 job.sh"));
+        variables.put("DONE", bash("sbatch --parsable -W --wrap 'exit 3'"));
+        TestWaits.await().until(() -> bash("squeue -ho %t -j $RUN"), "R"::equals);
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        try (LiveProcess running = cluster) {
+            bash("scancel --me");
+            running.stop();
+        }
+    }
+
+    private void signIn(String user, String role) throws IOException {
+        Shell.Ran made =
+                cluster.shell()
+                        .set("STOKER_SERVER", cluster.url().replace("http:", "https:"))
+                        .set("STOKER_DATA_DIR", folder + "/.local/share/stoker")
+                        .run("token", "create", user, "--role", role);
+        assertThat(made.code()).as(made.err()).isZero();
+        Files.writeString(folder.resolve("token"), made.out());
+    }
+
+    /// An installation whose `java` counts its starts and has the test's classes, and whose `curl`
+    /// writes down its arguments.
+    private void install() throws IOException {
+        Path bin = Files.createDirectories(folder.resolve("bin"));
+        program(bin.resolve("stoker"), Files.readString(Path.of("../stoker")));
+        Files.copy(Path.of("../deploy/slurm-commands.sh"), bin.resolve("slurm-commands.sh"));
+        for (String name : SlurmOptions.COMMANDS) {
+            Files.createSymbolicLink(bin.resolve(name), bin.resolve("stoker"));
+        }
+        Files.createSymbolicLink(bin.resolve("srun"), bin.resolve("stoker"));
+        program(
+                Files.createDirectories(folder.resolve("current/runtime/bin")).resolve("java"),
+                "#!/bin/bash\necho >>~/starts\nexec '%s/bin/java' \"${@/#*classes.jar/'%s'}\"\n"
+                        .formatted(
+                                System.getProperty("java.home"),
+                                System.getProperty("java.class.path")));
+        program(
+                bin.resolve("curl"),
+                "#!/bin/sh\necho \"$*\" >>~/arguments\nPATH=${PATH#*:}\nexec curl \"$@\"\n");
+        Files.writeString(folder.resolve("current/lib.list"), "classes.jar\n");
+    }
+
+    private static void program(Path file, String text) throws IOException {
+        Files.setPosixFilePermissions(
+                Files.writeString(file, text), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    private String bash(String line) throws Exception {
+        var builder =
+                new ProcessBuilder("timeout", "120", "bash", "-c", line)
+                        .directory(folder.toFile())
+                        .redirectErrorStream(true);
+        builder.environment().clear();
+        builder.environment().putAll(variables);
+        Process process = builder.start();
+        process.getOutputStream().close();
+        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    }
+
+    private long javaStarts() throws IOException {
+        return Files.size(folder.resolve("starts"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bash", "sbatch -Q -W"})
+    void everyCallGetsWhatItsParserNeeds(String runner) throws Exception {
+        List<List<String>> calls =
+                Stream.of(
+                                Files.readString(Path.of("src/test/resources/slurm-calls.txt"))
+                                        .split("\n\\$ "))
+                        .skip(1)
+                        .map(call -> call.lines().toList())
+                        .toList();
+        Path results = Files.createTempDirectory(folder, "results");
+        StringBuilder script = new StringBuilder("#!/bin/bash\n" + FUNCTIONS);
+        for (int i = 0; i < calls.size(); i++) {
+            script.append(
+                    "(%s) >%2$s.out 2>%2$s.err; echo $? >%2$s.code\n"
+                            .formatted(calls.get(i).getFirst(), results.resolve("" + i)));
+        }
+        Files.writeString(results.resolve("calls.sh"), script);
+        bash("sinfo");
+        long starts = javaStarts();
+
+        assertThat(bash("cp job.sh %1$s; cd %1$s; %2$s calls.sh".formatted(results, runner)))
+                .isEmpty();
+
+        List<String> wrong = new ArrayList<>();
+        for (int i = 0; i < calls.size(); i++) {
+            for (String stream : List.of("> out", "! err", "= code")) {
+                String found = Files.readString(results.resolve(i + "." + stream.substring(2)));
+                if (!found.matches(expected(calls.get(i), stream.substring(0, 2)))) {
+                    wrong.add("\n" + calls.get(i).getFirst() + "\n" + stream + ": " + found);
+                }
+            }
+        }
+        assertThat(wrong).isEmpty();
+        assertThat(javaStarts()).isEqualTo(starts);
+        assertThat(bash("grep -rlFf token arguments .local/state/stoker/slurm")).isEmpty();
+    }
+
+    private String expected(List<String> call, String mark) {
+        String lines =
+                call.stream()
+                        .filter(line -> line.startsWith(mark))
+                        .map(line -> line.substring(2) + "\n")
+                        .collect(Collectors.joining());
+        for (var variable : variables.entrySet()) {
+            lines = lines.replace("$" + variable.getKey(), variable.getValue());
+        }
+        return lines.isEmpty() && mark.equals("= ") ? "0\n" : lines;
+    }
+
+    @Test
+    void aControllerWithAnotherKeyIsLeftToJavaWithThePipedScript() throws Exception {
+        bash("sinfo; sed -zi '4s/^..../AAAA/' .local/state/stoker/slurm/*");
+        long starts = javaStarts();
+        assertThat(bash("cat job.sh | sbatch -Q -J once; squeue -hn once -o %r"))
+                .isEqualTo("JobHeldUser");
+        assertThat(javaStarts()).isEqualTo(starts + 1);
+    }
+
+    @Test
+    void changedSettingsAreReadAgain() throws Exception {
+        assertThat(
+                        bash(
+                                "sinfo >/dev/null; mkdir -p .config/stoker; echo 'ca: gone.pem' >.config/stoker/config.yaml; sinfo; rm .config/stoker/config.yaml"))
+                .contains("gone.pem");
+    }
+
+    @Test
+    void aViewerSubmitsNothing() throws Exception {
+        signIn("guest", "viewer");
+        String said = bash("sbatch job.sh");
+        signIn(System.getProperty("user.name"), "submitter");
+        assertThat(said).endsWith("Batch job submission failed: Access/permission denied");
+    }
+
+    @Test
+    void theShellWithholdsWhatJavaCallsASecret() throws Exception {
+        StringBuilder script = new StringBuilder(". bin/slurm-commands.sh\n");
+        List<String> secrets = new ArrayList<>();
+        for (String name :
+                "HF_TOKEN token MAX_TOKENS EOS_TOKEN_ID TOKENIZER MYTOKEN A_APIKEY API_KEYS_B AWS_ACCESS_KEY_ID PRIVATE_KEY KEY PGPASSWORD aSecret PASSWD PASSPHRASE CREDENTIALS PATH"
+                        .split(" ")) {
+            for (String value : List.of("", "x", "4096", "1.5B", "2e9", "True", "1".repeat(16))) {
+                script.append(
+                        "slurm_withholds %1$s '%2$s' && echo %1$s=%2$s\n".formatted(name, value));
+                if (PassedOn.isSecret(name, value)) {
+                    secrets.add(name + "=" + value);
+                }
+            }
+        }
+        assertThat(bash(script.toString()).lines()).isEqualTo(secrets);
+    }
+}
