@@ -9,6 +9,7 @@
 # needs: runc runc
 # needs: busybox busybox-static
 # needs: ip iproute2
+# needs: mksquashfs squashfs-tools
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 system/test-host --check

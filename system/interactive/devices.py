@@ -196,6 +196,25 @@ def check_pulls(registry: str, silent: str) -> None:
     assert "raise imagePullTimeout" in output("job", slow, "-o", "json")
 
 
+def check_steps(registry: str) -> None:
+    changes = "-c ENV=MADE=steps -c WORKDIR=/app -c 'ENTRYPOINT [\"env\", \"ENTERED=a $b\"]'"
+    name = f"{registry}/team/steps:1"
+    shell(f"tar -C {IMAGE} -c . | podman import -q {changes} - {name} && podman push -q {name} && podman rmi {name}")
+    srun = ("compat", "slurm", "--", "srun", "--gpus=1")
+    image = f"--container-image={registry}#team/steps:1"
+    said = output(*srun, image, "sh", "-c", "echo $MADE $PWD $ENTERED." + PROBE)
+    assert said in {f"steps /app .\nnvidia{gpu} {SHARED}" for gpu in (0, 1)}, said
+    said = output(*srun, f"--container-image=docker://{name}", "--container-entrypoint", "sh", "-c", "echo $ENTERED")
+    assert said == "a $b", said
+    for path, reason in (("team/steps:2", b"manifest unknown"), ("other/small:1", b"imageRegistries")):
+        done = stoker(*srun, f"--container-image={registry}#{path}", "true")
+        assert done.returncode == 1 and reason in done.stdout + done.stderr, done
+    terminal = Terminal(*srun, image, "--pty", "sh")
+    terminal.expect(r"[$#] ")
+    terminal.expect(r"made=steps", "echo made=$MADE\n")
+    assert terminal.code("exit 5\n") == 5
+
+
 def check_unused_images(registry: str) -> None:
     def has(image: str) -> bool:
         return subprocess.run(["podman", "image", "exists", image], check=False).returncode == 0
@@ -222,6 +241,7 @@ def main() -> None:
             check_cdi()
             check_cores()
             check_pulls(registry, silent)
+            check_steps(registry)
         with cluster("unused-images", "--image-registries", f"{registry}/team", "--node-image-keep", "2s"):
             check_unused_images(registry)
     runc = shutil.which("runc")

@@ -2,6 +2,7 @@ package io.stoker.agent.launch;
 
 import io.stoker.model.ElasticRules;
 import io.stoker.model.Order;
+import io.stoker.model.feature.JobFeature;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -60,7 +61,8 @@ public record TorchVariables(Order.StartWorker order, GangPlace place, int ranks
         put(variables, "RANK", place.place() * ranks + index);
         put(variables, "LOCAL_RANK", (devices ? 0 : place.localPlace() * ranks) + index);
         put(variables, "ROLE_RANK", place.role().place() * ranks + index);
-        return variables;
+        if (JobFeature.JAX.usedBy(order.spec())) { JaxVariables.put(order, place, ranks, index, variables); }
+return variables;
     }
 
     /// Adds the defaults of `torchrun`'s options, so that `torchrun train.py` runs over the gang.

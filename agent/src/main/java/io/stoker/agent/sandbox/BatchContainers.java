@@ -12,6 +12,7 @@ import io.stoker.agent.device.ContainerDevices;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.workdir.Notifier;
 import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.Order;
 import io.stoker.model.Workload;
@@ -141,7 +142,7 @@ public final class BatchContainers {
             values.put(
                     "env",
                     order.spec().environment().keySet().stream()
-                            .filter(name -> name.matches("\\w+"))
+                            .map(name -> name.replace(JobSpec.SECRET, "")).filter(name -> name.matches("\\w+"))
                             .collect(Collectors.joining(",")));
         }
         ContainerOptions options = new ContainerOptions(values).resolvedIn(work.toString());

@@ -20,7 +20,8 @@ import java.util.TreeMap;
 /// Reads `image`, `launcher` and `ranksPerWorker` (or `ranksPerNode`, which means the same).
 final class LaunchFields {
 
-    private static final Map<String, Launcher> LAUNCHERS = launchers();
+    private static final String JAX = "jax";
+private static final Map<String, Launcher> LAUNCHERS = launchers();
 
     /// Programs that start ranks themselves, and so are started once a worker however many ranks
     /// are asked for.
@@ -30,8 +31,12 @@ final class LaunchFields {
     private LaunchFields() {}
 
     static JobSpec read(Fields fields, JobSpec job) {
-        JobSpec launched = launcher(fields, job);
-        Optional<String> image = fields.text("image");
+        JobSpec chosen = launcher(fields, job);
+        if (chosen.launch().launcher() == Launcher.RANKS && fields.text("launcher").orElse("").equalsIgnoreCase(JAX)) { return image(fields, with(chosen, JobFeature.JAX, "1")); }
+return image(fields, chosen); }
+
+private static JobSpec image(Fields fields, JobSpec launched) {
+Optional<String> image = fields.text("image");
         if (image.isEmpty()) {
             return launched;
         }
@@ -57,10 +62,10 @@ final class LaunchFields {
                             .formatted(image.length()));
             return job;
         }
-        var variables = new TreeMap<>(job.environment());
-        variables.put(
-                JobFeature.SCRIPT_CONTAINER.reservedNames().getFirst(),
-                "job-file=1\nimage=" + image);
+        return with(job, JobFeature.SCRIPT_CONTAINER, "job-file=1\nimage=" + image); }
+
+private static JobSpec with(JobSpec job, JobFeature feature, String value) {
+var variables = new TreeMap<>(job.environment()); variables.put(feature.reservedNames().getFirst(), value);
         return job.withEnvironment(variables);
     }
 
@@ -138,7 +143,6 @@ final class LaunchFields {
     private static Map<String, Launcher> launchers() {
         Map<String, Launcher> launchers = new LinkedHashMap<>();
         Arrays.stream(Launcher.values()).forEach(one -> launchers.put(one.word(), one));
-        launchers.put(MpiJob.WORD, Launcher.BATCH);
-        return launchers;
+launchers.put(MpiJob.WORD, Launcher.BATCH); launchers.put(JAX, Launcher.RANKS); return launchers;
     }
 }

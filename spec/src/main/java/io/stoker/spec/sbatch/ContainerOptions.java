@@ -116,7 +116,7 @@ public record ContainerOptions(SortedMap<String, String> values) {
                 new TreeMap<>(decode(script.getOrDefault(VARIABLE, "")).values);
         values.remove("save");
         values.computeIfPresent("name", (_, name) -> own.wanted() ? null : name.split(":")[0]);
-        values.putAll(own.values);
+        own.values.forEach((name, value) -> values.merge(name, value, (a, b) -> repeated("container-" + name, a, b)));
         ContainerOptions all = new ContainerOptions(values);
         return all.wanted()
                 ? Stream.concat(Stream.of(PROGRAM, all.encoded()), line.argv().stream()).toList()
@@ -152,7 +152,7 @@ public record ContainerOptions(SortedMap<String, String> values) {
                                         : List.of()));
             }
         }
-        return mounts;
+        return mounts.stream().distinct().toList();
     }
 
     /// {@return the same, with the node's paths made absolute}
