@@ -4,6 +4,7 @@
 # needs: promtool prometheus
 # needs: torchrun python3-torch
 # needs: runc runc
+# needs: mksquashfs squashfs-tools
 # needs: busybox busybox-static
 # needs: mkfs.ext4 e2fsprogs
 set -uo pipefail

@@ -11,6 +11,7 @@ import io.stoker.agent.notify.Places;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.agent.workdir.Directories;
+import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
 import java.io.IOException;
@@ -134,6 +135,28 @@ class JobUserTest {
 
         assertThat(top.resolve("made")).doesNotExist();
         assertThat(top.resolve("own/a/b/step")).hasContent("saved");
+    }
+
+    @Test
+    void workersOnOneMachineHaveTheirOwnFolderUnderOneShortName() {
+        JobSpec spec =
+                AgentProcessTest.script(
+                        "echo $TMPDIR $(stat -c %a%U $TMPDIR) $(ls $TMPDIR); touch $TMPDIR/a; echo made; [ $STOKER_RANK = 1 ] || sleep 600");
+        List<String> nodes = List.of("node-1", "node-1");
+        controller.start(FakeController.order(++job, 1, 0, spec, nodes, 0, 0).build());
+        controller.awaitRunning(job, "made");
+        controller.start(FakeController.order(job, 1, 1, spec, nodes, 0, 0).build());
+        controller.awaitExited(job, 1, 1);
+
+        String said = controller.log(job, 1, 1);
+        assertThat(said)
+                .matches("\\S{1,39} 700nobody\nmade\n")
+                .isEqualTo(controller.log(job, 1, 0));
+        Path tmp = Path.of(said.split(" ")[0]);
+        assertThat(tmp).exists();
+        controller.stop(job, 1, 0, Cause.CANCELLED, 0);
+        controller.awaitExited(job, 1, 0);
+        assertThat(tmp).doesNotExist();
     }
 
     @Test

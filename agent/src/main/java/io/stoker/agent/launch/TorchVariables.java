@@ -61,8 +61,10 @@ public record TorchVariables(Order.StartWorker order, GangPlace place, int ranks
         put(variables, "RANK", place.place() * ranks + index);
         put(variables, "LOCAL_RANK", (devices ? 0 : place.localPlace() * ranks) + index);
         put(variables, "ROLE_RANK", place.role().place() * ranks + index);
-        if (JobFeature.JAX.usedBy(order.spec())) { JaxVariables.put(order, place, ranks, index, variables); }
-return variables;
+        if (JobFeature.JAX.usedBy(order.spec())) {
+            JaxVariables.put(order, place, ranks, index, variables);
+        }
+        return variables;
     }
 
     /// Adds the defaults of `torchrun`'s options, so that `torchrun train.py` runs over the gang.

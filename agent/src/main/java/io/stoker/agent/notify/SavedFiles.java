@@ -1,5 +1,6 @@
 package io.stoker.agent.notify;
 
+import io.stoker.agent.os.TmpLink;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.CheckpointReport.Outcome;
 import java.io.IOException;
@@ -57,7 +58,9 @@ final class SavedFiles {
 
     private static CheckpointReport inspect(Said.Checkpoint said, Places places, long since) {
         try {
-            Path path = places.workingDirectory().resolve(said.path()).normalize();
+            Path path =
+                    new TmpLink(places.notifications().resolveSibling(""))
+                            .outside(places.workingDirectory().resolve(said.path()).normalize());
             Path real = path.toRealPath();
             if (!places.hold(real)) {
                 return failed(

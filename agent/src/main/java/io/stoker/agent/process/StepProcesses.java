@@ -6,6 +6,7 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.launch.RankStarter;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Signals;
+import io.stoker.agent.os.TmpLink;
 import io.stoker.agent.sandbox.BatchContainers;
 import io.stoker.agent.sandbox.BatchContainers.Wrappers;
 import io.stoker.agent.sandbox.ContainerPlan;
@@ -13,7 +14,6 @@ import io.stoker.agent.sandbox.Enclosure;
 import io.stoker.agent.sandbox.Handover;
 import io.stoker.agent.sandbox.JobUser;
 import io.stoker.agent.sandbox.Program;
-import io.stoker.agent.sandbox.ShortTmp;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.edge.SmallFile;
@@ -264,13 +264,13 @@ public final class StepProcesses {
     /// {@return a path that a worker names, as the agent finds it}
     public Path outside(WorkerKey key, Path seen) {
         return workers.apply(key)
-                .map(worker -> new ShortTmp(worker.directory()).outside(seen))
+                .map(worker -> new TmpLink(worker.directory().path()).outside(seen))
                 .orElse(seen);
     }
 
     private static List<String> resolve(LiveWorker worker, Optional<JobUser> user, Part part)
             throws IOException, Program.NotRunnable {
-        ShortTmp tmp = new ShortTmp(worker.directory());
+        TmpLink tmp = new TmpLink(worker.directory().path());
         List<String> argv = new ArrayList<>(part.argv());
         argv.set(0, tmp.outside(Path.of(argv.getFirst())).toString());
         String searchPath =

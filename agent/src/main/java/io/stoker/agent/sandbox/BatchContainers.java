@@ -142,7 +142,8 @@ public final class BatchContainers {
             values.put(
                     "env",
                     order.spec().environment().keySet().stream()
-                            .map(name -> name.replace(JobSpec.SECRET, "")).filter(name -> name.matches("\\w+"))
+                            .map(name -> name.replace(JobSpec.SECRET, ""))
+                            .filter(name -> name.matches("\\w+"))
                             .collect(Collectors.joining(",")));
         }
         ContainerOptions options = new ContainerOptions(values).resolvedIn(work.toString());

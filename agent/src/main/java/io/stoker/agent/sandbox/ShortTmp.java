@@ -1,6 +1,7 @@
 package io.stoker.agent.sandbox;
 
 import io.stoker.agent.container.Engine;
+import io.stoker.agent.os.TmpLink;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Order;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 
 /// Gives a worker's `tmp` a name that leaves room for sockets, and that is the same on all nodes of
@@ -54,7 +54,7 @@ public record ShortTmp(WorkerDirectory directory) {
             directory.explain("TMPDIR is long, because this node cannot make " + link);
             return;
         }
-        Files.createSymbolicLink(note(), link);
+        Files.createSymbolicLink(new TmpLink(directory.path()).note(), link);
     }
 
     private static String digits(UUID id) {
@@ -116,36 +116,22 @@ public record ShortTmp(WorkerDirectory directory) {
 
     /// {@return the worker's `TMPDIR`}
     public Path path() {
-        return target(note()).map(link -> link.resolve("tmp")).orElse(directory.temporary());
-    }
-
-    /// {@return a path of the worker's as the agent finds it}
-    public Path outside(Path seen) {
-        return Files.isDirectory(ownLinks()) && seen.startsWith(path())
-                ? directory.temporary().resolve(path().relativize(seen))
-                : seen;
+        return new TmpLink(directory.path()).shortName().resolve("tmp");
     }
 
     /// Deletes the link of a worker that has ended, unless it is another worker's.
     public void remove() {
-        target(note())
-                .filter(link -> target(link).equals(Optional.of(directory.path())))
-                .ifPresent(link -> link.toFile().delete());
-    }
-
-    private Path note() {
-        return directory.path().resolve("tmp-link");
+        Path link = new TmpLink(directory.path()).shortName();
+        try {
+            if (Files.readSymbolicLink(link).equals(directory.path())) {
+                Files.delete(link);
+            }
+        } catch (IOException none) {
+            // It had no link, or that of a worker which has ended before it.
+        }
     }
 
     private Path ownLinks() {
         return directory.path().resolve("tmp-links");
-    }
-
-    private static Optional<Path> target(Path link) {
-        try {
-            return Optional.of(Files.readSymbolicLink(link));
-        } catch (IOException none) {
-            return Optional.empty();
-        }
     }
 }

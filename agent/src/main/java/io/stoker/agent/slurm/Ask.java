@@ -1,6 +1,7 @@
 package io.stoker.agent.slurm;
 
 import io.stoker.agent.account.UserFiles;
+import io.stoker.agent.os.TmpLink;
 import io.stoker.spec.sbatch.Misuse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -93,6 +94,11 @@ record Ask(
             from = end + 1;
         }
         return parts;
+    }
+
+    /// {@return a file that the command names, as the agent finds it}
+    Path file(String name) {
+        return new TmpLink(folder.resolve("../..").normalize()).outside(directory.resolve(name));
     }
 
     /// {@return the command's process}

@@ -182,7 +182,7 @@ final class ControllerAsks {
                     Optional.of(
                             new ScriptRead(
                                     name,
-                                    piped ? one.ask.input() : one.ask.directory().resolve(name),
+                                    piped ? one.ask.input() : one.ask.file(name),
                                     one.ask.files().account()));
         } else if (answer.getSubmitted() == 0) {
             waiting.remove(answer.getRequest());

@@ -114,7 +114,7 @@ hold() {
   _holder=$$
   trap clean_up EXIT
   trap 'exit 143' TERM
-  mkdir -p "$_state" "$_box" && _box=$(realpath "$_box") || exit 1
+  _box=$(mkdir -p "$_state" "$_box" && realpath "$_box") || exit 1
   [ -z "$_save" ] || need mksquashfs squashfs-tools
   exec 9>"$_box/lock"
   flock 9 || exit 1
@@ -134,7 +134,7 @@ hold() {
   exec 5<&- 6<&-
   rm -f "$_box/holder.$$"
   # During a stop, other processes may still be saving. The agent deletes the files after them.
-  [ ! -e "$_plan/stage" ] && [ ! -e "$_plan/stopped" ] || trap - EXIT
+  if [ -e "$_plan/stage" ] || [ -e "$_plan/stopped" ]; then trap - EXIT; fi
   [ -z "$_save" ] || (in_namespaces save) || fail "--container-save: cannot write '$_save'; check its folder and the free space"
   exit "$_code"
 }

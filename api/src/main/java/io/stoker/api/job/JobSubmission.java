@@ -57,7 +57,7 @@ public record JobSubmission(
                 @AnyOf({String.class, Map.class})
                 @Nullable Object workload,
         @Nullable MapInputs map,
-        @Values({"torchrun", "ranks", "batch", "exec", "mpi"}) @Nullable String launcher,
+        @Values({"torchrun", "ranks", "batch", "exec", "mpi", "jax"}) @Nullable String launcher,
         @Doc("1 to 1024, or `gpu`") @AnyOf({String.class, Integer.class})
                 @Nullable Object ranksPerWorker,
         @Doc("the same as `ranksPerWorker`") @AnyOf({String.class, Integer.class})

@@ -27,9 +27,9 @@ public enum Capability {
     PORTS("ports", FeatureLevel.SEVENTH, false),
     IDLE_TIMEOUT("idleTimeout", FeatureLevel.SEVENTH, false),
     WORKER_RETRIES("retries.scope: worker", FeatureLevel.REPLACEMENT, false),
-MPI("launcher: mpi", FeatureLevel.TOOLS, false),
-JAX("launcher: jax", FeatureLevel.TOOLS, false),
-SCRIPT_CONTAINERS("batch scripts in containers", FeatureLevel.TOOLS, false);
+    MPI("launcher: mpi", FeatureLevel.TOOLS, false),
+    JAX("launcher: jax", FeatureLevel.TOOLS, false),
+    SCRIPT_CONTAINERS("batch scripts in containers", FeatureLevel.TOOLS, false);
 
     /// The label of a node that lacks something: `pod`, or `agent-` and the agent's feature level.
     /// Controllers set it from [FeatureLevel#RULES] on.

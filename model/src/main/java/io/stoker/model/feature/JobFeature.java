@@ -93,7 +93,7 @@ public enum JobFeature {
     BOUND_TO_QUEUE("", label("stoker/bound-to-its-queue")),
     SCRIPT_CONTAINER("", variable("STOKER_CONTAINER"), Capability.SCRIPT_CONTAINERS),
     JAX("launcher", variable("STOKER_LAUNCHER_JAX"), Capability.JAX),
-ERROR_FILE("", variable("STOKER_ERROR_FILE")),
+    ERROR_FILE("", variable("STOKER_ERROR_FILE")),
     SIGNAL_TARGET("", variable("STOKER_SIGNAL_TO")),
     LENIENT_SRUN("", variable("STOKER_SRUN_LENIENT"));
 

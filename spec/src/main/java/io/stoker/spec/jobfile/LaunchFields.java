@@ -21,7 +21,7 @@ import java.util.TreeMap;
 final class LaunchFields {
 
     private static final String JAX = "jax";
-private static final Map<String, Launcher> LAUNCHERS = launchers();
+    private static final Map<String, Launcher> LAUNCHERS = launchers();
 
     /// Programs that start ranks themselves, and so are started once a worker however many ranks
     /// are asked for.
@@ -32,11 +32,15 @@ private static final Map<String, Launcher> LAUNCHERS = launchers();
 
     static JobSpec read(Fields fields, JobSpec job) {
         JobSpec chosen = launcher(fields, job);
-        if (chosen.launch().launcher() == Launcher.RANKS && fields.text("launcher").orElse("").equalsIgnoreCase(JAX)) { return image(fields, with(chosen, JobFeature.JAX, "1")); }
-return image(fields, chosen); }
+        if (chosen.launch().launcher() == Launcher.RANKS
+                && fields.text("launcher").orElse("").equalsIgnoreCase(JAX)) {
+            return image(fields, with(chosen, JobFeature.JAX, "1"));
+        }
+        return image(fields, chosen);
+    }
 
-private static JobSpec image(Fields fields, JobSpec launched) {
-Optional<String> image = fields.text("image");
+    private static JobSpec image(Fields fields, JobSpec launched) {
+        Optional<String> image = fields.text("image");
         if (image.isEmpty()) {
             return launched;
         }
@@ -62,10 +66,12 @@ Optional<String> image = fields.text("image");
                             .formatted(image.length()));
             return job;
         }
-        return with(job, JobFeature.SCRIPT_CONTAINER, "job-file=1\nimage=" + image); }
+        return with(job, JobFeature.SCRIPT_CONTAINER, "job-file=1\nimage=" + image);
+    }
 
-private static JobSpec with(JobSpec job, JobFeature feature, String value) {
-var variables = new TreeMap<>(job.environment()); variables.put(feature.reservedNames().getFirst(), value);
+    private static JobSpec with(JobSpec job, JobFeature feature, String value) {
+        var variables = new TreeMap<>(job.environment());
+        variables.put(feature.reservedNames().getFirst(), value);
         return job.withEnvironment(variables);
     }
 
@@ -143,6 +149,8 @@ var variables = new TreeMap<>(job.environment()); variables.put(feature.reserved
     private static Map<String, Launcher> launchers() {
         Map<String, Launcher> launchers = new LinkedHashMap<>();
         Arrays.stream(Launcher.values()).forEach(one -> launchers.put(one.word(), one));
-launchers.put(MpiJob.WORD, Launcher.BATCH); launchers.put(JAX, Launcher.RANKS); return launchers;
+        launchers.put(MpiJob.WORD, Launcher.BATCH);
+        launchers.put(JAX, Launcher.RANKS);
+        return launchers;
     }
 }

@@ -116,7 +116,8 @@ public record ContainerOptions(SortedMap<String, String> values) {
                 new TreeMap<>(decode(script.getOrDefault(VARIABLE, "")).values);
         values.remove("save");
         values.computeIfPresent("name", (_, name) -> own.wanted() ? null : name.split(":")[0]);
-        own.values.forEach((name, value) -> values.merge(name, value, (a, b) -> repeated("container-" + name, a, b)));
+        own.values.forEach((name, value) ->
+                values.merge(name, value, (a, b) -> repeated("container-" + name, a, b)));
         ContainerOptions all = new ContainerOptions(values);
         return all.wanted()
                 ? Stream.concat(Stream.of(PROGRAM, all.encoded()), line.argv().stream()).toList()
