@@ -87,7 +87,7 @@ public final class Trees {
         return bytes[0];
     }
 
-    /// Deletes a directory, or a file. Folders that a program made read-only go too.
+    /// Deletes a directory, or a file. Folders that a program made read-only or unreadable go too.
     public static void delete(Path root) throws IOException {
         if ((int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") == 0) {
             // Jobs may run as another user, who could put a link to anything into the way.
@@ -104,7 +104,7 @@ public final class Trees {
                     @Override
                     public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes now)
                             throws IOException {
-                        if (!Files.isWritable(folder)) {
+                        if (!Files.isWritable(folder) || !Files.isExecutable(folder)) {
                             Files.setPosixFilePermissions(
                                     folder, PosixFilePermissions.fromString("rwx------"));
                         }
@@ -115,6 +115,22 @@ public final class Trees {
                     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
                             throws IOException {
                         Files.delete(file);
+                        return FileVisitResult.CONTINUE;
+                    }
+
+                    @Override
+                    public FileVisitResult visitFileFailed(Path folder, IOException failed)
+                            throws IOException {
+                        if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)
+                                || Files.isReadable(folder)) {
+                            throw failed;
+                        }
+                        Files.setPosixFilePermissions(
+                                folder, PosixFilePermissions.fromString("rwx------"));
+                        if (!Files.isReadable(folder)) {
+                            throw failed;
+                        }
+                        delete(folder);
                         return FileVisitResult.CONTINUE;
                     }
 

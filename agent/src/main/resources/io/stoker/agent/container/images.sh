@@ -46,7 +46,7 @@ unpack_squashfs() {
   need unsquashfs squashfs-tools
   unsquashfs -s /dev/fd/3 >/dev/null 2>&1 ||
     fail "--container-image: '$_image' is no squashfs file; make one with enroot import or mksquashfs"
-  reserve "$(unsquashfs -lln /dev/fd/3 | awk '{ sum += 4 + $3 / 1024 } END { printf "%.0f", sum }')"
+  reserve "$(unsquashfs -lln /dev/fd/3 2>/dev/null | awk '{ sum += 4 + $3 / 1024 } END { printf "%.0f", sum }')"
   # Small buffers count less against the job's memory. Code 2 says that devices were left out.
   unsquashfs -no-progress -no-xattrs -da 32 -fr 32 -d "$1" /dev/fd/3 >"$_state/log" 2>&1 || [ $? = 2 ] ||
     fail "--container-image: cannot unpack '$_image': $(tail -n 2 "$_state/log")"

@@ -7,6 +7,7 @@ import io.stoker.model.MpiJob;
 import io.stoker.model.OnePerNode;
 import io.stoker.model.Workload;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.ScriptImage;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.Quantities;
 import java.util.Arrays;
@@ -66,7 +67,7 @@ final class LaunchFields {
                             .formatted(image.length()));
             return job;
         }
-        return with(job, JobFeature.SCRIPT_CONTAINER, "job-file=1\nimage=" + image);
+        return with(job, JobFeature.SCRIPT_CONTAINER, ScriptImage.PREFIX + image);
     }
 
     private static JobSpec with(JobSpec job, JobFeature feature, String value) {

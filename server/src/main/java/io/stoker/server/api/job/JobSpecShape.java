@@ -24,6 +24,7 @@ import io.stoker.model.WorkerSize;
 import io.stoker.model.Workload;
 import io.stoker.model.cost.WaitFor;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.ScriptImage;
 import io.stoker.model.files.JobFiles;
 import io.stoker.model.interactive.Interactive;
 import io.stoker.model.interactive.Notification;
@@ -77,7 +78,7 @@ public final class JobSpecShape {
                 spec.inputs(),
                 Json.orNull(spec.output().file()),
                 MpiJob.is(spec) ? MpiJob.WORD : spec.launch().launcher().word(),
-                Json.orNull(spec.launch().image()),
+                Json.orNull(ScriptImage.of(spec)),
                 ranks > 0 ? ranks : null,
                 Json.orNull(spec.logs().progressPattern()),
                 Json.secondsOrNull(spec.logs().keepMillis()),
