@@ -147,7 +147,9 @@ def mpi_hangs() -> None:
 def restart_agents() -> None:
     for node in NODES:
         machines.stop(node)
+        (TOP / f"{node}.out").write_text("")
         machines.start(node)
+    until("both are back", lambda: all("registered as" in (TOP / f"{node}.out").read_text() for node in NODES))
 
 
 @check(OPEN_MPI)

@@ -2,6 +2,7 @@
 
 import importlib
 import os
+import subprocess
 import sys
 import time
 import traceback
@@ -27,7 +28,7 @@ def passes(check: suite.Check) -> bool:
     started = time.monotonic()
     try:
         check.run()
-    except AssertionError:
+    except (AssertionError, subprocess.TimeoutExpired):
         print(f"FAILED: {check.name}", traceback.format_exc(), sep="\n")
         suite.cancel_jobs()
         return False

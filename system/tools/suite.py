@@ -73,6 +73,8 @@ def start_cluster(build: str) -> None:
         on(machine, "cp -r stoker/config /etc/stoker; cp stoker/systemd/* /etc/systemd/system")
     on("head", "useradd --system --user-group --create-home --home-dir /var/lib/stoker stoker")
     on("head", "echo 'listen: 10.0.0.1' >>/etc/stoker/controller.yaml")
+    # The machines share one process table, in which an agent knows its workers by their folder.
+    on("n2", "sed -i 's/^dataDir: .*/&-2/' /etc/stoker/agent.yaml; ln -sfn n2.disk/lib/stoker-agent-2 n2")
     machines.start("head")
     until("the controller is up", lambda: "is up" in (TOP / "head.out").read_text())
     for node in NODES:

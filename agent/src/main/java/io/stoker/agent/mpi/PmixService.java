@@ -8,6 +8,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,7 @@ final class PmixService implements RankService {
     private final MpiStep step;
     private final String namespace;
     private final Consumer<Message> coordinator;
+    private final Path folder;
     private final int uid;
     private final int gid;
     private final Map<BitSet, Queue<Callback>> fences = new ConcurrentHashMap<>();
@@ -72,6 +74,7 @@ final class PmixService implements RankService {
             throws IOException {
         this.library = library;
         this.step = step;
+        this.folder = folder;
         this.namespace = "stoker." + step.name() + "." + key;
         this.coordinator = coordinator;
         this.uid = (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
@@ -88,7 +91,7 @@ final class PmixService implements RankService {
                         "pmix.hname",
                         host(step.node()));
         library.call("PMIx_server_init", module, library.infos(server), (long) server.size());
-        Map<String, Object> job = job(folder);
+        Map<String, Object> job = job();
         library.call(
                 "PMIx_server_register_nspace",
                 Libpmix.proc(namespace, 0),
@@ -105,7 +108,7 @@ final class PmixService implements RankService {
         return step.hosts().indexOf(name) == node ? name : "worker" + node + "-" + name;
     }
 
-    private Map<String, Object> job(Path folder) throws IOException {
+    private Map<String, Object> job() throws IOException {
         List<Integer> nodes = IntStream.range(0, step.hosts().size()).boxed().toList();
         List<String> ranks =
                 nodes.stream()
@@ -146,6 +149,11 @@ final class PmixService implements RankService {
         for (int i = 0; list.getAtIndex(ValueLayout.ADDRESS, i).address() != 0; i++) {
             String[] pair = Libpmix.text(list.getAtIndex(ValueLayout.ADDRESS, i)).split("=", 2);
             variables.put(pair[0], pair[1]);
+        }
+        if (Collections.frequency(step.hosts(), step.hosts().get(step.node())) > 1) {
+            // Open MPI 4 names shared memory by machine and local rank, which two workers would
+            // share.
+            variables.put("OMPI_MCA_btl_vader_backing_directory", folder.toString());
         }
         port =
                 Integer.parseInt(

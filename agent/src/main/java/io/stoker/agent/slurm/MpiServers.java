@@ -159,7 +159,10 @@ final class MpiServers {
     }
 
     private String node(WorkerKey key) {
-        return processes.environment(key).map(all -> all.get("STOKER_NODE")).orElse("a node");
+        return processes
+                .environment(key)
+                .map(all -> all.getOrDefault("STOKER_NODE", ""))
+                .orElse("a node");
     }
 
     /// Lets a part's server end with its tasks, or ends it.
