@@ -53,7 +53,7 @@ slurm_request() {
     trailer="${reply:${#reply} > 20 ? -20 : 0}"
     trailer="${trailer##* }"
     status="${trailer%:*}" sent="${trailer#*:}"
-    [ -z "$reply" ] || reply="${reply:0:${#reply}-${#trailer}-1}"
+    [ -z "$trailer" ] || reply="${reply:0:${#reply}-${#trailer}-1}"
     [[ $code = 0 && $status = 200 ]]
 }
 
@@ -102,12 +102,12 @@ slurm_script() {
             echo "sbatch: error: Unable to open file $1" >&2
             exit 1
         fi
-        # A variable holds no NUL; the byte in its place is no UTF-8, so the script is refused all the same.
+        # A variable holds no NUL. The byte in its place is in no UTF-8 text, and leaves the script to Java.
         script="$(head -c 262145 -- "$1" | LC_ALL=C tr '\0' '\377' && echo .)"
         script="${script%.}"
         [[ $1 != - && -f $1 ]] || piped=yes
         fields+=("script=$script")
-        [ "${#script}" -le 262144 ]
+        [[ ${#script} -le 262144 && $script != *$'\377'* ]]
         return
     done
     return 1
@@ -169,12 +169,13 @@ slurm_command() {
     [ /dev/fd/1 -ef /dev/fd/2 ] && properties+=(-Dstoker.slurm.merged=true)
     [[ $1 != srun && $1 != salloc && -r /proc/$$/environ ]] && type -P curl >/dev/null || return
     ((BASH_VERSINFO[0] * 100 + BASH_VERSINFO[1] >= 404)) || return
-    local LC_ALL=C command="$1" now cache url token="" user zone tls=() fields reply status sent script="" piped=""
+    local LC_ALL=C
+    local +x command="$1" now cache url token="" user zone tls=() fields reply status sent script="" piped=""
     local -A withheld=()
     printf -v now '%(%s)T' -1
     slurm_connection && slurm_fields "${@:2}" && slurm_exchange "${@:2}"
     if [ -n "$piped" ]; then
         properties+=(-Dstoker.slurm.piped=true)
-        exec < <(printf %s "$script")
+        exec < <(printf %s "$script" | LC_ALL=C tr '\377' '\0')
     fi
 }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -196,6 +197,7 @@ class SlurmCallsIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "stoker.nightly", matches = "true")
     void changedSettingsAreReadAgain() throws Exception {
         assertThat(
                         bash(
@@ -204,6 +206,7 @@ class SlurmCallsIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "stoker.nightly", matches = "true")
     void aViewerSubmitsNothing() throws Exception {
         signIn("guest", "viewer");
         String said = bash("sbatch job.sh");
@@ -227,5 +230,17 @@ class SlurmCallsIT {
             }
         }
         assertThat(bash(script.toString()).lines()).isEqualTo(secrets);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "stoker.nightly", matches = "true")
+    void waitingOutlastsTheController() throws Exception {
+        bash("(sbatch --parsable -W job.sh >waited; echo $? >>ended) >ended 2>&1 &");
+        TestWaits.await().until(() -> bash("cat waited"), id -> id.matches("\\d+"));
+        cluster.kill();
+        assertThat(bash("squeue")).startsWith("slurm_load_jobs error: Unable to contact");
+        cluster.restart();
+        bash("scancel $(cat waited)");
+        TestWaits.await().until(() -> bash("cat ended"), "1"::equals);
     }
 }

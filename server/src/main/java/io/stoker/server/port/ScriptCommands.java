@@ -101,7 +101,7 @@ public interface ScriptCommands {
         /// It must be asked again with the values of these variables.
         record WantsVariables(List<String> names) implements Reply {}
 
-        /// The script needs `stoker submit`: it uploads files, or makes a schedule.
+        /// The script needs `stoker submit`: it makes a schedule, or has a relative `workdir`.
         record NeedsClient() implements Reply {}
 
         /// It must be asked again with the same key: the leader is changing or overloaded.

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 /// left-aligned, `%#P` as wide as its widest value, and `%j` unpadded. `--Format` says `name:.8`,
 /// with 20 by default.
 final class LineFormat<T> {
-    private static final Pattern LETTER = Pattern.compile("%([.#]?)(\\d{0,4})([a-zA-Z%])");
+    private static final Pattern LETTER = Pattern.compile("%([.#-]?)(\\d{0,4})([a-zA-Z%])");
     private static final Pattern NAMED = Pattern.compile("([\\w/-]+)(?::(\\.?)(\\d{0,4})(.*))?");
     private static final int NAMED_WIDTH = 20;
     private static final int WIDEST = -1;

@@ -73,8 +73,7 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
     }
 
     private static boolean needsClient(SlurmScript.Job script) {
-        return script.file().get("upload").isPresent()
-                || script.file().get("schedule").isPresent()
+        return script.file().get("schedule").isPresent()
                 || script.file().get("workdir").orElse(null) instanceof Tree.Scalar folder
                         && !folder.text().startsWith("/");
     }

@@ -183,6 +183,10 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
         String names =
                 String.join(
                         ",", first.length > 1 ? List.of(first[1]) : words.subList(1, words.size()));
+        return show(entity, names);
+    }
+
+    private Answer show(String entity, String names) {
         var records = new ClusterRecords(views, question.user(), TimeStyle.of(question));
         var json = new ClusterJson(views, question.user());
         List<String> listed = JobIds.split(List.of(names));

@@ -2,6 +2,7 @@ package io.stoker.dist.verb.slurm;
 
 import io.stoker.api.compat.SlurmReply;
 import io.stoker.api.compat.SlurmRequest;
+import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
@@ -30,6 +31,8 @@ import java.nio.file.Files;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /// Sends the words of one of Slurm's commands to the controller, and prints its answer.
 /// `slurm-commands.sh` does the same without Java, and hands over what it cannot finish.
@@ -73,7 +76,7 @@ final class ControllerCall {
     int run(ConnectionCache cache) throws IOException, Misuse {
         String submitted = session.properties().get("stoker.slurm.submitted");
         if (submitted != null) {
-            await(submitted);
+            return await(submitted);
         }
         SlurmWire reply;
         try {
@@ -93,7 +96,7 @@ final class ControllerCall {
                 }
                 case WAIT -> {
                     print(reply.output(), reply.errors());
-                    await(Long.toString(reply.number()));
+                    return await(Long.toString(reply.number()));
                 }
                 case FILE -> add("script", script().text());
                 case VARIABLES -> reveal(reply.output().split(" "));
@@ -122,9 +125,25 @@ final class ControllerCall {
         session.rawOut().flush();
     }
 
+    /// Outlasts any outage: a tool that heard of a failure would submit the job again.
     private int await(String id) throws IOException {
         add("submitted", id);
-        return new JobWatch(client, notes()).waitFor(id);
+        while (true) {
+            try {
+                new JobWatch(client, notes()).waitFor(id);
+                SlurmWire reply = ask();
+                if (reply.next() == SlurmWire.Next.EXIT) {
+                    print(reply.output(), reply.errors());
+                    return (int) reply.number();
+                }
+            } catch (ClientException failed) {
+                if (!failed.kind().unanswered()
+                        || failed.kind() == ClientException.Kind.UNTRUSTED) {
+                    throw CliFailure.of(failed);
+                }
+            }
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+        }
     }
 
     /// {@return a session whose messages reach only a person}
@@ -193,8 +212,10 @@ final class ControllerCall {
             return submitAsJobFile();
         }
         CommandLine line = SlurmOptions.parse(name, words, session.environment());
-        if (line.has("json")) {
-            throw new Misuse("--json: the controller is too old for it; upgrade it");
+        if (line.has("json") || !name.matches("squeue|sinfo|sacct|scontrol|scancel")) {
+            throw new Misuse(
+                    "the controller is too old for %s; upgrade it"
+                            .formatted(line.has("json") ? "--json" : name));
         }
         SlurmReply reply =
                 client.slurm(name, session.user(), new SlurmRequest(line.options(), line.rest()))
@@ -220,6 +241,6 @@ final class ControllerCall {
         }
         String id = request.submit(client, notes());
         print(job.manner().receipt(id), "");
-        return job.manner().waits() ? await(id) : ExitCode.OK;
+        return job.manner().waits() ? new JobWatch(client, notes()).waitFor(id) : ExitCode.OK;
     }
 }

@@ -159,6 +159,11 @@ final class SlurmProgram {
         if (line.argv().isEmpty()) {
             return refused("srun", "No command given to execute.");
         }
+        return submitStep(line, words, terminal);
+    }
+
+    private int submitStep(SrunOptions line, List<String> words, boolean terminal)
+            throws Misuse, IOException {
         if (!terminal && !line.has("input") && session.in().available() > 0) {
             session.say(
                     "srun: warning: outside of a job, tasks get no standard input; use --input=FILE");
