@@ -48,7 +48,7 @@ public record PassedOn(
     /// What describes an enclosing job. Outside of a job, these are the submitter's own settings.
     private static final Pattern OF_JOB =
             Pattern.compile(
-                    "(SLURM|PET_|TORCHELASTIC_).*|TMPDIR|MASTER_ADDR|MASTER_PORT|(LOCAL_|GROUP_|ROLE_)?(RANK|WORLD_SIZE)");
+                    "(SLURM|PET_|TORCHELASTIC_|PMIX?_(?!MCA_)).*|TMPDIR|MASTER_ADDR|MASTER_PORT|(LOCAL_|GROUP_|ROLE_)?(RANK|WORLD_SIZE)");
 
     /// {@return what `--export` lets through}
     ///
