@@ -20,8 +20,10 @@ import io.stoker.model.WorkerState;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Random cluster lives: every kind of command in random order, honest and late reports mixed. The
@@ -31,8 +33,9 @@ class RandomHistoriesTest {
 
     private static final int STEPS = 1_500;
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    static LongStream seeds() { return LongStream.rangeClosed(1, Boolean.getBoolean("stoker.nightly") ? 32 : 3); }
+
+@ParameterizedTest @MethodSource("seeds")
     void replaysToTheSameState(long seed) {
         Theatre theatre = RandomLife.live(seed, STEPS);
 

@@ -49,10 +49,10 @@ class LaneFeedTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"easy,10", "conservative,2"})
+    @CsvSource({"easy,4", "conservative,1"})
     void leavingShapesOutChangesNoStart(String backfill, int seeds) {
         PolicySpec policy = Clusters.PLAIN.withBackfill(backfill).withBackfillDepth(5);
-        for (int seed = 0; seed < seeds * (Boolean.getBoolean("stoker.nightly") ? 10 : 1); seed++) {
+        for (int seed = 0; seed < seeds * (Boolean.getBoolean("stoker.nightly") ? 25 : 1); seed++) {
             Draws draws = Draws.stream(seed, "lanes");
             List<PendingJob> jobs = new ArrayList<>();
             for (int id = 1; id <= 400; id++) {

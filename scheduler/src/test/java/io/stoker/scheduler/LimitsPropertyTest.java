@@ -21,7 +21,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Limits and quotas of queues and limits of users over long seeded histories: no start ever goes
@@ -39,8 +41,9 @@ class LimitsPropertyTest {
     private long nextId = 1;
     private long now;
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    static LongStream seeds() { return LongStream.rangeClosed(1, Boolean.getBoolean("stoker.nightly") ? 32 : 3); }
+
+@ParameterizedTest @MethodSource("seeds")
     void limitsHoldAndNobodyWaitsForNothing(long seed) {
         Draws draws = Draws.stream(seed, "limits");
         for (int node = 0; node < NODES; node++) {

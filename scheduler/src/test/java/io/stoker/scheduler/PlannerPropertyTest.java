@@ -21,7 +21,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A queue that remembers its refusals, over long seeded histories, against a planner that looks at
@@ -152,8 +154,9 @@ class PlannerPropertyTest {
         queue.remove(gang.jobId());
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16})
+    static LongStream seeds() { return LongStream.rangeClosed(1, Boolean.getBoolean("stoker.nightly") ? 64 : 6); }
+
+@ParameterizedTest @MethodSource("seeds")
     void startsExactlyWhatAPlannerWithoutMemoryStarts(long seed) {
         Draws draws = Draws.stream(seed, "planner");
         PolicySpec policy =
