@@ -33,9 +33,12 @@ class RandomHistoriesTest {
 
     private static final int STEPS = 1_500;
 
-    static LongStream seeds() { return LongStream.rangeClosed(1, Boolean.getBoolean("stoker.nightly") ? 32 : 3); }
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Boolean.getBoolean("stoker.nightly") ? 32 : 3);
+    }
 
-@ParameterizedTest @MethodSource("seeds")
+    @ParameterizedTest
+    @MethodSource("seeds")
     void replaysToTheSameState(long seed) {
         Theatre theatre = RandomLife.live(seed, STEPS);
 

@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Limits and quotas of queues and limits of users over long seeded histories: no start ever goes
 /// over one, and nobody who is within all of them and fits is kept waiting.
@@ -41,9 +40,12 @@ class LimitsPropertyTest {
     private long nextId = 1;
     private long now;
 
-    static LongStream seeds() { return LongStream.rangeClosed(1, Boolean.getBoolean("stoker.nightly") ? 32 : 3); }
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Boolean.getBoolean("stoker.nightly") ? 32 : 3);
+    }
 
-@ParameterizedTest @MethodSource("seeds")
+    @ParameterizedTest
+    @MethodSource("seeds")
     void limitsHoldAndNobodyWaitsForNothing(long seed) {
         Draws draws = Draws.stream(seed, "limits");
         for (int node = 0; node < NODES; node++) {

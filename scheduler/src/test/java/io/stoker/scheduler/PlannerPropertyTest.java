@@ -24,7 +24,6 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// A queue that remembers its refusals, over long seeded histories, against a planner that looks at
 /// every job and every node in every cycle.
@@ -154,9 +153,12 @@ class PlannerPropertyTest {
         queue.remove(gang.jobId());
     }
 
-    static LongStream seeds() { return LongStream.rangeClosed(1, Boolean.getBoolean("stoker.nightly") ? 64 : 6); }
+    static LongStream seeds() {
+        return LongStream.rangeClosed(1, Boolean.getBoolean("stoker.nightly") ? 64 : 6);
+    }
 
-@ParameterizedTest @MethodSource("seeds")
+    @ParameterizedTest
+    @MethodSource("seeds")
     void startsExactlyWhatAPlannerWithoutMemoryStarts(long seed) {
         Draws draws = Draws.stream(seed, "planner");
         PolicySpec policy =
