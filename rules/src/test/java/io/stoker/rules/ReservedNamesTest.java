@@ -22,7 +22,11 @@ class ReservedNamesTest {
         Path root = Tidy.repository();
         var known =
                 new ArrayList<>(
-                        List.of(NodeSelector.KUBERNETES, NodeSelector.TAINTED, Capability.RUNTIME));
+                        List.of(
+                                NodeSelector.KUBERNETES,
+                                NodeSelector.TAINTED,
+                                NodeSelector.GPU_COUNT,
+                                Capability.RUNTIME));
         Stream.of(JobFeature.values()).forEach(one -> known.addAll(one.reservedNames()));
 
         // That module names the labels of Kubernetes objects.
