@@ -34,7 +34,7 @@ def with_accelerate() -> list[str]:
 def with_dask() -> list[str]:
     cluster = import_module("dask_jobqueue").SLURMCluster(
         cores=1,
-        memory="1GB",
+        memory="1GiB",
         log_directory="dask",
         job_extra_directives=["--gpus=4"],
         worker_extra_args=["--interface", "eth0"],

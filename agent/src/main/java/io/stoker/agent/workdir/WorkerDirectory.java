@@ -48,7 +48,7 @@ import java.util.function.Function;
 /// | `asks/` | a batch job's commands, agent | what they ask, and the answers |
 /// | `steps/N/` | agent, shim | a step that runs beside the worker's own program, kept likewise |
 /// | `container/` | agent, engine | a container's description and what it wrote over its image |
-/// | `container.*`, `containers/` | agent, worker | the plans and files of a batch job's containers |
+/// | `container.*`, `containers/` | agent, worker | a batch job's containers |
 /// | `tmp-link`, `tmp-links/` | agent | the short name of `tmp/` |
 /// | `work/`, `tmp/` | worker | its own files |
 ///

@@ -115,7 +115,10 @@ public record ContainerOptions(SortedMap<String, String> values) {
         SortedMap<String, String> values =
                 new TreeMap<>(decode(script.getOrDefault(VARIABLE, "")).values);
         values.remove("save");
-        values.computeIfPresent("name", (_, name) -> own.wanted() ? null : name.split(":")[0]);
+        if (own.wanted()) {
+            values.remove("name");
+        }
+        values.computeIfPresent("name", (_, name) -> name.split(":")[0]);
         own.values.forEach((name, value) ->
                 values.merge(name, value, (a, b) -> repeated("container-" + name, a, b)));
         ContainerOptions all = new ContainerOptions(values);
