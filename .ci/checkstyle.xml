@@ -10,6 +10,16 @@
       <property name="checks" value="ParameterNumber"/>
       <property name="query" value="//RECORD_DEF/OBJBLOCK/CTOR_DEF/IDENT"/>
     </module>
+    <!-- The released constructor of JobSubmission passes on one line for each key of the job file. -->
+    <module name="SuppressionXpathSingleFilter">
+      <property name="checks" value="MethodLength"/>
+      <property name="message" value="Method JobSubmission "/>
+    </module>
+    <!-- libpmix fixes the signatures of its upcalls. -->
+    <module name="SuppressionXpathSingleFilter">
+      <property name="checks" value="ParameterNumber"/>
+      <property name="query" value="//CLASS_DEF[IDENT[@text='PmixService']]//METHOD_DEF/IDENT[@text='fence']"/>
+    </module>
     <module name="NestedIfDepth"><property name="max" value="2"/></module>
     <module name="NestedTryDepth"><property name="max" value="2"/></module>
 

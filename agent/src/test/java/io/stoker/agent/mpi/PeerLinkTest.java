@@ -3,6 +3,7 @@ package io.stoker.agent.mpi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -11,7 +12,8 @@ import org.junit.jupiter.api.Test;
 class PeerLinkTest {
     @Test
     void onlyServersOfTheSameStepConnect() throws IOException {
-        try (ServerSocket port = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+        try (ServerSocket port =
+                new ServerSocket(FreePorts.next(), 1, InetAddress.ofLiteral("127.0.0.1"))) {
             Contact contact = Contact.create("127.0.0.1", port.getLocalPort());
             Listener.start(
                     port,

@@ -102,7 +102,7 @@ record ClusterRecords(Views views, String user, TimeStyle style) {
                 + line.formatted("GresTypes", "gpu")
                 + line.formatted("MaxArraySize", ArrayRules.MAX_TASKS)
                 + line.formatted("MinJobAge", JobLines.MIN_JOB_AGE_SECONDS + " sec")
-                + line.formatted("MpiDefault", "none")
+                + line.formatted("MpiDefault", "(null)")
                 + line.formatted(
                         "PreemptMode",
                         views.policy().preemption().equals("off") ? "OFF" : "REQUEUE")
