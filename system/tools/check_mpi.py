@@ -208,3 +208,19 @@ def mpi_job_file() -> None:
         path = f"env: {{PATH: '{conda.path}/bin:/usr/bin:/bin'}}"
         text = submit(f"launcher: mpi\nworkers: 2\ngpus: 2\n{path}\nrun: cat $STOKER_HOSTFILE; {run}").ends()
         assert layouts(text) == ["aabb"] and "n1 slots=2" in text and "n2 slots=2" in text, text
+
+
+@check(OPEN_MPI)
+def mpi_whole_nodes() -> None:
+    """A step may start more tasks than the job named, and place each by a host file."""
+    script = f"""
+        echo "has $SLURM_GPUS_ON_NODE GPUs"
+        echo "tasks $(srun --ntasks-per-node=8 hostname | wc -l)"
+        export SLURM_HOSTFILE=$TMPDIR/hosts
+        scontrol show hostnames | tac > $SLURM_HOSTFILE
+        scontrol show hostnames >> $SLURM_HOSTFILE
+        srun --mpi=pmix --distribution=arbitrary {PROGRAM}
+    """
+    text = sbatch("--nodes=2 --exclusive --ntasks-per-node=1", script, OPEN_MPI).ends()
+    assert "has 4 GPUs" in text and "tasks 16" in text, text
+    assert layouts(text) == ["abba"], text

@@ -210,7 +210,11 @@ public final class SlurmDesk implements AutoCloseable {
         List<String> hosts = HostList.names(job.getOrDefault("SLURM_JOB_NODELIST", ""));
         int perNode =
                 Integer.parseInt(job.getOrDefault("SLURM_TASKS_PER_NODE", "1").split("\\D")[0]);
-        SrunRequest request = SrunRequest.of(line, hosts, perNode, ask.environment());
+        Path root = Path.of("/proc", Long.toString(ask.pid()), "root");
+        HostFiles files = new HostFiles(ask.files(), root, ask.directory(), ask.folder());
+        SrunRequest request =
+                SrunRequest.of(
+                        files.expand(line, ask.environment()), hosts, perNode, ask.environment());
         Optional<StepStart> input = StepInput.of(ask, request);
         if (input.isEmpty()) {
             return Optional.empty();
@@ -227,7 +231,7 @@ public final class SlurmDesk implements AutoCloseable {
                         || !ask.printsInto(workers.steps().log(script).orElseThrow());
         StepPlan plan = StepPlan.of(ask, request, number, hosts, graceMillis, relayed, common);
         if (request.files().truncate() && !resumed) {
-            plan.truncateFiles(Path.of("/proc", Long.toString(ask.pid()), "root"), ask.files());
+            plan.truncateFiles(root, ask.files());
         }
         return Optional.of(
                 new StepRun(

@@ -111,7 +111,9 @@ record SrunRequest(
                     "--jobid: expected this job's number %s, found '%s'; steps start only in their own job"
                             .formatted(job, line.text("jobid").orElse("")));
         }
-        List<Integer> workers = workers(line, hosts);
+        boolean arbitrary = TaskOrder.isArbitrary(line.text("distribution").orElse(""));
+        Map<Integer, List<Integer>> listed = arbitrary ? listed(line, hosts) : Map.of();
+        List<Integer> workers = arbitrary ? List.copyOf(listed.keySet()) : workers(line, hosts);
         int gpusPerWorker = gpusPerWorker(line, workers.size());
         int tasksPerGpu = line.whole("ntasks-per-gpu", 1).orElse(0);
         int gpus =
@@ -122,13 +124,8 @@ record SrunRequest(
                 given.has("ntasks-per-gpu") && gpus > 0
                         ? Math.clamp((long) tasksPerGpu * gpus, 1, Integer.MAX_VALUE)
                         : perNode;
-        List<Integer> counts = counts(line, workers.size(), daemons ? 1 : usual);
-        List<List<Integer>> numbers =
-                TaskOrder.numbers(line.text("distribution").orElse("block"), counts, script);
-        Map<Integer, List<Integer>> tasks = new TreeMap<>();
-        for (int i = 0; i < counts.size(); i++) {
-            tasks.put(workers.get(i), numbers.get(i));
-        }
+        Map<Integer, List<Integer>> tasks =
+                arbitrary ? listed : spread(line, workers, daemons ? 1 : usual, script);
         int gpusPerTask = count("gpus-per-task", line.text("gpus-per-task").orElse("0"));
         return new SrunRequest(
                 ContainerOptions.stepWords(line, script),
@@ -152,6 +149,56 @@ record SrunRequest(
                         line.text("open-mode").orElse("").matches("[tT].*")),
                 1_000 * line.limitSeconds(),
                 daemons || MpiLaunchers.isLauncher(line.argv()));
+    }
+
+    private static Map<Integer, List<Integer>> spread(
+            SrunOptions line, List<Integer> workers, int perNode, Map<String, String> script)
+            throws Misuse {
+        List<Integer> counts = counts(line, workers.size(), perNode);
+        List<List<Integer>> numbers =
+                TaskOrder.numbers(line.text("distribution").orElse("block"), counts, script);
+        Map<Integer, List<Integer>> tasks = new TreeMap<>();
+        for (int i = 0; i < counts.size(); i++) {
+            tasks.put(workers.get(i), numbers.get(i));
+        }
+        return tasks;
+    }
+
+    /// {@return the tasks of each worker, where `--nodelist` names the node of each task in turn}
+    private static Map<Integer, List<Integer>> listed(SrunOptions line, List<String> hosts)
+            throws Misuse {
+        List<String> names = names(line, "nodelist");
+        int count = line.whole("ntasks", 1).orElse(Math.max(1, names.size()));
+        if (names.size() < count) {
+            throw new Misuse(
+                    "--distribution=arbitrary: expected a node for each task in --nodelist or SLURM_HOSTFILE, found %d for %d tasks"
+                            .formatted(names.size(), count));
+        }
+        Map<Integer, List<Integer>> tasks = new TreeMap<>();
+        for (int task = 0; task < count; task++) {
+            int worker = hosts.indexOf(names.get(task));
+            if (worker < 0) {
+                throw unknownNode(names.get(task), hosts);
+            }
+            List<Integer> here = tasks.computeIfAbsent(worker, _ -> new ArrayList<>());
+            here.add(task);
+            if (here.size() > LaunchRules.MAX_RANKS) {
+                throw tooManyTasks();
+            }
+        }
+        return tasks;
+    }
+
+    private static Misuse unknownNode(String name, List<String> hosts) {
+        return new Misuse(
+                "--nodelist: %s is no node of this job; its nodes are %s"
+                        .formatted(name, HostList.of(hosts)));
+    }
+
+    private static Misuse tooManyTasks() {
+        return new Misuse(
+                "expected at most %d tasks on each node, found more"
+                        .formatted(LaunchRules.MAX_RANKS));
     }
 
     private static SrunOptions inherit(SrunOptions line, Map<String, String> script) throws Misuse {
@@ -246,15 +293,11 @@ record SrunRequest(
         }
         List<Integer> named = new ArrayList<>();
         for (String name : names(line, "nodelist")) {
-            int found =
-                    allowed.stream()
-                            .filter(i -> hosts.get(i).equals(name) && !named.contains(i))
-                            .findFirst()
-                            .orElseThrow(() ->
-                                    new Misuse(
-                                            "--nodelist: %s is no node of this job; its nodes are %s"
-                                                    .formatted(name, HostList.of(hosts))));
-            named.add(found);
+            List<Integer> found = allowed.stream().filter(i -> hosts.get(i).equals(name)).toList();
+            if (found.isEmpty()) {
+                throw unknownNode(name, hosts);
+            }
+            found.stream().filter(i -> !named.contains(i)).findFirst().ifPresent(named::add);
         }
         Optional<Integer> tasks = line.whole("ntasks", 1);
         int usual = named.isEmpty() ? allowed.size() : named.size();
@@ -302,7 +345,7 @@ record SrunRequest(
         Optional<Integer> all = line.whole("ntasks", 1);
         int most = LaunchRules.MAX_RANKS;
         if (each > most || all.orElse(0) > most * workers) {
-            throw new Misuse("expected at most %d tasks on each node, found more".formatted(most));
+            throw tooManyTasks();
         }
         int tasks = all.orElse(each * workers);
         if (tasks < workers) {

@@ -10,6 +10,10 @@ import java.util.Map;
 final class TaskOrder {
     private TaskOrder() {}
 
+    static boolean isArbitrary(String distribution) {
+        return distribution.matches("(?i)arbitrary([:,].*)?");
+    }
+
     /// {@return the numbers of the tasks on each worker}
     ///
     /// @param counts how many tasks each worker has
@@ -46,7 +50,7 @@ final class TaskOrder {
             case "block", "*", "", "pack", "nopack" -> Integer.MAX_VALUE;
             default ->
                     throw new Misuse(
-                            "--distribution: expected block, cyclic or plane=SIZE, found '%s'"
+                            "--distribution: expected block, cyclic, arbitrary or plane=SIZE, found '%s'"
                                     .formatted(distribution));
         };
     }

@@ -3,11 +3,15 @@ package io.stoker.agent.slurm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.agent.account.UserFiles;
 import io.stoker.spec.sbatch.Misuse;
 import io.stoker.spec.sbatch.SrunOptions;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -39,6 +43,10 @@ class SrunRequestTest {
                 "-r 2 -n 2 hostname                | {2=[0], 3=[1]}",
                 "-x n1 -N1 -n1 hostname            | {1=[0]}",
                 "-N8 -n2 hostname | {0=[0], 1=[1]}",
+                "-m arbitrary -w n3,n1,n3,n[1-2] x | {0=[1, 3], 1=[4], 2=[0, 2]}",
+                "-m arbitrary -n2 -w n3,n3,n1 x | {2=[0, 1]}",
+                "-w n2,n2,n3,n3 -n4 x | {1=[0, 1], 2=[2, 3]}",
+                "--auto-resume=1 -n1 x | {0=[0]}",
                 "-N2-3 hostname | {0=[0, 1], 1=[2, 3], 2=[4, 5]}",
                 "-N2 -n6 -m plane=2 hostname | {0=[0, 1, 4], 1=[2, 3, 5]}",
                 "-N2 -m cyclic hostname            | {0=[0, 2], 1=[1, 3]}",
@@ -49,6 +57,24 @@ class SrunRequestTest {
             })
     void putsTasksWhereSlurmWould(String line, String tasks) throws Misuse {
         assertThat(parse(line.strip()).tasks().toString()).isEqualTo(tasks);
+    }
+
+    @Test
+    void readsAHostFileOnce(@TempDir Path folder) throws Exception {
+        HostFiles files =
+                new HostFiles(UserFiles.AGENT, Path.of("/proc/self/root"), folder, folder);
+        Map<String, String> script = Map.of("SLURM_HOSTFILE", "ranks");
+        SrunOptions line = SrunOptions.parse(List.of("-m", "arbitrary", "x"), false);
+        assertThatThrownBy(() -> files.expand(line, script))
+                .hasMessageContaining("cannot read 'ranks'");
+
+        Files.writeString(folder.resolve("ranks"), "n2 # first\n\nn[1-2]\n");
+        assertThat(files.expand(line, script).text("nodelist")).contains("n2,n[1-2]");
+
+        Files.writeString(folder.resolve("ranks"), "n4\n");
+        assertThat(files.expand(line, script).text("nodelist")).contains("n2,n[1-2]");
+        SrunOptions other = SrunOptions.parse(List.of("-x", "./ranks", "x"), false);
+        assertThat(files.expand(other, script).options()).isEqualTo(Map.of("exclude", "n4"));
     }
 
     @Test
@@ -70,6 +96,7 @@ class SrunRequestTest {
                 "-G 8 x                      | 0 | 2",
                 "--gres=gpu:2,craynetwork:0 x | 0 | 2",
                 "--gres=mps:25 x | 0 | 0",
+                "--tres-per-task=cpu=2,gres/gpu:a100=2 x | 2 | 4",
                 "--gres=gpu x                | 0 | 1",
                 "--gpus-per-task=a100:2 x    | 2 | 4",
                 "x                           | 0 | 0",
@@ -133,9 +160,11 @@ class SrunRequestTest {
                 "-Y x | unrecognized option '-Y'",
                 "-M other x | --clusters=other: not supported",
                 "-n1 a : -n2 b | between programs: not supported",
-                "-m arbitrary x | use block, cyclic or plane=SIZE",
+                "-m arbitrary x | expected a node for each task",
+                "-m arbitrary -n3 -w n1,n2 x | found 2 for 3 tasks",
+                "-m arbitrary -w n1,n9 x | n9 is no node of this job",
+                "--tres-per-task=license/a=1 x | such as cpu=4,gres/gpu=1",
                 "-m round x | --distribution: expected block",
-                "-x ./bad.txt x | no file of names is read",
                 "--gres=nvme:2 x | --gres: expected gpu:N or none",
                 "--open-mode=keep x | --open-mode: expected append",
                 "--nta=2 x        | did you mean --ntasks or --ntasks-per-node",

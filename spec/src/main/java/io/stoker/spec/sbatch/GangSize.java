@@ -49,9 +49,14 @@ final class GangSize {
     private void put() {
         long nodes = nodes();
         Optional<AskedGpus> each = gpusOfNode(nodes);
-        long ranks = ranks(nodes, each.map(AskedGpus::count).orElse(0L));
+        long ranks = ranks(nodes, count(each));
         if (each.isEmpty() && gpusPerTask.isPresent()) {
             each = gpusPerTask.map(one -> one.times(ranks));
+        } else if (gpusPerNode.isEmpty() && count(each) < count(gpusPerTask) * ranks) {
+            each = gpusPerTask.map(one -> one.times(ranks));
+            all.warn(
+                    "gpus",
+                    "exceeded: --gpus-per-task needs %d on each node".formatted(count(each)));
         }
         JobTree job = all.job();
         job.put(origin("nodes", "ntasks", "gpus"), JobTree.number(nodes), "workers");
@@ -64,7 +69,7 @@ final class GangSize {
             job.put("", JobTree.text(Long.toString(tasks)), "env", "SLURM_NTASKS");
             job.put("", JobTree.text(Long.toString(tasks)), "env", "SLURM_NPROCS");
         }
-        long count = each.map(AskedGpus::count).orElse(0L);
+        long count = count(each);
         if (count > 0) {
             String by = origin("gpus-per-node", "gres", "gpus", "gpus-per-task", "ntasks-per-gpu");
             job.put(by, typed(count).tree(), "gpus");
@@ -199,14 +204,23 @@ final class GangSize {
         long nodes = Math.max(1, upTo(total, usual));
         if (tasks > 1) {
             String where = nodes == 1 ? "one node" : nodes + " nodes";
-            all.approximated(
-                    "ntasks", "`ranksPerWorker`: all on %s; use --nodes for more".formatted(where));
+            String becomes = "`ranksPerWorker`: all on %s; use --nodes for more".formatted(where);
+            // Slurm would take as many nodes as the cores need, and so a multiple of the GPUs.
+            if (total == 0 && count(gpusPerNode) > 0 && tasks > usual) {
+                all.warn("ntasks", becomes);
+            } else {
+                all.approximated("ntasks", becomes);
+            }
         } else if (nodes > 1) {
             all.approximated(
                     "gpus",
                     "`gpus`: %d nodes of %d; use --nodes for others".formatted(nodes, usual));
         }
         return nodes;
+    }
+
+    private static long count(Optional<AskedGpus> asked) {
+        return asked.map(AskedGpus::count).orElse(0L);
     }
 
     private static long upTo(long all, long each) {

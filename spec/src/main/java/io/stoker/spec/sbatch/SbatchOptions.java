@@ -108,12 +108,15 @@ public final class SbatchOptions {
             w nodelist=            -                approximated `nodeSelector`: only these nodes
             F nodefile=            -                refused      list the nodes in `--nodelist`
             x exclude=             -                mapped       `nodeSelector`
-            i input=               INPUT            refused      let the script read it: `program < FILE`
+            i input=               INPUT            refused      except `/dev/null`; let the script read it: `program < FILE`
             L licenses=            -                ignored      licences are not counted; a queue with a limit of running jobs can stand for one
             - gpus-per-socket=     -                mapped       `gpus`, times `--sockets-per-node`
             - tres-per-task=       -                mapped       as `--cpus-per-task` and `--gpus-per-task`
             - container=           CONTAINER        refused      name the image with `--container-image`
             - container-id=        CONTAINER_ID     refused      name the image with `--container-image`
+            - image=               -                refused      an option of Shifter; use `srun --container-image` in place of `shifter`
+            - module=              -                refused      an option of Shifter; mount libraries with `--container-mounts`
+            - environment=         -                refused      name the file's image and mounts with `--container-image` and `--container-mounts`
             - container-image=     -                mapped       the script and its steps run in this image
             - container-mounts=    -                mapped       the node's folders in that container
             - container-name=      -                mapped       steps of the job use that container again
@@ -131,7 +134,7 @@ public final class SbatchOptions {
             - container-readonly   -                mapped       the image's files cannot be changed
             - bb=                  -                refused      there are no burst buffers; copy files in the script
             - bbf=                 -                refused      there are no burst buffers; copy files in the script
-            M clusters=            CLUSTERS         refused      `stoker submit --server URL` names another cluster
+            M clusters=            CLUSTERS         refused      `stoker submit --server URL` names another cluster; an #SBATCH line only gets a warning
             - cluster-constraint=  -                refused      `stoker submit --server URL` names another cluster
             - export-file=         -                refused      read it in the script: `source FILE`
             - uid=                 -                refused      a job runs for who submits it

@@ -46,6 +46,14 @@ record ScriptRules(Translation all, long now, ZoneId zone) {
         nodes();
         all.option("mail-type").ifPresent(this::mail);
         all.warn("licenses", "licences are not counted, so the job does not wait for one");
+        // A script names the cluster that it was written for; a command names the one that is
+        // meant.
+        if (all.option("clusters").filter(one -> one.origin().startsWith("line ")).isPresent()) {
+            all.warn("clusters", "ignored: the job runs on this cluster");
+        }
+        if (all.text("input").orElse("").matches("/dev/null|none")) {
+            all.approximated("input", "a script has no input anyway");
+        }
     }
 
     private void nodes() {
@@ -206,11 +214,6 @@ record ScriptRules(Translation all, long now, ZoneId zone) {
         all.option("contiguous")
                 .ifPresent(near -> all.put(near, JobTree.text("rack"), "topology", "preferred"));
         all.option("switches").ifPresent(this::switches);
-        all.option("distribution")
-                .ifPresent(option ->
-                        SrunOptions.refusal(option)
-                                .ifPresent(why ->
-                                        all.warn("distribution", "`srun` will refuse it; " + why)));
     }
 
     private void switches(GivenOption option) {

@@ -158,6 +158,7 @@ public final class SlurmScript {
             for (Word word : head.stoker()) {
                 stoker(word);
             }
+            steps();
             new ScriptRules(all, submission.now(), submission.zone()).putExitCodes();
         } catch (Misuse misuse) {
             problems.add(misuse.words());
@@ -268,7 +269,6 @@ public final class SlurmScript {
                                 "workdir"));
         environment();
 
-        steps();
         job.put("", JobTree.text("batch"), "launcher");
         job.put("", JobTree.text(text), "run");
         if (!submission.arguments().isEmpty()) {
@@ -277,7 +277,8 @@ public final class SlurmScript {
     }
 
     private void steps() {
-        for (Note note : SrunLines.check(text)) {
+        for (Note note :
+                SrunLines.check(text, all.job().has("gpus") || all.job().has("wholeNodes"))) {
             boolean refused = note.fate() == Fate.REFUSED;
             if (refused && !submission.lenient()) {
                 problems.add(

@@ -15,11 +15,15 @@ final class SrunLines {
     private static final Pattern COMMENT = Pattern.compile("\\s#.*");
     private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"|'[^']*'|\\$\\([^()]*\\)");
 
+    private static final Pattern ASKS_GPUS = Pattern.compile("--(gpus|gres=gpu).*(?<![=:]0)");
+    private static final String NO_GPUS =
+            "the job asks for no GPUs; add #SBATCH --gpus-per-node=N or --exclusive";
+
     private SrunLines() {}
 
     /// {@return a [Fate#REFUSED] note for the first option of each line that is certain to fail,
     /// and a warning for each that may}
-    static List<Note> check(String script) {
+    static List<Note> check(String script, boolean hasGpus) {
         List<Note> notes = new ArrayList<>();
         List<String> lines = script.lines().toList();
         boolean hasSteps = SRUN.matcher(script).find();
@@ -36,17 +40,19 @@ final class SrunLines {
                 line.setLength(line.length() - 1);
                 line.append(lines.get(next++));
             }
-            check(COMMENT.matcher(line).replaceFirst(""), origin, notes).ifPresent(notes::add);
+            check(COMMENT.matcher(line).replaceFirst(""), origin, hasGpus, notes)
+                    .ifPresent(notes::add);
         }
         return notes;
     }
 
     /// @param ignored gets a warning for each ignored option that the script may rely on
-    private static Optional<Note> check(String line, String origin, List<Note> ignored) {
+    private static Optional<Note> check(
+            String line, String origin, boolean hasGpus, List<Note> ignored) {
         Matcher srun = SRUN.matcher(line);
         // A line may hold very many words; each start of a step is read up to its program only.
         for (int steps = 0; steps < 16 && srun.find(); steps++) {
-            Optional<Note> note = options(line.substring(srun.end()), origin, ignored);
+            Optional<Note> note = options(line.substring(srun.end()), origin, hasGpus, ignored);
             if (note.isPresent()) {
                 return note;
             }
@@ -54,7 +60,8 @@ final class SrunLines {
         return Optional.empty();
     }
 
-    private static Optional<Note> options(String text, String origin, List<Note> ignored) {
+    private static Optional<Note> options(
+            String text, String origin, boolean hasGpus, List<Note> ignored) {
         try {
             // Quotes may close on another line, or have opened before `srun`.
             String plain =
@@ -73,6 +80,9 @@ final class SrunLines {
                                                     origin,
                                                     "srun " + given.text(),
                                                     "ignored: " + instead)));
+                    if (!hasGpus && ASKS_GPUS.matcher(given.text()).matches()) {
+                        ignored.add(Note.warning(origin, "srun " + given.text(), NO_GPUS));
+                    }
                     boolean computed =
                             given.option().name().equals("mpi") && given.value().contains("$");
                     Optional<String> why = SrunOptions.refusal(given).filter(_ -> !computed);

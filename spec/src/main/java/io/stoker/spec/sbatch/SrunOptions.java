@@ -34,6 +34,7 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
             G:gpus= :gpus-per-node= :gres= :gpu-bind= :overlap w:nodelist= x:exclude= r:relative=
             l:label u:unbuffered K:kill-on-bad-exit? :export= D:chdir= i:input= o:output= e:error=
             :open-mode= :tres-bind= m:distribution= t:time= :jobid= :mpi= :external-launcher V:version h:help :usage
+            F:nodefile= :tres-per-task=
             :container-image= :container-mounts= :container-name= :container-workdir=
             :container-env= :container-save= :container-mount-home :no-container-mount-home
             :container-remap-root :no-container-remap-root :container-entrypoint
@@ -55,6 +56,7 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
             :contiguous S:core-spec= :thread-spec= T:threads= :time-min= :wckey= :prefer= :segment=
             :oom-kill-step? :wait-for-children :mcs-label= :extra= :power= :reboot :delay-boot=
             :spread-segments :consolidate-segments :stepmgr :bb= :bbf= :cluster-constraint=
+            :auto-resume=
             """;
 
     /// Options that cannot be honoured, by the remedy.
@@ -72,10 +74,8 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
                     "run it in the script or in the task",
                     ":bcast? :bcast-exclude= :send-libs? :compress?",
                     "put the program on a file system that the nodes share",
-                    ":gpus-per-socket= :tres-per-task=",
-                    "use `--cpus-per-task` and `--gpus-per-task`",
-                    "F:nodefile=",
-                    "say `--nodelist`",
+                    ":gpus-per-socket=",
+                    "use `--gpus-per-node` or `--gpus-per-task`",
                     "M:clusters= Z:no-allocate :uid= :gid=",
                     "a step runs in its own job, for the user of that job",
                     ":test-only",
@@ -85,10 +85,15 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
     private static final Map<String, String> NOTED =
             Map.of(
                     "wait",
-                            "the other tasks go on when one ends; `--kill-on-bad-exit` ends them when one fails",
-                    "signal", "only the `--signal` of the job is sent; set it in an #SBATCH line",
-                    "immediate", "the step waits for its GPUs",
-                    "preserve-env", "tasks get the step's SLURM_NTASKS and SLURM_NNODES");
+                    "the other tasks go on when one ends; `--kill-on-bad-exit` ends them when one fails",
+                    "signal",
+                    "only the `--signal` of the job is sent; set it in an #SBATCH line",
+                    "immediate",
+                    "the step waits for its GPUs",
+                    "auto-resume",
+                    "a lost node starts the whole script again",
+                    "preserve-env",
+                    "tasks get the step's SLURM_NTASKS and SLURM_NNODES");
 
     private static final Pattern SIZE =
             Pattern.compile("-[nNcG]\\d*|--(ntasks|nodes|cpus|gpus|gres|mem|het-group).*");
@@ -122,7 +127,11 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
         Map<String, String> options = new LinkedHashMap<>();
         for (GivenOption given : read.given()) {
             Optional<String> refusal = refusal(given);
-            if (refusal.isEmpty()) {
+            if (given.option().name().equals("tres-per-task")) {
+                for (GivenOption one : Translation.perTask(given)) {
+                    options.put(one.option().name(), one.value());
+                }
+            } else if (refusal.isEmpty()) {
                 String name = given.option().name();
                 options.merge(name, given.value(), (a, b) -> ContainerOptions.repeated(name, a, b));
             } else if (!lenient) {
@@ -152,13 +161,7 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
                 && !MpiTypes.isKnown(given.value())) {
             return Optional.of("use " + MpiTypes.NAMES);
         }
-        if (given.option().name().equals("distribution") && given.value().startsWith("arbitrary")) {
-            return Optional.of("use block, cyclic or plane=SIZE, and name nodes with `--nodelist`");
-        }
-        if (given.option().name().matches("nodelist|exclude")
-                && given.value().matches("[^$]*/[^$]*")) {
-            return Optional.of("no file of names is read; write `$(paste -sd, FILE)`");
-        }
+
         return Optional.of(given.option())
                 .filter(option -> option.fate() == Fate.REFUSED)
                 .map(SbatchOption::becomes);

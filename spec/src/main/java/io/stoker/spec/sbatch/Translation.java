@@ -67,22 +67,27 @@ final class Translation {
     }
 
     private void addPerTask(GivenOption option) {
+        try {
+            add(perTask(option));
+        } catch (Misuse misuse) {
+            problems.add(misuse.words());
+        }
+    }
+
+    /// {@return `--tres-per-task` as `--cpus-per-task` and `--gpus-per-task`}
+    static List<GivenOption> perTask(GivenOption option) throws Misuse {
+        List<GivenOption> options = new ArrayList<>();
         for (String part : option.value().split(",")) {
             Matcher resource = PER_TASK.matcher(part);
             if (!resource.matches()) {
-                wrong(option, "cores and GPUs, such as cpu=4,gres/gpu=1");
-                return;
+                throw Misuse.of(option, "cores and GPUs, such as cpu=4,gres/gpu=1");
             }
-            add(
-                    SbatchOptions.all().stream()
-                            .filter(one -> one.name().equals(resource.group(1) + "s-per-task"))
-                            .map(one ->
-                                    new GivenOption(
-                                            one,
-                                            resource.group(2).replace('=', ':'),
-                                            option.origin()))
-                            .toList());
+            String count = resource.group(2).replace('=', ':');
+            SbatchOptions.all().stream()
+                    .filter(one -> one.name().equals(resource.group(1) + "s-per-task"))
+                    .forEach(one -> options.add(new GivenOption(one, count, option.origin())));
         }
+        return options;
     }
 
     boolean has(String name) {
@@ -172,7 +177,7 @@ final class Translation {
         List<Note> all = new ArrayList<>();
         for (GivenOption option : given.values()) {
             SbatchOption known = option.option();
-            if (known.fate() == Fate.REFUSED && !lenient) {
+            if (known.fate() == Fate.REFUSED && !lenient && !notes.containsKey(known.name())) {
                 problem(option, "not supported; " + known.becomes());
             }
             Note usual = new Note(known.fate(), option.origin(), option.text(), known.becomes());

@@ -204,6 +204,13 @@ class OptionsTest {
                     default -> "";
                 };
         String script = Scripts.with(beside + word);
+        if (option.name().equals("clusters")) {
+            assertThat(new Scripts().options(word).problems(Scripts.with()))
+                    .singleElement()
+                    .asString()
+                    .contains("--clusters: not supported; ");
+            return;
+        }
         if (option.fate() == Fate.REFUSED) {
             assertThat(new Scripts().problems(script))
                     .singleElement()

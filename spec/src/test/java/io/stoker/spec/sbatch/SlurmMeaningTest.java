@@ -57,6 +57,17 @@ class SlurmMeaningTest {
                 .isEqualTo(inJob);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "-n384 --gpus-per-node=8, x, all on one node",
+        "-N9, srun --gpus-per-task=1 x, the job asks for no GPUs",
+        "--clusters=wice, x, this cluster"
+    })
+    void warnsWhereTheSiteWouldDecide(String options, String command, String warning) {
+        assertThat(printed(new Scripts(), HEAD + "#SBATCH " + options + "\n" + command))
+                .contains(warning);
+    }
+
     @Test
     void namesWhatItHoldsBack() {
         assertThat(printed(new Scripts().variable("HF_TOKEN", "hf_a"), Scripts.with()))
@@ -135,6 +146,8 @@ class SlurmMeaningTest {
         "--exclusive=user, wholeNodes,",
         "-N2, onePerNode, true",
         "-N1, onePerNode,",
+        "--input=/dev/null -N2, workers, 2",
+        "-N2 -G4 --ntasks-per-node=1 --gpus-per-task=4, gpus, 4",
         "'--gres=gpu:8,efa:4', requests.efa, 4",
         "'-n2 --tres-per-task=cpu=3,gres/gpu:h100=2', gpus, H100:4",
         "--sockets-per-node=2 --gpus-per-socket=2, gpus, 4",
