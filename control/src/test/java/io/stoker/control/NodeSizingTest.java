@@ -9,6 +9,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.LaunchRules;
 import io.stoker.model.Level;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
@@ -18,6 +19,7 @@ import io.stoker.model.TopologyRules;
 import io.stoker.model.WholeNodes;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.WorkerSplit;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.explain.Obstacles;
 import io.stoker.scheduler.placement.Placer;
@@ -122,6 +124,41 @@ class NodeSizingTest {
                         .getFirst();
         assertThat(place.gpuCount()).isEqualTo(gpus);
         assertThat(place.memoryMib()).isEqualTo(memory);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ranks cpus, 16, 0, 16, 1x16 ranks 0 GPUs 16 cores",
+        "ranks cpus, 70, 0, 70, 3x24 ranks 0 GPUs 24 cores",
+        "ranks gpus cpus, 8, 8, 16, 2x4 ranks 4 GPUs 8 cores",
+        "ranks cpus, 64, 4, 0, 2x32 ranks 4 GPUs 0 cores",
+        "gpus, 0, 8, 2, 2x0 ranks 4 GPUs 2 cores",
+        "ranks cpus, 200, 0, 200, 1x200 ranks 0 GPUs 200 cores"
+    })
+    void aWorkerThatNoNodeHoldsIsSplit(
+            String divided, int ranks, int gpus, int cores, String expected) {
+        nodes("4 4 4");
+        JobSpec asked =
+                job(1, 0)
+                        .withWorker(new WorkerRequest(GpuRequest.whole(gpus), cores * 1_000, 0))
+                        .withLaunch(new LaunchRules(LaunchRules.Launcher.BATCH, ranks));
+
+        JobSpec job =
+                NodeSizing.of(
+                                t.state(),
+                                new WorkerSplit(List.of(divided.split(" "))).applyTo(asked))
+                        .job();
+
+        assertThat(
+                        "%dx%d ranks %d GPUs %d cores"
+                                .formatted(
+                                        job.workers(),
+                                        job.launch().ranksPerWorker(),
+                                        job.worker().gpus().count(),
+                                        job.worker().cpuMilli() / 1_000))
+                .isEqualTo(expected);
+        assertThat(OnePerNode.of(job)).isEqualTo(job.workers() > 1);
+        assertThat(job.environment().get("SLURM_NTASKS")).isEqualTo(ranks == 70 ? "70" : null);
     }
 
     @Test

@@ -94,7 +94,9 @@ public record JobSubmission(
         @Doc("each worker on a different node") @Nullable Boolean onePerNode,
         @Doc("all GPUs and cores of each node")
                 @AnyOf({Boolean.class, JobSubmission.WholeNodes.class})
-                @Nullable Object wholeNodes) {
+                @Nullable Object wholeNodes,
+        @Doc("what more workers divide where no node holds one: `ranks`, `gpus`, `cpus`, `memory`")
+                @Nullable List<String> split) {
     public JobSubmission(
             @Nullable String apiVersion,
             @Nullable String kind,
@@ -209,6 +211,7 @@ public record JobSubmission(
                 preemption,
                 elastic,
                 topology,
+                null,
                 null,
                 null,
                 null);

@@ -103,7 +103,12 @@ final class JobDraw {
                                                 : draw.oneOf(
                                                         "exclusive: node", "apart: {key: db}"))));
         if (!roles && !elastic) {
-            add(Feature.TOPOLOGY, 0.4, "onePerNode: true", "onePerNode: true", "wholeNodes: true");
+            add(
+                    Feature.TOPOLOGY,
+                    0.4,
+                    "onePerNode: true",
+                    "onePerNode: true; split: [gpus, cpus]",
+                    "wholeNodes: true");
         }
         time(elastic ? seconds * workers : seconds);
     }

@@ -9,8 +9,10 @@ import io.stoker.model.OnePerNode;
 import io.stoker.model.Rejection;
 import io.stoker.model.WholeNodes;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.WorkerSplit;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.placement.EmptyCluster;
 import io.stoker.scheduler.placement.NodeGroups;
 import io.stoker.scheduler.placement.NodeGroups.Size;
@@ -22,8 +24,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Resolves [OnePerNode] and [WholeNodes] against the nodes that a new job may use, with every pool
-/// at its maximum. Resolving a job again changes nothing.
+/// Resolves [WorkerSplit], [OnePerNode] and [WholeNodes] against the nodes that a new job may use,
+/// with every pool at its maximum. Resolving a job again changes nothing.
 ///
 /// @param job as it is submitted
 /// @param warning where it differs from the request; empty otherwise
@@ -35,7 +37,48 @@ public record NodeSizing(JobSpec job, String warning) {
     private record Range(int min, int max) {}
 
     public static NodeSizing of(ClusterState state, JobSpec job) {
-        if (!OnePerNode.of(job) || state.featureLevel() < FeatureLevel.TOOLS) {
+        if (job.labels().isEmpty() || state.featureLevel() < FeatureLevel.TOOLS) {
+            return new NodeSizing(job, "");
+        }
+        return onNodes(
+                state,
+                WorkerSplit.of(job)
+                        .map(rules -> split(state, new WorkerSplit(List.of()).applyTo(job), rules))
+                        .orElse(job));
+    }
+
+    /// {@return the job with the fewest workers for which there are enough nodes; unchanged if
+    /// there is no such number}
+    private static JobSpec split(ClusterState state, JobSpec job, WorkerSplit rules) {
+        int parts = rules.parts(job);
+        // Ranks beyond one for each GPU need a core each, also where the job requests none.
+        boolean needsCores = parts > job.worker().gpus().count();
+        FreeIndex all = emptyCluster(state, job).free();
+        int tried = 0;
+        for (int maxParts = parts; maxParts >= 1; maxParts--) {
+            JobSpec smaller = rules.withParts(job, maxParts).orElse(null);
+            if (smaller == null || smaller.workers() == tried) {
+                continue;
+            }
+            tried = smaller.workers();
+            WorkerRequest asked = smaller.worker();
+            WorkerRequest needed =
+                    asked.withHost(
+                            Math.max(
+                                    asked.cpuMilli(),
+                                    needsCores ? 1_000 * rules.parts(smaller) : 0),
+                            asked.memoryMib());
+            if (all.mostWorkers(job.realm(), needed) >= smaller.places()
+                    && groups(state, smaller.withWorker(needed)).between(0, ANY).nodes()
+                            >= smaller.places()) {
+                return smaller;
+            }
+        }
+        return job;
+    }
+
+    private static NodeSizing onNodes(ClusterState state, JobSpec job) {
+        if (!OnePerNode.of(job)) {
             return new NodeSizing(job, "");
         }
         NodeGroups groups = groups(state, job);
@@ -95,6 +138,12 @@ public record NodeSizing(JobSpec job, String warning) {
                         && (!NodeSelector.of(job).isEmpty() || JobFeature.REQUESTS.usedBy(job));
     }
 
+    private static EmptyCluster emptyCluster(ClusterState state, JobSpec job) {
+        return state.pools().isEmpty()
+                ? state.empty()
+                : state.pools().resumed(state, job.worker().gpus().types());
+    }
+
     private static NodeGroups groups(ClusterState state, JobSpec job) {
         Optional<Set<String>> reserved =
                 job.reservation()
@@ -104,18 +153,15 @@ public record NodeSizing(JobSpec job, String warning) {
                                         .flatMap(id -> Stream.ofNullable(state.knownNode(id)))
                                         .map(node -> node.spec().name())
                                         .collect(Collectors.toCollection(TreeSet::new)));
-        EmptyCluster cluster =
-                state.pools().isEmpty()
-                        ? state.empty()
-                        : state.pools().resumed(state, job.worker().gpus().types());
-        return cluster.groups(
-                new NodeGroups.Query(
-                        job.realm(),
-                        job.worker(),
-                        job.topology(),
-                        NodeSelector.of(job),
-                        Capability.neededBy(job),
-                        reserved));
+        return emptyCluster(state, job)
+                .groups(
+                        new NodeGroups.Query(
+                                job.realm(),
+                                job.worker(),
+                                job.topology(),
+                                NodeSelector.of(job),
+                                Capability.neededBy(job),
+                                reserved));
     }
 
     private static NodeSizing onWholeNodes(

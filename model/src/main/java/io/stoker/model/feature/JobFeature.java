@@ -19,6 +19,7 @@ import io.stoker.model.ResultRules;
 import io.stoker.model.WholeNodes;
 import io.stoker.model.WorkerRetries;
 import io.stoker.model.WorkerSize;
+import io.stoker.model.WorkerSplit;
 import io.stoker.model.Workload;
 import io.stoker.model.files.JobFiles;
 import io.stoker.model.interactive.Interactive;
@@ -78,6 +79,7 @@ public enum JobFeature {
 
     REQUESTS("requests", field(JobFeature::hasRequests)),
     NODE_SELECTOR("nodeSelector", label(NodeSelector.LABEL)),
+    SPLIT("split", label(WorkerSplit.LABEL, job -> WorkerSplit.of(job).isPresent())),
     ONE_PER_NODE("onePerNode", label(OnePerNode.LABEL, OnePerNode::of)),
     WHOLE_NODES("wholeNodes", label(WholeNodes.LABEL, job -> WholeNodes.of(job).isPresent())),
     NOTIFY(

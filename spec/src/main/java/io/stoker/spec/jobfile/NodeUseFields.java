@@ -4,16 +4,19 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.MpiJob;
 import io.stoker.model.OnePerNode;
 import io.stoker.model.WholeNodes;
+import io.stoker.model.WorkerSplit;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Tree;
+import java.util.List;
 import java.util.Optional;
 
-/// Reads `onePerNode` and `wholeNodes`.
+/// Reads `onePerNode`, `wholeNodes` and `split`.
 final class NodeUseFields {
 
     private static final String ONE = "onePerNode";
     private static final String WHOLE = "wholeNodes";
+    private static final String SPLIT = "split";
 
     private NodeUseFields() {}
 
@@ -23,20 +26,26 @@ final class NodeUseFields {
                 fields.truth(ONE)
                         .orElse(MpiJob.is(job) && !service && OnePerNode.conflict(job).isEmpty());
         Optional<WholeNodes> whole = whole(fields);
-        if (!onePerNode && whole.isEmpty()) {
+        List<String> divided = fields.texts(SPLIT).orElse(List.of());
+        if (!WorkerSplit.NAMES.containsAll(divided)) {
+            fields.wrong(
+                    SPLIT, "expected some of %s, found %s".formatted(WorkerSplit.NAMES, divided));
+        }
+        if (!onePerNode && whole.isEmpty() && divided.isEmpty()) {
             return job;
         }
         String conflict = service ? "kind: Service" : OnePerNode.conflict(job);
         if (!conflict.isEmpty()) {
             fields.wrong(
-                    whole.isPresent() ? WHOLE : ONE,
-                    "cannot be combined with %s; ask for all GPUs of a node instead"
+                    whole.isPresent() ? WHOLE : onePerNode ? ONE : SPLIT,
+                    "cannot be combined with %s; leave it out, and size the workers yourself"
                             .formatted(conflict));
             return job;
         }
+        JobSpec split = new WorkerSplit(divided.stream().distinct().toList()).applyTo(job);
         return whole.isPresent()
-                ? whole.get().applyTo(job)
-                : OnePerNode.with(job, job.places() > 1);
+                ? whole.get().applyTo(split)
+                : OnePerNode.with(split, onePerNode && job.places() > 1);
     }
 
     private static Optional<WholeNodes> whole(Fields fields) {

@@ -3,10 +3,8 @@ package io.stoker.spec.sbatch;
 import io.stoker.model.HostList;
 import io.stoker.spec.document.GpuNames;
 import io.stoker.spec.document.Mark;
-import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Tree;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
@@ -16,7 +14,8 @@ import java.util.stream.Stream;
 /// each task a rank that `srun` starts.
 ///
 /// Where a script names no number of nodes, Slurm looks for as many as it takes. Here it is one, or
-/// as many as it takes with [#USUAL_GPUS] GPUs each.
+/// as many as it takes with [#USUAL_GPUS] GPUs each. Admission takes more where the nodes are
+/// smaller.
 final class GangSize {
 
     /// GPUs of one node, where a script leaves it open.
@@ -83,36 +82,10 @@ final class GangSize {
         boolean named =
                 all.has("cpus-per-task") || all.has("cpus-per-gpu") || all.has("overcommit");
         memory(Math.max(named ? 1 : ranks, cores), count);
-        if (takesWholeNodes()) {
-            wholeNodes(each.isEmpty() ? !all.text("gres").orElse("").equals("none") : count > 0);
-        } else if (nodes > 1) {
-            job.put(origin("nodes", "ntasks", "gpus"), JobTree.truth(true), "onePerNode");
-        }
-    }
-
-    /// `--exclusive=user` and `mcs` only say who may share a node.
-    private boolean takesWholeNodes() {
-        return all.text("exclusive").filter(value -> !value.matches("user|mcs")).isPresent();
-    }
-
-    private void wholeNodes(boolean withGpus) {
-        String by = origin("exclusive");
-        all.job().put(by, JobTree.truth(true), "wholeNodes");
-        if (!withGpus) {
-            all.job().put(by, JobTree.truth(false), "wholeNodes", "gpus");
-        }
-        for (String unit : List.of("Cpu", "Gpu")) {
-            all.text("mem-per-" + unit.toLowerCase(Locale.ROOT))
-                    .ifPresent(text ->
-                            Quantities.memoryMib(text)
-                                    .ifPresent(mib ->
-                                            all.job()
-                                                    .put(
-                                                            by,
-                                                            JobTree.text(size(mib)),
-                                                            "wholeNodes",
-                                                            "memoryPer" + unit)));
-        }
+        NodeUse.put(
+                all,
+                nodes,
+                each.isEmpty() ? !all.text("gres").orElse("").equals("none") : count > 0);
     }
 
     /// {@return so many GPUs of the type that any of the options names}
@@ -202,19 +175,11 @@ final class GangSize {
         long usual =
                 gpusPerNode.map(AskedGpus::count).filter(count -> count > 0).orElse(USUAL_GPUS);
         long nodes = Math.max(1, upTo(total, usual));
-        if (tasks > 1) {
-            String where = nodes == 1 ? "one node" : nodes + " nodes";
-            String becomes = "`ranksPerWorker`: all on %s; use --nodes for more".formatted(where);
-            // Slurm would take as many nodes as the cores need, and so a multiple of the GPUs.
-            if (total == 0 && count(gpusPerNode) > 0 && tasks > usual) {
-                all.warn("ntasks", becomes);
-            } else {
-                all.approximated("ntasks", becomes);
-            }
-        } else if (nodes > 1) {
-            all.approximated(
-                    "gpus",
-                    "`gpus`: %d nodes of %d; use --nodes for others".formatted(nodes, usual));
+        if (total > 1 || tasks > 1) {
+            NodeUse.allowSplit(
+                    all,
+                    tasks > 1 || gpusPerTask.isPresent() || tasksPerGpu > 0,
+                    total > 0 && gpusPerNode.isEmpty());
         }
         return nodes;
     }
@@ -273,7 +238,7 @@ final class GangSize {
         long perTask = all.whole("cpus-per-task");
         long perGpu = all.whole("cpus-per-gpu");
         long together = all.has("overcommit") ? 1 : ranks;
-        long least = gpusOfNode == 0 && !takesWholeNodes() ? together : 0;
+        long least = gpusOfNode == 0 && !NodeUse.takesWholeNodes(all) ? together : 0;
         long asked = perTask > 0 ? perTask * together : perGpu * gpusOfNode;
         return Math.max(all.whole("mincpus"), asked > 0 ? asked : least);
     }
@@ -294,7 +259,7 @@ final class GangSize {
                         all.job().put(origin("tmp"), JobTree.text(size(scratch)), "scratch"));
     }
 
-    private static String size(long mebibytes) {
+    static String size(long mebibytes) {
         return mebibytes % 1_024 == 0 ? mebibytes / 1_024 + "GiB" : mebibytes + "MiB";
     }
 

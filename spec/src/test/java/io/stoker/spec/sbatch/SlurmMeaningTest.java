@@ -59,7 +59,6 @@ class SlurmMeaningTest {
 
     @ParameterizedTest
     @CsvSource({
-        "-n384 --gpus-per-node=8, x, all on one node",
         "-N9, srun --gpus-per-task=1 x, the job asks for no GPUs",
         "--clusters=wice, x, this cluster"
     })
@@ -146,6 +145,11 @@ class SlurmMeaningTest {
         "--exclusive=user, wholeNodes,",
         "-N2, onePerNode, true",
         "-N1, onePerNode,",
+        "-n384 --gpus-per-node=8 --mem=1G, split, ranks cpus",
+        "-n8 --gpus-per-task=1 --mem-per-cpu=1G, split, ranks gpus cpus memory",
+        "-G8, split, gpus",
+        "-G8 -n1, split,",
+        "-N1 -n8, split,",
         "--input=/dev/null -N2, workers, 2",
         "-N2 -G4 --ntasks-per-node=1 --gpus-per-task=4, gpus, 4",
         "'--gres=gpu:8,efa:4', requests.efa, 4",
