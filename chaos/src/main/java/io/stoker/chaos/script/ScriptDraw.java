@@ -50,7 +50,12 @@ public final class ScriptDraw {
         for (int number = 0; number < (draw.busy ? 5 : 20); number++) {
             at += draw.below(draw.busy ? 500 : 150);
             String job = "j" + number;
-            steps.add(new Step(at, "submit " + job + " " + JobDraw.any(draw, number)));
+            String keys = JobDraw.any(draw, number);
+            steps.add(new Step(at, "submit " + job + " " + keys));
+            // The first job nearly always starts at once, so its hang reaches a running attempt.
+            if (number == 0 && keys.contains("hangTimeout")) {
+                steps.add(new Step(at + 20, "hang " + job));
+            }
             int later = at + draw.oneOf(1, 10, 30 + draw.below(300));
             add(
                     later,

@@ -197,7 +197,10 @@ class SlurmCallsIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "stoker.nightly", matches = "true")
+    @EnabledIfSystemProperty(
+            named = "stoker.nightly",
+            matches = "true",
+            disabledReason = "needs ./verify --nightly")
     void changedSettingsAreReadAgain() throws Exception {
         assertThat(
                         bash(
@@ -206,7 +209,10 @@ class SlurmCallsIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "stoker.nightly", matches = "true")
+    @EnabledIfSystemProperty(
+            named = "stoker.nightly",
+            matches = "true",
+            disabledReason = "needs ./verify --nightly")
     void aViewerSubmitsNothing() throws Exception {
         signIn("guest", "viewer");
         String said = bash("sbatch job.sh");
@@ -233,7 +239,10 @@ class SlurmCallsIT {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "stoker.nightly", matches = "true")
+    @EnabledIfSystemProperty(
+            named = "stoker.nightly",
+            matches = "true",
+            disabledReason = "needs ./verify --nightly")
     void waitingOutlastsTheController() throws Exception {
         bash("(sbatch --parsable -W job.sh >waited; echo $? >>ended) >ended 2>&1 &");
         TestWaits.await().until(() -> bash("cat waited"), id -> id.matches("\\d+"));

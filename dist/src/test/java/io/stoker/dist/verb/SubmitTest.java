@@ -328,6 +328,7 @@ class SubmitTest {
                             - ended
                         workers: 2
                         cpus: 1
+                        onePerNode: true
                         workdir: %1$s
                         env:
                           SLURM_SUBMIT_DIR: %1$s
