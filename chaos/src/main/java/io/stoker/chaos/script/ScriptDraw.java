@@ -52,9 +52,9 @@ public final class ScriptDraw {
             String job = "j" + number;
             String keys = JobDraw.any(draw, number);
             steps.add(new Step(at, "submit " + job + " " + keys));
-            // The first job nearly always starts at once, so its hang reaches a running attempt.
+            // The first job nearly always starts at once, so its hangTimeout can pass.
             if (number == 0 && keys.contains("hangTimeout")) {
-                steps.add(new Step(at + 20, "hang " + job));
+                steps.add(new Step(at + 90, "hang " + job));
             }
             int later = at + draw.oneOf(1, 10, 30 + draw.below(300));
             add(
