@@ -33,7 +33,7 @@ final class Listener {
         try (socket) {
             session.serve(socket);
         } catch (IOException gone) {
-            // A stranger, or a peer whose end is reported in another way.
+            // An unknown client, or a peer whose end is reported in another way.
         }
     }
 }

@@ -63,7 +63,7 @@ final class PmixService implements RankService {
 
     private final MemorySegment onFetched = Libpmix.upcall(this, "fetched");
     private final MemorySegment onReleased = Libpmix.upcall(this, "released");
-    private final ForeignConnections strangers = new ForeignConnections();
+    private final ForeignConnections otherUsers = new ForeignConnections();
     private int port;
 
     /// @param key part of the namespace. The library believes the user id that a client claims, so
@@ -287,7 +287,7 @@ final class PmixService implements RankService {
     @Override
     public void tick() {
         int bothDirections = 2;
-        for (int descriptor : strangers.to(port, uid)) {
+        for (int descriptor : otherUsers.to(port, uid)) {
             library.invoke(
                     Linker.nativeLinker().defaultLookup().findOrThrow("shutdown"),
                     descriptor,
