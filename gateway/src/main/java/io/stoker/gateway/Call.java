@@ -1,5 +1,6 @@
 package io.stoker.gateway;
 
+import io.stoker.control.route.Demand;
 import io.stoker.control.route.Result;
 import io.stoker.control.route.Ticket;
 import io.stoker.model.RouteRules;
@@ -156,8 +157,12 @@ final class Call {
         ticket =
                 target.arrive(
                         this,
-                        who.tokenId().isEmpty() ? "user " + who.user() : who.tokenId(),
-                        blocks);
+                        new Demand(
+                                who.user(),
+                                who.tokenId().isEmpty() ? "user " + who.user() : who.tokenId(),
+                                blocks,
+                                0,
+                                Demand.Only.ANY));
     }
 
     /// {@return path and query for the replica}

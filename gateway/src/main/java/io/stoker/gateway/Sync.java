@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -179,16 +180,26 @@ final class Sync implements AutoCloseable {
                 report.healthy(),
                 report.ejected(),
                 report.failing(),
-                report.loads().stream()
+                report.loads().stream().map(Sync::load).toList());
+    }
+
+    /// Leaves out what is unused, because an older controller refuses unknown fields.
+    private static GatewayUpdate.Load load(GatewayReport.Load load) {
+        List<GatewayUpdate.Answers> answers =
+                load.answers().stream()
                         .map(one ->
-                                new GatewayUpdate.Load(
-                                        one.service(),
-                                        one.millis(),
-                                        one.requests(),
-                                        one.concurrency(),
-                                        one.queued(),
-                                        one.waiting()))
-                        .toList());
+                                new GatewayUpdate.Answers(
+                                        one.revision(), one.requests(), one.errors()))
+                        .toList();
+        return new GatewayUpdate.Load(
+                load.service(),
+                load.millis(),
+                load.requests(),
+                load.concurrency(),
+                load.queued(),
+                load.waiting(),
+                answers.isEmpty() ? null : answers,
+                load.engineMetric() < 0 ? null : load.engineMetric());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.stoker.gateway;
 
 import io.stoker.api.service.RoutingTable;
 import io.stoker.control.route.BreakerState;
+import io.stoker.control.route.Demand;
 import io.stoker.control.route.Refusal;
 import io.stoker.control.route.Result;
 import io.stoker.control.route.ServiceRouter;
@@ -101,8 +102,9 @@ final class Upstream implements ServiceRouter.Listener<Call> {
         settle();
     }
 
-    Ticket<Call> arrive(Call call, String caller, long[] blocks) {
-        Ticket<Call> ticket = router.arrive(EventLoop.now(), call, caller, blocks);
+    Ticket<Call> arrive(Call call, Demand demand) {
+        Ticket<Call> ticket =
+                router.arrive(EventLoop.now(), call, demand.caller(), demand.blocks());
         settle();
         return ticket;
     }

@@ -53,8 +53,12 @@ public final class FeatureLevel {
     /// A job can take whole nodes and keep its workers on different nodes. The launcher `mpi`.
     public static final int TOOLS = 11;
 
+    /// Keys for models and their token usage. A revision of a service has its own route, and can be
+    /// a canary. Scaling by an engine's metric.
+    public static final int SHARED_SERVING = 12;
+
     /// The newest level that this version understands.
-    public static final int NEWEST = TOOLS;
+    public static final int NEWEST = SHARED_SERVING;
 
     private FeatureLevel() {}
 

@@ -3,6 +3,7 @@ package io.stoker.api.service;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.RequestBody;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 @Doc("A gateway's report. Replicas are named by the epoch of their attempt.")
 @RequestBody
@@ -23,5 +24,20 @@ public record GatewayUpdate(
             long requests,
             @Doc("mean number of open and waiting requests") double concurrency,
             @Doc("mean number of waiting requests") double queued,
-            @Doc("requests that wait now") int waiting) {}
+            @Doc("requests that wait now") int waiting,
+            @Doc("only while the service has a canary") @Nullable List<Answers> answers,
+            @Doc("the engine's metric, summed over the replicas") @Nullable Double engineMetric) {
+        public Load(
+                String service,
+                long millis,
+                long requests,
+                double concurrency,
+                double queued,
+                int waiting) {
+            this(service, millis, requests, concurrency, queued, waiting, null, null);
+        }
+    }
+
+    @Doc("First tries at one revision since the last report.")
+    public record Answers(int revision, long requests, long errors) {}
 }

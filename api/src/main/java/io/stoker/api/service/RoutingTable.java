@@ -2,6 +2,7 @@ package io.stoker.api.service;
 
 import io.stoker.api.schema.Doc;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 @Doc("What a gateway routes by.")
 public record RoutingTable(
@@ -17,7 +18,25 @@ public record RoutingTable(
             String queue,
             @Doc("epoch milliseconds") long createdAt,
             Rules rules,
-            @Doc("ready replicas") List<Target> targets) {}
+            @Doc("ready replicas") List<Target> targets,
+            @Nullable Traffic traffic,
+            @Nullable Scaling scaling) {
+        public Entry(String name, String queue, long createdAt, Rules rules, List<Target> targets) {
+            this(name, queue, createdAt, rules, targets, null, null);
+        }
+    }
+
+    @Doc("The share of requests that a canary gets.")
+    public record Traffic(int canaryRevision, int percent) {}
+
+    @Doc("The replicas that a backlog may wait for.")
+    public record Scaling(
+            @Doc("desired replicas that have a place and are not ready yet") int starting,
+            int max,
+            @Doc("the target of each replica; 0 with another metric") double concurrency,
+            @Doc("the engine's metric to report; empty for none") String metric,
+            String metricPath,
+            @Doc("the metric's port minus the replica's") int metricPortOffset) {}
 
     public record Rules(
             String balance,
@@ -35,5 +54,11 @@ public record RoutingTable(
     public record Target(
             @Doc("of the replica's attempt") long epoch,
             long job,
-            @Doc("HOST:PORT") String address) {}
+            @Doc("HOST:PORT") String address,
+            @Nullable Integer revision,
+            @Doc("`route.models` of its revision") @Nullable List<String> models) {
+        public Target(long epoch, long job, String address) {
+            this(epoch, job, address, null, null);
+        }
+    }
 }

@@ -31,13 +31,34 @@ public record GatewayReport(
     /// @param concurrency mean number of requests that were open at replicas or waited
     /// @param queued mean number that waited
     /// @param waiting requests that wait now
+    /// @param answers for each revision, while the service has a canary
+    /// @param engineMetric summed over the replicas; [#NO_METRIC] if none was read
     public record Load(
             String service,
             long millis,
             long requests,
             double concurrency,
             double queued,
-            int waiting) {}
+            int waiting,
+            List<Answers> answers,
+            double engineMetric) {
+        public static final double NO_METRIC = -1;
+
+        public Load(
+                String service,
+                long millis,
+                long requests,
+                double concurrency,
+                double queued,
+                int waiting) {
+            this(service, millis, requests, concurrency, queued, waiting, List.of(), NO_METRIC);
+        }
+    }
+
+    /// First tries at one revision, of requests that either revision could have taken.
+    ///
+    /// @param errors those of the requests that got a status from 400, or no whole answer
+    public record Answers(int revision, long requests, long errors) {}
 
     public GatewayReport {
         draining = List.copyOf(draining);

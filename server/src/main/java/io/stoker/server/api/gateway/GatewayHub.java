@@ -27,6 +27,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -172,16 +173,7 @@ public final class GatewayHub implements AutoCloseable {
                         update.healthy(),
                         update.ejected(),
                         update.failing(),
-                        update.loads().stream()
-                                .map(one ->
-                                        new GatewayReport.Load(
-                                                one.service(),
-                                                one.millis(),
-                                                one.requests(),
-                                                one.concurrency(),
-                                                one.queued(),
-                                                one.waiting()))
-                                .toList()));
+                        update.loads().stream().map(GatewayHub::load).toList()));
         if (seen.containsKey(name) || gateways().size() < MAX_GATEWAYS) {
             // A gateway that has restarted replaces its former self.
             seen.values()
@@ -195,6 +187,23 @@ public final class GatewayHub implements AutoCloseable {
                             controller.now()));
         }
         return true;
+    }
+
+    private static GatewayReport.Load load(GatewayUpdate.Load load) {
+        List<GatewayUpdate.Answers> answers = Objects.requireNonNullElse(load.answers(), List.of());
+        return new GatewayReport.Load(
+                load.service(),
+                load.millis(),
+                load.requests(),
+                load.concurrency(),
+                load.queued(),
+                load.waiting(),
+                answers.stream()
+                        .map(one ->
+                                new GatewayReport.Answers(
+                                        one.revision(), one.requests(), one.errors()))
+                        .toList(),
+                Objects.requireNonNullElse(load.engineMetric(), GatewayReport.Load.NO_METRIC));
     }
 
     /// {@return the gateways that report to this controller, built-in ones first}

@@ -140,9 +140,22 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
                         fields.whole("requests", 0, MAX_LOAD).orElse(0),
                         mean(fields, "concurrency"),
                         mean(fields, "queued"),
-                        (int) fields.whole("waiting", 0, MAX_LOAD).orElse(0));
+                        (int) fields.whole("waiting", 0, MAX_LOAD).orElse(0),
+                        fields.maps("answers").stream().map(GatewayRoutes::answers).toList(),
+                        fields.has("engineMetric") ? mean(fields, "engineMetric") : null);
         fields.finish();
         return load;
+    }
+
+    private static GatewayUpdate.Answers answers(Fields fields) {
+        long requests = fields.whole("requests", 0, MAX_LOAD).orElse(0);
+        var answers =
+                new GatewayUpdate.Answers(
+                        (int) fields.whole("revision", 0, Integer.MAX_VALUE).orElse(0),
+                        requests,
+                        fields.whole("errors", 0, requests).orElse(0));
+        fields.finish();
+        return answers;
     }
 
     private static double mean(Fields fields, String name) {
