@@ -90,7 +90,7 @@ final class Forward {
             return;
         }
         verdict = verdict(status);
-        if (verdict != Result.SUCCESS && verdict != Result.NEUTRAL && retried(verdict)) {
+        if (verdict != Result.SUCCESS && verdict != Result.REJECTED && retried(verdict)) {
             return;
         }
         String length = response.getHeader("Content-Length");
@@ -106,8 +106,10 @@ final class Forward {
         return switch (status) {
             case 429, 503 -> Result.BUSY;
             // The caller chose a method that the replica does not have.
-            case 501 -> Result.NEUTRAL;
-            default -> status < 400 ? Result.SUCCESS : status < 500 ? Result.NEUTRAL : Result.ERROR;
+            case 501 -> Result.REJECTED;
+            case 504 -> Result.TIMEOUT;
+            default ->
+                    status < 400 ? Result.SUCCESS : status < 500 ? Result.REJECTED : Result.ERROR;
         };
     }
 
@@ -125,6 +127,9 @@ final class Forward {
         if (!begun) {
             begin(response);
             out.setChunked(lengthBytes < 0);
+            if (verdict == Result.SUCCESS) {
+                service.begun(ticket);
+            }
         }
         call.write(chunk);
         if (out.writeQueueFull()) {
@@ -175,7 +180,8 @@ final class Forward {
         long limitMillis = begun ? rules.idleTimeoutMillis() : rules.firstByteTimeoutMillis();
         if (!paused && now - heardAt > limitMillis) {
             failed(
-                    Result.FAILURE,
+                    // Without a connection, no engine has begun the work.
+                    request == null ? Result.UNREACHABLE : Result.TIMEOUT,
                     504,
                     "replica_timeout",
                     "did not answer within %d ms (route.firstByteTimeout)".formatted(limitMillis));

@@ -1,6 +1,7 @@
 package io.stoker.gateway;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.control.route.Rates;
 import io.stoker.control.route.Refusal;
 import io.stoker.model.RouteRules;
 import io.stoker.server.http.Json;
@@ -37,15 +38,15 @@ public final class GatewayError extends RuntimeException {
                     new GatewayError(
                             429,
                             "rate_limit_exceeded",
-                            "service %s is limited to %s requests a second (route.rateLimit)"
-                                    .formatted(service, rules.rateLimit()),
+                            "service %s is limited to %s (route.rateLimit)"
+                                    .formatted(service, Rates.text(rules.rateLimit())),
                             retryAfterMillis);
             case TOKEN_RATE ->
                     new GatewayError(
                             429,
                             "rate_limit_exceeded",
-                            "service %s is limited to %s requests a second from one token (route.tokenRateLimit)"
-                                    .formatted(service, rules.tokenRateLimit()),
+                            "service %s is limited to %s from one token (route.tokenRateLimit)"
+                                    .formatted(service, Rates.text(rules.tokenRateLimit())),
                             retryAfterMillis);
             case QUEUE_FULL ->
                     new GatewayError(

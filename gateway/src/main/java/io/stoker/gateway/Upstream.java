@@ -6,12 +6,15 @@ import io.stoker.control.route.Demand;
 import io.stoker.control.route.Refusal;
 import io.stoker.control.route.Result;
 import io.stoker.control.route.ServiceRouter;
+import io.stoker.control.route.Targets;
 import io.stoker.control.route.Ticket;
 import io.stoker.model.RouteRules;
 import io.vertx.core.net.SocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// One service: runs its [ServiceRouter] on the real clock. Belongs to the event loop.
@@ -86,14 +89,27 @@ final class Upstream implements ServiceRouter.Listener<Call> {
         rules = rules(next.rules());
         addresses = resolved;
         deleted = false;
-        router.update(
-                EventLoop.now(),
-                rules,
-                next.targets().stream()
-                        .map(RoutingTable.Target::epoch)
-                        .filter(resolved::containsKey)
-                        .toList());
+        router.update(EventLoop.now(), rules, targets());
         settle();
+    }
+
+    private Targets targets() {
+        SortedMap<Long, Integer> revisions = new TreeMap<>();
+        for (RoutingTable.Target target : entry.targets()) {
+            if (addresses.containsKey(target.epoch())) {
+                revisions.put(target.epoch(), Objects.requireNonNullElse(target.revision(), 1));
+            }
+        }
+        RoutingTable.Traffic traffic =
+                Objects.requireNonNullElse(entry.traffic(), new RoutingTable.Traffic(0, 0));
+        return new Targets(
+                revisions,
+                traffic.canaryRevision(),
+                traffic.percent(),
+                entry.scaling() instanceof RoutingTable.Scaling scaling
+                        ? new Targets.Growth(
+                                scaling.starting(), scaling.max(), scaling.concurrency())
+                        : Targets.Growth.NONE);
     }
 
     void delete() {
@@ -103,10 +119,14 @@ final class Upstream implements ServiceRouter.Listener<Call> {
     }
 
     Ticket<Call> arrive(Call call, Demand demand) {
-        Ticket<Call> ticket =
-                router.arrive(EventLoop.now(), call, demand.caller(), demand.blocks());
+        Ticket<Call> ticket = router.arrive(EventLoop.now(), call, demand);
         settle();
         return ticket;
+    }
+
+    void begun(Ticket<Call> ticket) {
+        router.begun(EventLoop.now(), ticket);
+        settle();
     }
 
     void finish(Ticket<Call> ticket, Result result) {

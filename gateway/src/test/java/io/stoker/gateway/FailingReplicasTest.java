@@ -11,7 +11,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -85,22 +84,16 @@ final class FailingReplicasTest {
     }
 
     @Test
-    void aReplicaThatIsReadyAndHangsIsJudgedByItsTokens() throws Exception {
-        ScriptedReplica hung = rig.replica(request -> request.write(STREAM_HEAD));
-        rig.serve(
-                "chat",
-                rules -> {
-                    rules.firstByteMillis = 200;
-                    rules.retries = 0;
-                },
-                hung);
+    void aRequestThatTimesOutIsCancelledAndNotSentAgain() throws Exception {
+        ScriptedReplica hung = rig.answering(200, "ok");
+        rig.serve("chat", hung);
+        // Leaves a connection in the pool, so that the timeout never comes while it is made.
+        rig.call("/s/chat/", "x");
+        hung.seen.take();
+        hung.script = request -> request.write(STREAM_HEAD);
+        rig.serve("chat", rules -> rules.firstByteMillis = 200, hung);
 
-        var answers = IntStream.range(0, 5).mapToObj(_ -> rig.send("/s/chat/", "x")).toList();
-
-        assertThat(answers)
-                .allSatisfy(answer -> assertThat(answer.get().statusCode()).isEqualTo(504));
-        assertThat(rig.report(report -> !report.ejected().isEmpty()).ejected())
-                .containsExactly(rig.epoch(hung));
+        assertThat(rig.call("/s/chat/", "x").body()).contains("replica_timeout", "tries: 1");
         hung.seen.take().closed().get();
     }
 
@@ -129,7 +122,7 @@ final class FailingReplicasTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {400, 404, 429, 501, 503})
+    @ValueSource(ints = {400, 404, 429, 500, 501, 503, 504})
     void badRequestsAndBusyAnswersOpenNoBreaker(int status) throws Exception {
         ScriptedReplica replica = rig.answering(status, "own words");
         rig.serve("chat", rules -> rules.retries = 0, replica);
@@ -142,17 +135,23 @@ final class FailingReplicasTest {
     }
 
     @Test
-    void aReplicaThatRecoversGetsRequestsAgain() throws Exception {
+    void theFirstByteOfAStreamClosesTheBreaker() throws Exception {
         ScriptedReplica replica = rig.answering(500, "no");
-        rig.serve("chat", rules -> rules.retries = 0, replica);
+        rig.serve("chat", replica, rig.answering(200, "ok"));
         for (int i = 0; i < 5; i++) {
-            assertThat(rig.call("/s/chat/", "x").statusCode()).isEqualTo(500);
+            assertThat(rig.call("/s/chat/", "x").body()).isEqualTo("ok");
         }
-        replica.script = request -> request.answer(200, "ok");
+        replica.script =
+                request -> {
+                    request.write(STREAM_HEAD);
+                    request.token("one");
+                };
         assertThat(rig.serve("chat", replica).ejected()).hasSize(1);
 
-        assertThat(rig.call("/s/chat/", "x").body()).isEqualTo("ok");
-        assertThat(rig.serve("chat", replica).ejected()).isEmpty();
+        try (Socket caller = rig.get("/s/chat/")) {
+            assertThat(caller.getInputStream().readNBytes(12)).asString().endsWith("200");
+            assertThat(rig.serve("chat", replica).ejected()).isEmpty();
+        }
     }
 
     @Test

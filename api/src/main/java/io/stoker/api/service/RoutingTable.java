@@ -35,8 +35,7 @@ public record RoutingTable(
             int max,
             @Doc("the target of each replica; 0 with another metric") double concurrency,
             @Doc("the engine's metric to report; empty for none") String metric,
-            String metricPath,
-            @Doc("the metric's port minus the replica's") int metricPortOffset) {}
+            String metricPath) {}
 
     public record Rules(
             String balance,

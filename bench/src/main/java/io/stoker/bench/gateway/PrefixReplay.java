@@ -2,9 +2,11 @@ package io.stoker.bench.gateway;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.stoker.control.route.Demand;
 import io.stoker.control.route.Refusal;
 import io.stoker.control.route.Result;
 import io.stoker.control.route.ServiceRouter;
+import io.stoker.control.route.Targets;
 import io.stoker.control.route.Ticket;
 import io.stoker.model.RouteRules;
 import java.io.IOException;
@@ -68,13 +70,13 @@ final class PrefixReplay implements ServiceRouter.Listener<PrefixReplay.Prompt> 
         PrefixReplay replay = new PrefixReplay(cacheTokens);
         RouteRules rules = new RouteRules(balance, 0, 0, 0, 0, 0, 1, 1, 1, 1, List.of());
         ServiceRouter<Prompt> router = new ServiceRouter<>(0, "chat", rules, 1, replay);
-        router.update(0, rules, LongStream.range(0, REPLICAS).boxed().toList());
+        router.update(0, rules, Targets.of(LongStream.range(0, REPLICAS).boxed().toList()));
         for (Prompt prompt : prompts) {
             while (!replay.running.isEmpty() && replay.running.element().endAt() <= prompt.at()) {
                 Running done = replay.running.remove();
                 router.finish(done.endAt(), done.ticket(), Result.SUCCESS);
             }
-            router.arrive(prompt.at(), prompt, "", prompt.blocks());
+            router.arrive(prompt.at(), prompt, Demand.of("", prompt.blocks()));
         }
         return new Outcome(
                 (double) replay.hits / replay.blocks,

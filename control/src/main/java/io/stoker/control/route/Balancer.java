@@ -11,18 +11,21 @@ final class Balancer {
 
     private static final int SLACK = 2;
     private static final int RECENT_FOR_EACH = 64;
-    private static final long BUSY_PENALTY = 1L << 62;
+    private static final long AVOIDED = 1L << 62;
 
     private int next;
     private int picks;
 
     /// {@return null if no replica can take the request now}
-    @Nullable Replica choose(long now, List<Replica> replicas, RouteRules rules, Ticket<?> ticket) {
+    ///
+    /// @param limit of open requests at one replica
+    @Nullable Replica choose(
+            long now, List<Replica> replicas, RouteRules rules, int limit, Ticket<?> ticket) {
         int usable = 0;
         double open = 0;
         double recent = 0;
         for (Replica replica : replicas) {
-            if (usable(now, replica, rules)) {
+            if (usable(now, replica, limit, ticket)) {
                 usable++;
                 open += replica.open;
                 recent += replica.recent;
@@ -36,7 +39,7 @@ final class Balancer {
         for (int step = 0; step < replicas.size(); step++) {
             int index = (next + step) % replicas.size();
             Replica replica = replicas.get(index);
-            if (!usable(now, replica, rules) || replica == ticket.previous && usable > 1) {
+            if (!usable(now, replica, limit, ticket) || replica == ticket.previous && usable > 1) {
                 continue;
             }
             long score =
@@ -44,11 +47,21 @@ final class Balancer {
                         case ROUND_ROBIN -> 0;
                         case LEAST_LOAD -> -replica.open;
                         case PREFIX ->
-                                (affinity(replica, ticket.blocks, open / usable, recent / usable)
+                                (affinity(
+                                                        replica,
+                                                        ticket.demand.blocks(),
+                                                        open / usable,
+                                                        recent / usable)
                                                 << 32)
                                         - replica.open;
                     };
-            score -= now < replica.busyUntilAt ? BUSY_PENALTY : 0;
+            long session = ticket.demand.session();
+            if (session != 0) {
+                // Rendezvous hashing: gateways agree, and a new replica takes only its own
+                // sessions.
+                score = Mixer.mix(session ^ Mixer.mix(replica.epoch)) >>> 3;
+            }
+            score -= replica.avoided(now, ticket.demand.user()) ? AVOIDED : 0;
             if (score > bestScore) {
                 best = index;
                 bestScore = score;
@@ -57,14 +70,13 @@ final class Balancer {
         next = best + 1;
         Replica chosen = replicas.get(best);
         if (rules.balance() == RouteRules.Balance.PREFIX) {
-            remember(replicas, chosen, ticket.blocks);
+            remember(replicas, chosen, ticket.demand.blocks());
         }
         return chosen;
     }
 
-    private static boolean usable(long now, Replica replica, RouteRules rules) {
-        return replica.breaker.admits(now)
-                && (rules.maxConcurrency() == 0 || replica.open < rules.maxConcurrency());
+    private static boolean usable(long now, Replica replica, int limit, Ticket<?> ticket) {
+        return replica.hasRoom(now, limit) && ticket.accepts(replica);
     }
 
     private static long affinity(Replica replica, long[] blocks, double open, double recent) {

@@ -1,18 +1,15 @@
 package io.stoker.control.route;
 
-/// Keeps requests from a replica after five failures in a row or one failed connection: for a
-/// second, and twice as long after each failed probe.
+/// Keeps requests from a replica: for a second, and twice as long after each further opening. Then
+/// it is half open until the replica answers.
 final class CircuitBreaker {
-    private static final int MAX_FAILURES = 5;
     private static final long MIN_OPEN_MILLIS = 1_000;
-    private static final long MAX_OPEN_MILLIS = 30_000;
+    static final long MAX_OPEN_MILLIS = 30_000;
 
-    private int failures;
     private int openings;
     private long openUntilAt;
-    private boolean probing;
 
-    /// Changes with the state, so that a request from before an opening is not taken for the probe.
+    /// Changes with each opening, so that requests which fail together open it once.
     private long generation;
 
     BreakerState state(long now) {
@@ -23,10 +20,10 @@ final class CircuitBreaker {
     }
 
     boolean admits(long now) {
-        return openings == 0 || now >= openUntilAt && !probing;
+        return openings == 0 || now >= openUntilAt;
     }
 
-    /// {@return how often it has opened since the last success}
+    /// {@return how often it has opened since it was closed}
     int openings() {
         return openings;
     }
@@ -35,35 +32,20 @@ final class CircuitBreaker {
         return openUntilAt;
     }
 
-    /// {@return the generation to pass to `end`}
-    long begin() {
-        probing = openings > 0;
+    long generation() {
         return generation;
     }
 
-    void end(long now, long begunIn, Result result) {
-        if (begunIn != generation) {
-            return;
-        }
-        probing = false;
-        switch (result) {
-            case SUCCESS -> {
-                failures = 0;
-                openings = 0;
-            }
-            case FAILURE, ERROR -> {
-                if (openings > 0 || ++failures >= MAX_FAILURES) {
-                    open(now);
-                }
-            }
-            case UNREACHABLE -> open(now);
-            case NEUTRAL, BUSY -> {}
-        }
+    void close() {
+        openings = 0;
     }
 
-    private void open(long now) {
-        openUntilAt = now + Math.min(MAX_OPEN_MILLIS, MIN_OPEN_MILLIS << Math.min(openings, 10));
-        openings++;
+    void open(long now) {
+        openUntilAt = now + pauseMillis(openings++);
         generation++;
+    }
+
+    static long pauseMillis(int repeats) {
+        return Math.min(MAX_OPEN_MILLIS, MIN_OPEN_MILLIS << Math.min(repeats, 10));
     }
 }

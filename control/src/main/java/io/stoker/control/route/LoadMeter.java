@@ -1,6 +1,7 @@
 package io.stoker.control.route;
 
 import io.stoker.control.service.GatewayReport;
+import java.util.List;
 
 /// Averages the open and waiting requests over the time since the last reading.
 final class LoadMeter {
@@ -28,13 +29,25 @@ final class LoadMeter {
         }
     }
 
-    GatewayReport.Load read(String service, int open, int waiting) {
+    GatewayReport.Load read(
+            String service,
+            int open,
+            int waiting,
+            List<GatewayReport.Answers> answers,
+            double engineMetric) {
         long millis = countedAt - sinceAt;
         double meanOpen = millis == 0 ? open : (double) openMillis / millis;
         double queued = millis == 0 ? waiting : (double) waitingMillis / millis;
         var load =
                 new GatewayReport.Load(
-                        service, millis, requests, meanOpen + queued, queued, waiting);
+                        service,
+                        millis,
+                        requests,
+                        meanOpen + queued,
+                        queued,
+                        waiting,
+                        answers,
+                        engineMetric);
         sinceAt = countedAt;
         requests = 0;
         openMillis = 0;

@@ -2,7 +2,7 @@ package io.stoker.control.route;
 
 /// Spreads the bits of a number, for table slots and for jitter without a source of randomness.
 final class Mixer {
-    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+    static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
     private Mixer() {}
 

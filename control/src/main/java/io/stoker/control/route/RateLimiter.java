@@ -1,33 +1,31 @@
 package io.stoker.control.route;
 
 import io.stoker.model.RouteRules;
-import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The rate limits of a service and of each token. Each allows a burst of one second's requests.
+/// The rate limits of a service and of each token. Half of a service's burst is kept for users who
+/// are within an equal share of its rate, so that one user cannot take the whole rate.
 final class RateLimiter {
-    private static final int MAX_CALLERS = 10_000;
+    /// A user counts among those who share the rate for this long after a request.
+    private static final long ACTIVE_MILLIS = 60_000;
 
     record Limited(Refusal reason, long waitMillis) {}
 
     private final TokenBucket service = new TokenBucket();
-
-    /// The caller that has been silent for longest comes first.
-    private final LinkedHashMap<String, TokenBucket> callers = new LinkedHashMap<>();
+    private final Recent<TokenBucket> users = new Recent<>(TokenBucket::new);
+    private final Recent<TokenBucket> callers = new Recent<>(TokenBucket::new);
 
     /// {@return null if the request may pass} A refused request uses up neither limit.
-    @Nullable Limited admit(long now, RouteRules rules, String caller) {
-        TokenBucket own = rules.tokenRateLimit() > 0 ? bucket(caller) : null;
-        long waitMillis = own == null ? 0 : waitMillis(now, own, rules.tokenRateLimit());
+    @Nullable Limited admit(long now, RouteRules rules, Demand demand) {
+        double rate = rules.tokenRateLimit();
+        TokenBucket own = rate > 0 ? callers.of(demand.caller()) : null;
+        long waitMillis = own == null ? 0 : own.waitMillis(now, rate, burst(rules, rate));
         if (waitMillis > 0) {
             return new Limited(Refusal.TOKEN_RATE, waitMillis);
         }
-        if (rules.rateLimit() > 0) {
-            waitMillis = waitMillis(now, service, rules.rateLimit());
-            if (waitMillis > 0) {
-                return new Limited(Refusal.SERVICE_RATE, waitMillis);
-            }
-            service.take();
+        waitMillis = rules.rateLimit() > 0 ? takeShared(now, rules, demand.user()) : 0;
+        if (waitMillis > 0) {
+            return new Limited(Refusal.SERVICE_RATE, waitMillis);
         }
         if (own != null) {
             own.take();
@@ -35,16 +33,28 @@ final class RateLimiter {
         return null;
     }
 
-    private static long waitMillis(long now, TokenBucket bucket, double perSecond) {
-        return bucket.waitMillis(now, perSecond, Math.max(1, perSecond));
+    /// {@return 0 if the request was counted, or else the time to wait}
+    private long takeShared(long now, RouteRules rules, String user) {
+        while (!users.values.isEmpty()
+                && now - users.values.firstEntry().getValue().filledAt() > ACTIVE_MILLIS) {
+            users.values.pollFirstEntry();
+        }
+        double rate = rules.rateLimit();
+        double burst = burst(rules, rate);
+        TokenBucket share = users.of(user);
+        int sharing = users.values.size();
+        boolean within = share.waitMillis(now, rate / sharing, Math.max(1, burst / sharing)) == 0;
+        long waitMillis =
+                service.waitMillis(
+                        now, rate, burst, within || sharing == 1 ? 0 : Math.floor(burst / 2));
+        if (waitMillis == 0) {
+            service.take();
+            share.take();
+        }
+        return waitMillis;
     }
 
-    private TokenBucket bucket(String caller) {
-        TokenBucket bucket = callers.computeIfAbsent(caller, _ -> new TokenBucket());
-        callers.putLast(caller, bucket);
-        if (callers.size() > MAX_CALLERS) {
-            callers.pollFirstEntry();
-        }
-        return bucket;
+    private static double burst(RouteRules rules, double rate) {
+        return Rates.burst(rate);
     }
 }

@@ -1,16 +1,31 @@
 package io.stoker.control.route;
 
-import java.util.LinkedHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// What one router knows about one replica.
+///
+/// A failure may be the fault of its request. So the failures of one user only make that user's
+/// requests prefer other replicas. The breaker opens when a second user fails too, or another
+/// replica answers the same request.
 final class Replica {
-    /// How long one caller's success excuses the errors of another.
-    private static final long WITNESS_MILLIS = 5_000;
+    private static final int MAX_FAILURES = 5;
+    private static final int FAILING_OPENINGS = 3;
 
     /// How long other replicas are preferred after it has declined a request.
     private static final long BUSY_MILLIS = 250;
 
+    /// Failures that are further apart have no common cause.
+    private static final long FORGET_MILLIS = 900_000;
+
+    /// One user's failures in a row.
+    private static final class Streak {
+        int failures;
+        long avoidUntilAt;
+    }
+
     final long epoch;
+    final int revision;
     final CircuitBreaker breaker = new CircuitBreaker();
     final PrefixTable prefixes = new PrefixTable();
     int open;
@@ -19,34 +34,146 @@ final class Replica {
     int recent;
 
     long succeededAt = Long.MIN_VALUE;
-    long busyUntilAt = Long.MIN_VALUE;
 
-    /// The last two callers whose last request succeeded, with its time.
-    private final LinkedHashMap<String, Long> witnesses = new LinkedHashMap<>();
+    private final Recent<Streak> streaks = new Recent<>(Streak::new);
+    private long busyUntilAt = Long.MIN_VALUE;
 
-    Replica(long epoch) {
+    /// The user of all requests since it was idle; null if there were several.
+    private @Nullable String soleUser;
+
+    /// Requests that have failed since the last good answer.
+    private int failures;
+
+    private long failedAt;
+
+    /// The first user with a failure since then or since the last opening, and whether a second one
+    /// followed.
+    private @Nullable String failedUser;
+
+    private boolean secondUser;
+
+    /// Whether the last failure came within an answer, so that a first byte does not disprove it.
+    private boolean cutsAnswers;
+
+    /// Openings since the last good answer that overload does not explain.
+    private int strikes;
+
+    Replica(long epoch, int revision) {
         this.epoch = epoch;
+        this.revision = revision;
+    }
+
+    static boolean allEjected(long now, List<Replica> replicas) {
+        return !replicas.isEmpty() && replicas.stream().noneMatch(one -> one.breaker.admits(now));
+    }
+
+    boolean hasRoom(long now, int limit) {
+        return open < limit && breaker.admits(now);
+    }
+
+    /// {@return whether the leader should replace it}
+    boolean failing() {
+        return strikes >= FAILING_OPENINGS;
+    }
+
+    /// {@return whether this user's request should go to another replica if one has room}
+    boolean avoided(long now, String user) {
+        Streak streak = streaks.values.get(user);
+        boolean doubted = breaker.openings() > 0 || streak != null && streak.avoidUntilAt > 0;
+        return now < busyUntilAt
+                || doubted && open > 0 && failures > 0
+                || streak != null && now < streak.avoidUntilAt;
+    }
+
+    void sent(Ticket<?> ticket) {
+        String user = ticket.demand.user();
+        soleUser = open == 0 || user.equals(soleUser) ? user : null;
+        ticket.alone = open == 0;
+        ticket.behindOthers = soleUser == null;
+        ticket.generation = breaker.generation();
+        open++;
+    }
+
+    /// A good answer has begun, or is `whole`.
+    void answered(long now, Ticket<?> ticket, boolean whole) {
+        // An old connection says nothing about new ones.
+        if (ticket.generation == breaker.generation()) {
+            breaker.close();
+        }
+        if (whole || !cutsAnswers) {
+            succeededAt = now;
+            streaks.values.remove(ticket.demand.user());
+            forgetFailures();
+        }
     }
 
     void ended(long now, Ticket<?> ticket, Result result) {
         open--;
-        boolean excused = false;
+        boolean current = ticket.generation == breaker.generation();
         switch (result) {
-            case SUCCESS -> {
-                succeededAt = now;
-                witnesses.putLast(ticket.caller, now);
-                if (witnesses.size() > 2) {
-                    witnesses.pollFirstEntry();
+            case SUCCESS -> answered(now, ticket, true);
+            case BUSY -> busyUntilAt = now + BUSY_MILLIS;
+            case UNREACHABLE -> {
+                if (current) {
+                    failures++;
+                    failedAt = now;
+                    // A flood of requests can fill an engine's listen queue.
+                    eject(now, ticket.alone);
                 }
             }
-            case BUSY -> busyUntilAt = now + BUSY_MILLIS;
-            // One caller whose requests cause errors must not eject replicas for all.
-            case ERROR -> {
-                witnesses.remove(ticket.caller);
-                excused = witnesses.values().stream().anyMatch(at -> now - at < WITNESS_MILLIS);
+            case ERROR, FAILURE, TIMEOUT -> {
+                if (current && ticket.failedAt(this)) {
+                    failed(now, ticket, result == Result.TIMEOUT);
+                }
             }
-            case NEUTRAL, FAILURE, UNREACHABLE -> {}
+            case NEUTRAL, REJECTED -> {}
         }
-        breaker.end(now, ticket.generation, excused ? Result.NEUTRAL : result);
+    }
+
+    private void failed(long now, Ticket<?> ticket, boolean timeout) {
+        String user = ticket.demand.user();
+        Streak streak = streaks.of(user);
+        if (timeout) {
+            streak.avoidUntilAt = now + CircuitBreaker.MAX_OPEN_MILLIS;
+        } else if (++streak.failures >= MAX_FAILURES) {
+            streak.avoidUntilAt = now + CircuitBreaker.pauseMillis(streak.failures - MAX_FAILURES);
+        }
+        // Another user's requests may have kept the engine busy.
+        if (timeout && ticket.behindOthers) {
+            return;
+        }
+        if (ticket.arrivedAt - failedAt > FORGET_MILLIS) {
+            forgetFailures();
+        }
+        failures++;
+        failedAt = now;
+        cutsAnswers = ticket.begun;
+        failedUser = failedUser == null ? user : failedUser;
+        secondUser |= !failedUser.equals(user);
+        if (secondUser) {
+            confirm(now, ticket.generation);
+        }
+    }
+
+    /// A failure in this generation of the breaker was not the fault of its request.
+    void confirm(long now, long generation) {
+        if (failures >= MAX_FAILURES && generation == breaker.generation()) {
+            eject(now, true);
+        }
+    }
+
+    private void eject(long now, boolean strike) {
+        breaker.open(now);
+        strikes += strike ? 1 : 0;
+        failedUser = null;
+        secondUser = false;
+        streaks.values.clear();
+    }
+
+    private void forgetFailures() {
+        failures = 0;
+        strikes = 0;
+        failedUser = null;
+        secondUser = false;
     }
 }

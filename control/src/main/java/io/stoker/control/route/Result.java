@@ -4,14 +4,18 @@ package io.stoker.control.route;
 public enum Result {
     /// The replica completed an answer.
     SUCCESS,
-    /// It says nothing about the replica: a 4xx answer, or a caller that left.
+    /// The caller left.
     NEUTRAL,
+    /// A 4xx answer or 501, which counts only where a canary is compared.
+    REJECTED,
     /// The replica declined with 429 or 503. No failure, but another replica may have room.
     BUSY,
-    /// Another 5xx answer. It counts as a failure unless the replica serves other callers well.
+    /// Another 5xx answer.
     ERROR,
-    /// Garbage, a broken connection or a timeout.
+    /// Garbage or a broken connection.
     FAILURE,
+    /// The engine may still be at work, so the request is not sent again.
+    TIMEOUT,
     /// No connection could be made, so the replica has not seen the request.
     UNREACHABLE
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Decides, for one service in one gateway, which request goes to which replica and when.
 ///
@@ -23,7 +24,6 @@ public final class ServiceRouter<T> {
     private static final long EJECTED_WAIT_MILLIS = 2_000;
 
     private static final long HEALTHY_MILLIS = 60_000;
-    private static final int FAILING_OPENINGS = 3;
 
     /// Carries out the decisions. It may call the router.
     public interface Listener<T> {
@@ -40,11 +40,14 @@ public final class ServiceRouter<T> {
     private final String service;
     private final Listener<T> listener;
     private final Balancer balancer = new Balancer();
+    private final Balancer canaryBalancer = new Balancer();
     private final RateLimiter limiter = new RateLimiter();
     private final RetryBudget budget;
     private final LoadMeter meter;
     private final TreeMap<Long, Replica> draining = new TreeMap<>();
-    private final TreeSet<Ticket<T>> queue = new TreeSet<>(Comparator.comparingLong(one -> one.id));
+    private final FairQueue<T> queue = new FairQueue<>();
+    private final Backlog backlog = new Backlog();
+    private final CanarySplit split = new CanarySplit();
     private final TreeSet<Ticket<T>> backoffs =
             new TreeSet<>(
                     Comparator.<Ticket<T>>comparingLong(one -> one.retryAt)
@@ -53,7 +56,8 @@ public final class ServiceRouter<T> {
     private RouteRules rules;
     private long nextId;
     private long steppedAt;
-    private int open;
+    private Targets targets = Targets.of(List.of());
+    private double engineMetric = GatewayReport.Load.NO_METRIC;
     private boolean stepping;
     private boolean deleted;
     private boolean urgent;
@@ -69,15 +73,17 @@ public final class ServiceRouter<T> {
     }
 
     /// Sets the rules and the ready replicas. Any other replica drains: it gets no new request.
-    public void update(long now, RouteRules rules, Collection<Long> epochs) {
+    public void update(long now, RouteRules rules, Targets targets) {
+        this.targets = targets;
         this.rules = rules;
         deleted = false;
         replicas.forEach(replica -> draining.put(replica.epoch, replica));
         List<Replica> ready = new ArrayList<>();
-        for (long epoch : new TreeSet<>(epochs)) {
-            Replica known = draining.remove(epoch);
-            ready.add(known == null ? new Replica(epoch) : known);
-        }
+        targets.revisions()
+                .forEach((epoch, revision) -> {
+                    Replica known = draining.remove(epoch);
+                    ready.add(known == null ? new Replica(epoch, revision) : known);
+                });
         draining.values().removeIf(replica -> replica.open == 0);
         replicas = ready;
         wake(now);
@@ -85,36 +91,50 @@ public final class ServiceRouter<T> {
 
     /// Refuses the waiting requests of a deleted service, and lets the open ones drain.
     public void delete(long now) {
-        update(now, rules, List.of());
+        update(now, rules, Targets.of(List.of()));
         deleted = true;
         wake(now);
     }
 
     /// Takes a request. The listener may get it before this call returns.
-    ///
-    /// @param caller names the token, for its rate limit
-    /// @param blocks one hash for each block of the prompt, each covering all text up to its end;
-    ///   read only by the balance `PREFIX`
-    public Ticket<T> arrive(long now, T request, String caller, long[] blocks) {
+    public Ticket<T> arrive(long now, T request, Demand demand) {
         wake(now);
-        Ticket<T> ticket = new Ticket<>(nextId++, now, request, caller, blocks);
-        RateLimiter.Limited limited = limiter.admit(now, rules, caller);
+        Ticket<T> ticket = new Ticket<>(nextId++, now, request, demand);
+        RateLimiter.Limited limited = limiter.admit(now, rules, demand);
         if (limited != null) {
             refuse(ticket, limited.reason(), limited.waitMillis());
             return ticket;
         }
         meter.requested();
-        budget.requested();
-        if (queue.isEmpty() && send(now, ticket)) {
+        budget.requested(demand.user());
+        if (queue.isEmpty() && send(now, ticket, limit(now, 1))) {
             return ticket;
         }
         urgent |= replicas.isEmpty() && queue.isEmpty();
-        if (waiting() >= rules.queueSize()) {
-            refuse(ticket, allEjected(now) ? Refusal.ALL_EJECTED : Refusal.QUEUE_FULL, 1_000);
-        } else {
-            queue.add(ticket);
+        queue.add(ticket);
+        wake(now);
+        if (waiting() > rules.queueSize() && ticket.tries == 0 && !ticket.over) {
+            sendOrRefuse(
+                    now,
+                    queue.surplus(ticket),
+                    Replica.allEjected(now, replicas) ? Refusal.ALL_EJECTED : Refusal.QUEUE_FULL);
         }
         return ticket;
+    }
+
+    /// A good answer has begun, which closes its replica's breaker.
+    public void begun(long now, Ticket<T> ticket) {
+        ticket.begun = true;
+        if (ticket.replica instanceof Replica replica) {
+            urgent |= replica.breaker.openings() > 0;
+            replica.answered(now, ticket, false);
+            confirmFailures(now, ticket, replica);
+        }
+    }
+
+    /// Sets the engine's metric for the next reports.
+    public void measured(double sum) {
+        engineMetric = sum;
     }
 
     /// Ends a request, whether it is open or waits. Does nothing if it has ended.
@@ -122,7 +142,7 @@ public final class ServiceRouter<T> {
         if (ticket.over) {
             return;
         }
-        meter.advance(now, open, waiting());
+        meter.advance(now, open(), waiting());
         ticket.over = true;
         if (ticket.replica == null) {
             queue.remove(ticket);
@@ -140,10 +160,11 @@ public final class ServiceRouter<T> {
         boolean free = result == Result.UNREACHABLE;
         if (ticket.replica == null
                 || ticket.tries > rules.retries()
-                || !free && !budget.take(now)) {
+                || result == Result.TIMEOUT
+                || !free && !budget.take(now, ticket.demand.user())) {
             return false;
         }
-        meter.advance(now, open, waiting());
+        meter.advance(now, open(), waiting());
         release(now, ticket, result);
         ticket.retryAt = free ? now : now + budget.backoffMillis(ticket.tries);
         backoffs.add(ticket);
@@ -153,7 +174,7 @@ public final class ServiceRouter<T> {
 
     /// Sends or refuses the waiting requests whose time has come.
     public void wake(long now) {
-        meter.advance(now, open, waiting());
+        meter.advance(now, open(), waiting());
         steppedAt = now;
         if (stepping) {
             return;
@@ -165,7 +186,7 @@ public final class ServiceRouter<T> {
                 while (!backoffs.isEmpty() && (deleted || backoffs.first().retryAt <= now)) {
                     queue.add(backoffs.removeFirst());
                 }
-                progress = !queue.isEmpty() && step(now, queue.removeFirst());
+                progress = !queue.isEmpty() && step(now);
             }
         } finally {
             stepping = false;
@@ -178,9 +199,10 @@ public final class ServiceRouter<T> {
         if (queue.isEmpty()) {
             return at;
         }
-        long arrivedAt = queue.first().arrivedAt;
+        long arrivedAt = queue.oldest().arrivedAt;
+        at = Math.min(at, backlog.wakeAt(steppedAt));
         at = Math.min(at, arrivedAt + rules.queueTimeoutMillis());
-        if (allEjected(steppedAt)) {
+        if (Replica.allEjected(steppedAt, replicas)) {
             at = Math.min(at, arrivedAt + EJECTED_WAIT_MILLIS);
         }
         for (Replica replica : replicas) {
@@ -191,39 +213,71 @@ public final class ServiceRouter<T> {
         return at;
     }
 
-    private boolean step(long now, Ticket<T> first) {
-        if (send(now, first)) {
+    private boolean step(long now) {
+        int limit = limit(now, 0);
+        if (replicas.stream().anyMatch(one -> one.hasRoom(now, limit))
+                && queue.offer(ticket -> send(now, ticket, limit))) {
             return true;
         }
-        long waitedMillis = now - first.arrivedAt;
+        Ticket<T> oldest = queue.oldest();
+        long waitedMillis = now - oldest.arrivedAt;
         if (deleted) {
-            refuse(first, Refusal.DELETED, 0);
-        } else if (waitedMillis >= EJECTED_WAIT_MILLIS && allEjected(now)) {
-            refuse(first, Refusal.ALL_EJECTED, 1_000);
+            refuse(oldest, Refusal.DELETED, 0);
+        } else if (waitedMillis >= EJECTED_WAIT_MILLIS && Replica.allEjected(now, replicas)) {
+            refuse(oldest, Refusal.ALL_EJECTED, 1_000);
         } else if (waitedMillis >= rules.queueTimeoutMillis()) {
-            refuse(first, Refusal.QUEUE_TIMEOUT, 1_000);
+            sendOrRefuse(now, oldest, Refusal.QUEUE_TIMEOUT);
         } else {
-            queue.add(first);
             return false;
         }
         return true;
     }
 
-    private boolean send(long now, Ticket<T> ticket) {
-        Replica replica = balancer.choose(now, replicas, rules, ticket);
+    /// {@return how many requests one replica may have open}
+    private int limit(long now, int arriving) {
+        return rules.maxConcurrency() > 0
+                ? rules.maxConcurrency()
+                : backlog.limit(now, targets, open() + queue.size() + arriving, !queue.isEmpty());
+    }
+
+    /// A request that was only kept for a starting replica is never refused for it.
+    private void sendOrRefuse(long now, Ticket<T> ticket, Refusal reason) {
+        if (rules.maxConcurrency() > 0 || !send(now, ticket, Backlog.NO_LIMIT)) {
+            refuse(ticket, reason, 1_000);
+        }
+    }
+
+    private @Nullable Replica choose(long now, Ticket<T> ticket, int limit) {
+        if (targets.canary() == 0) {
+            return balancer.choose(now, replicas, rules, limit, ticket);
+        }
+        for (List<Replica> group : split.candidates(now, targets, replicas, ticket)) {
+            Balancer own =
+                    !group.isEmpty() && group.getFirst().revision == targets.canary()
+                            ? canaryBalancer
+                            : balancer;
+            if (own.choose(now, group, rules, limit, ticket) instanceof Replica replica) {
+                return replica;
+            }
+        }
+        return null;
+    }
+
+    private boolean send(long now, Ticket<T> ticket, int limit) {
+        Replica replica = choose(now, ticket, limit);
         if (replica == null) {
             return false;
         }
-        open++;
-        replica.open++;
+        queue.opened(ticket);
+        replica.sent(ticket);
         ticket.replica = replica;
-        ticket.generation = replica.breaker.begin();
         ticket.tries++;
         listener.send(ticket, replica.epoch);
         return true;
     }
 
     private void refuse(Ticket<T> ticket, Refusal reason, long retryAfterMillis) {
+        queue.remove(ticket);
         ticket.over = true;
         listener.refuse(ticket, reason, retryAfterMillis);
     }
@@ -235,7 +289,11 @@ public final class ServiceRouter<T> {
         }
         ticket.replica = null;
         ticket.previous = replica;
-        open--;
+        queue.closed(ticket);
+        split.ended(targets, replica, ticket, result);
+        if (result == Result.SUCCESS) {
+            confirmFailures(now, ticket, replica);
+        }
 
         int openings = replica.breaker.openings();
         replica.ended(now, ticket, result);
@@ -243,15 +301,21 @@ public final class ServiceRouter<T> {
         urgent |= replica.open == 0 && draining.remove(replica.epoch) != null;
     }
 
-    private boolean allEjected(long now) {
-        return !replicas.isEmpty()
-                && replicas.stream()
-                        .noneMatch(one -> one.breaker.admits(now) || one.breaker.openings() == 0);
+    /// Another replica answers the request, so the request did not cause its earlier failures,
+    /// unless it depends on what one replica holds for its session.
+    private void confirmFailures(long now, Ticket<T> ticket, Replica answering) {
+        for (Ticket.Failure failure : ticket.failures) {
+            if (failure.replica() != answering && ticket.demand.session() == 0) {
+                failure.replica().confirm(now, failure.generation());
+                urgent |= failure.replica().breaker.openings() > 0;
+            }
+        }
+        ticket.failures.clear();
     }
 
     /// {@return requests that are open at replicas, draining ones included}
     public int open() {
-        return open;
+        return queue.open();
     }
 
     /// {@return requests that wait for a replica or for their next try}
@@ -279,8 +343,14 @@ public final class ServiceRouter<T> {
         List<Replica> ready = new ArrayList<>();
         for (ServiceRouter<?> router : routers) {
             router.urgent = false;
-            router.meter.advance(now, router.open, router.waiting());
-            loads.add(router.meter.read(router.service, router.open, router.waiting()));
+            router.meter.advance(now, router.open(), router.waiting());
+            loads.add(
+                    router.meter.read(
+                            router.service,
+                            router.open(),
+                            router.waiting(),
+                            router.split.read(),
+                            router.engineMetric));
             draining.addAll(router.draining.keySet());
             ready.addAll(router.replicas);
         }
@@ -290,7 +360,7 @@ public final class ServiceRouter<T> {
                 draining,
                 epochs(ready, one -> one.succeededAt > now - HEALTHY_MILLIS),
                 epochs(ready, one -> one.breaker.openings() > 0),
-                epochs(ready, one -> one.breaker.openings() >= FAILING_OPENINGS),
+                epochs(ready, Replica::failing),
                 loads);
     }
 

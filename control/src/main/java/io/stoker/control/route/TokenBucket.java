@@ -9,10 +9,19 @@ final class TokenBucket {
 
     /// {@return the time until it holds a token; 0 if it does now}
     long waitMillis(long now, double perSecond, double capacity) {
+        return waitMillis(now, perSecond, capacity, 0);
+    }
+
+    /// @param reserve tokens that must remain
+    long waitMillis(long now, double perSecond, double capacity, double reserve) {
         used = Math.clamp(used - Math.max(0, now - filledAt) * perSecond / 1_000, 0, capacity);
         filledAt = now;
-        double missing = used + 1 - capacity;
+        double missing = used + 1 + reserve - capacity;
         return missing < 1e-9 ? 0 : (long) Math.ceil(missing * 1_000 / perSecond);
+    }
+
+    long filledAt() {
+        return filledAt;
     }
 
     void take() {

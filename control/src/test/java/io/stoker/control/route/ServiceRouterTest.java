@@ -5,70 +5,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.model.RouteRules;
 import io.stoker.model.RouteRules.Balance;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class ServiceRouterTest implements ServiceRouter.Listener<String> {
-    private final Map<Ticket<String>, Long> open = new LinkedHashMap<>();
-    private final Map<Ticket<String>, Refusal> refused = new LinkedHashMap<>();
-    private final ServiceRouter<String> router =
-            new ServiceRouter<>(0, "chat", RouteRules.DEFAULT, 1, this);
-
-    @Override
-    public void send(Ticket<String> ticket, long epoch) {
-        assertThat(open.put(ticket, epoch)).isNull();
-    }
-
-    @Override
-    public void refuse(Ticket<String> ticket, Refusal reason, long retryAfterMillis) {
-        assertThat(refused.put(ticket, reason)).isNull();
-    }
-
-    private static RouteRules rules(Balance balance, double rate, int maxConcurrency) {
-        return new RouteRules(balance, 2, rate, 0, maxConcurrency, 5, 5_000, 1, 1, 1, List.of());
-    }
-
-    private Ticket<String> arrive(long now, String caller, long... blocks) {
-        return router.arrive(now, "", caller, blocks);
-    }
-
-    /// {@return the replica that got the request}
-    private long complete(long now, String caller, Result result, long... blocks) {
-        Ticket<String> ticket = arrive(now, caller, blocks);
-        long epoch = open.remove(ticket);
-        router.finish(now, ticket, result);
-        return epoch;
-    }
-
-    private GatewayReport report(long now) {
-        return ServiceRouter.report(now, "g", 1, List.of(router));
-    }
-
+final class ServiceRouterTest extends RouterRig {
     @Test
     void leastLoadAvoidsAReplicaWithOpenRequestsAndRoundRobinDoesNot() {
-        router.update(0, RouteRules.DEFAULT, List.of(1L, 2L));
+        router.update(0, RouteRules.DEFAULT, replicas(2));
         arrive(0, "");
         assertThat(LongStream.range(0, 3).map(_ -> complete(0, "", Result.SUCCESS)))
                 .containsExactly(2L, 2L, 2L);
 
-        router.update(0, rules(Balance.ROUND_ROBIN, 0, 0), List.of(1L, 2L));
+        router.update(0, rules(Balance.ROUND_ROBIN, 0, 0), replicas(2));
         assertThat(LongStream.range(0, 3).map(_ -> complete(0, "", Result.SUCCESS)))
                 .containsExactly(1L, 2L, 1L);
     }
 
     @Test
     void aBusyReplicaIsAvoidedForAMoment() {
-        router.update(0, RouteRules.DEFAULT, List.of(1L, 2L));
+        router.update(0, RouteRules.DEFAULT, replicas(2));
         complete(0, "", Result.BUSY);
 
         assertThat(LongStream.of(1, 2, 250).map(now -> complete(now, "", Result.SUCCESS)))
@@ -77,7 +40,7 @@ final class ServiceRouterTest implements ServiceRouter.Listener<String> {
 
     @Test
     void aSharedFirstBlockMakesNoHotReplica() {
-        router.update(0, rules(Balance.PREFIX, 0, 0), List.of(1L, 2L, 3L, 4L));
+        router.update(0, rules(Balance.PREFIX, 0, 0), replicas(4));
 
         Map<Long, Long> served =
                 LongStream.range(1, 401)
@@ -90,15 +53,15 @@ final class ServiceRouterTest implements ServiceRouter.Listener<String> {
 
     @Test
     void anUndecidedProbeIsGivenBackAndFailedProbesDoubleTheWait() {
-        router.update(0, RouteRules.DEFAULT, List.of(1L));
+        router.update(0, RouteRules.DEFAULT, replicas(1));
         complete(0, "", Result.UNREACHABLE);
         assertThat(router.urgent()).isTrue();
         complete(1_000, "", Result.NEUTRAL);
         complete(1_000, "", Result.BUSY);
-        complete(1_000, "", Result.FAILURE);
+        complete(1_000, "", Result.UNREACHABLE);
         assertThat(router.replicas(2_999).getFirst().breaker()).isEqualTo(BreakerState.OPEN);
         assertThat(report(2_999).failing()).isEmpty();
-        complete(3_000, "", Result.FAILURE);
+        complete(3_000, "", Result.UNREACHABLE);
         assertThat(report(3_000).failing()).containsExactly(1L);
 
         Ticket<String> hopeless = arrive(3_000, "");
@@ -110,20 +73,8 @@ final class ServiceRouterTest implements ServiceRouter.Listener<String> {
     }
 
     @Test
-    void oneCallersErrorsEjectNoReplicaThatServesAnother() {
-        router.update(0, RouteRules.DEFAULT, List.of(1L));
-        complete(0, "good", Result.SUCCESS);
-        complete(0, "bad", Result.SUCCESS);
-        IntStream.range(0, 20).forEach(_ -> complete(1, "bad", Result.ERROR));
-        assertThat(report(1).ejected()).isEmpty();
-
-        IntStream.range(0, 5).forEach(_ -> complete(2, "good", Result.ERROR));
-        assertThat(report(2).ejected()).containsExactly(1L);
-    }
-
-    @Test
     void retriesWaitWithJitterAndStayWithinTheirBudget() {
-        router.update(0, RouteRules.DEFAULT, List.of(1L));
+        router.update(0, RouteRules.DEFAULT, replicas(1));
         int retries = 0;
         for (int i = 0; i < 1_000; i++) {
             Ticket<String> ticket = arrive(0, "");
@@ -142,7 +93,7 @@ final class ServiceRouterTest implements ServiceRouter.Listener<String> {
 
     @Test
     void aRateLimitAllowsItsRateAndOneSecondsBurst() {
-        router.update(0, rules(Balance.LEAST_LOAD, 10, 0), List.of(1L));
+        router.update(0, rules(Balance.LEAST_LOAD, 10, 0), replicas(1));
 
         LongStream.rangeClosed(0, 10_000).forEach(now -> arrive(now, ""));
 
@@ -153,7 +104,7 @@ final class ServiceRouterTest implements ServiceRouter.Listener<String> {
     void theLoadIsTheMeanOverTime() {
         Ticket<String> ticket = arrive(0, "");
         assertThat(router.urgent()).isTrue();
-        router.update(250, RouteRules.DEFAULT, List.of(1L));
+        router.update(250, RouteRules.DEFAULT, replicas(1));
         router.finish(750, ticket, Result.SUCCESS);
 
         assertThat(report(1_000).loads())
@@ -166,7 +117,7 @@ final class ServiceRouterTest implements ServiceRouter.Listener<String> {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
     void inRandomHistoriesEveryRequestEndsOnceAndDrainsAreExact(long seed) {
         Random random = new Random(seed);
-        RouteRules rules = rules(Balance.values()[(int) seed % 3], 0, 2);
+        RouteRules rules = rules(Balance.values()[(int) seed % 3], 0, seed > 4 ? 0 : 2);
         List<Long> ready = List.of();
         int unfinished = 0;
         long now = 0;
@@ -177,7 +128,16 @@ final class ServiceRouterTest implements ServiceRouter.Listener<String> {
             int choice = random.nextInt(20);
             if (choice == 0) {
                 ready = LongStream.range(0, 4).filter(_ -> random.nextBoolean()).boxed().toList();
-                router.update(now, rules, ready);
+                var revisions = Targets.of(ready).revisions();
+                revisions.replaceAll((epoch, _) -> epoch == 0 ? 2 : 1);
+                router.update(
+                        now,
+                        rules,
+                        new Targets(
+                                revisions,
+                                2 * random.nextInt(2),
+                                30,
+                                new Targets.Growth(random.nextInt(3), 4, random.nextInt(2))));
             } else if (choice < 9) {
                 arrive(now, "c" + random.nextInt(3), random.nextInt(3));
                 unfinished++;
@@ -193,7 +153,7 @@ final class ServiceRouterTest implements ServiceRouter.Listener<String> {
             }
             assertThat(router.open()).isEqualTo(open.size());
             assertThat(router.waiting()).isEqualTo(unfinished - open.size() - refused.size());
-            assertThat(router.replicas(now)).allMatch(one -> one.open() <= 2);
+            assertThat(router.replicas(now)).allMatch(one -> seed > 4 || one.open() <= 2);
             Set<Long> draining = new TreeSet<>(open.values());
             ready.forEach(draining::remove);
             assertThat(report(now).draining()).containsExactlyElementsOf(draining);

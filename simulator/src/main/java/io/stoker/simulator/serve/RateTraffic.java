@@ -1,5 +1,6 @@
 package io.stoker.simulator.serve;
 
+import io.stoker.control.route.Targets;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.model.RouteRules;
 import java.util.List;
@@ -78,9 +79,9 @@ final class RateTraffic implements Traffic {
     }
 
     @Override
-    public void endpoints(long millis, List<Long> epochs) {
+    public void endpoints(long millis, Targets targets) {
         advance(millis);
-        ready = epochs.size();
+        ready = targets.revisions().size();
     }
 
     @Override

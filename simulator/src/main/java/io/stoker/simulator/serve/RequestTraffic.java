@@ -1,8 +1,10 @@
 package io.stoker.simulator.serve;
 
+import io.stoker.control.route.Demand;
 import io.stoker.control.route.Refusal;
 import io.stoker.control.route.Result;
 import io.stoker.control.route.ServiceRouter;
+import io.stoker.control.route.Targets;
 import io.stoker.control.route.Ticket;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.simulator.serve.ServiceLoad.Request;
@@ -96,7 +98,7 @@ final class RequestTraffic implements Traffic, ServiceRouter.Listener<Request> {
         while (next < requests.size() && requests.get(next).atMillis() <= millis) {
             Request request = requests.get(next++);
             tally.arrived(millis, 1);
-            router.arrive(millis, request, "", request.blocks());
+            router.arrive(millis, request, Demand.of("", request.blocks()));
         }
         router.wake(millis);
         if (millis < reportedMillis + REPORT_MILLIS && !router.urgent()) {
@@ -111,10 +113,10 @@ final class RequestTraffic implements Traffic, ServiceRouter.Listener<Request> {
     }
 
     @Override
-    public void endpoints(long millis, List<Long> epochs) {
+    public void endpoints(long millis, Targets targets) {
         nowMillis = millis;
-        ready = epochs.size();
-        router.update(millis, service.spec().route(), epochs);
+        ready = targets.revisions().size();
+        router.update(millis, service.spec().route(), targets);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.stoker.simulator.serve;
 
 import io.stoker.control.Input;
+import io.stoker.control.route.Targets;
 import io.stoker.control.service.ReplicaProbe;
 import io.stoker.control.service.ServiceLoop;
 import io.stoker.control.state.ClusterState;
@@ -8,9 +9,9 @@ import io.stoker.model.Event;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceEvent;
-import io.stoker.model.ServiceStatus;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// One service during a run: it probes the replicas, and passes endpoints to its traffic.
@@ -80,11 +81,10 @@ final class ServiceRun {
         String name = service.spec().name();
         long millis = now - startAt;
         if (changedAt <= now && state.services().get(name) instanceof Service present) {
-            traffic.endpoints(
-                    millis,
-                    ServiceLoop.endpoints(state, present).stream()
-                            .map(ServiceStatus.Replica::epoch)
-                            .toList());
+            SortedMap<Long, Integer> revisions = new TreeMap<>();
+            ServiceLoop.endpoints(state, present)
+                    .forEach(one -> revisions.put(one.epoch(), one.revision()));
+            traffic.endpoints(millis, new Targets(revisions, 0, 0, Targets.Growth.of(present)));
         }
         changedAt = Long.MAX_VALUE;
         while (!stopped.isEmpty()) {

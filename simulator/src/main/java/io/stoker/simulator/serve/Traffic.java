@@ -1,7 +1,7 @@
 package io.stoker.simulator.serve;
 
+import io.stoker.control.route.Targets;
 import io.stoker.control.service.GatewayReport;
-import java.util.List;
 import java.util.Optional;
 
 /// The callers and the gateway of one service. Times count from the start of the run.
@@ -15,7 +15,7 @@ sealed interface Traffic permits RateTraffic, RequestTraffic {
     Optional<GatewayReport> due(long millis, long index);
 
     /// Sets the ready replicas.
-    void endpoints(long millis, List<Long> epochs);
+    void endpoints(long millis, Targets targets);
 
     /// A replica's process has ended.
     void stopped(long millis, long epoch);
