@@ -1,5 +1,6 @@
 package io.stoker.gateway;
 
+import io.stoker.api.service.RoutingOptions;
 import io.stoker.api.service.RoutingTable;
 import io.stoker.control.route.BreakerState;
 import io.stoker.control.route.Demand;
@@ -8,9 +9,14 @@ import io.stoker.control.route.Result;
 import io.stoker.control.route.ServiceRouter;
 import io.stoker.control.route.Targets;
 import io.stoker.control.route.Ticket;
+import io.stoker.gateway.engine.EngineClient;
 import io.stoker.model.RouteRules;
+import io.stoker.model.route.RouteOptions;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.SocketAddress;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -26,6 +32,7 @@ final class Upstream implements ServiceRouter.Listener<Call> {
     private RoutingTable.Entry entry;
     private RouteRules rules;
     private Map<Long, SocketAddress> addresses = Map.of();
+    private final Map<Long, EngineClient> engines = new HashMap<>();
     private boolean deleted;
     private boolean reported;
     private long timer;
@@ -57,7 +64,15 @@ final class Upstream implements ServiceRouter.Listener<Call> {
                 rules.firstByteTimeoutMillis(),
                 rules.idleTimeoutMillis(),
                 rules.maxBodyBytes(),
-                rules.models());
+                rules.models(),
+                rules.options() instanceof RoutingOptions more
+                        ? new RouteOptions(
+                                more.burst(),
+                                more.paths(),
+                                more.origins(),
+                                more.sessionHeader(),
+                                more.discoverModels())
+                        : new RouteOptions(0, List.of(), List.of(), "", false));
     }
 
     String name() {
@@ -88,6 +103,14 @@ final class Upstream implements ServiceRouter.Listener<Call> {
         entry = next;
         rules = rules(next.rules());
         addresses = resolved;
+        engines.clear();
+        for (RoutingTable.Target target : next.targets()) {
+            if (resolved.get(target.epoch()) instanceof SocketAddress address) {
+                engines.put(
+                        target.epoch(),
+                        new EngineClient(loop.client(), address, target.engineKey()));
+            }
+        }
         deleted = false;
         router.update(EventLoop.now(), rules, targets());
         settle();
@@ -110,6 +133,14 @@ final class Upstream implements ServiceRouter.Listener<Call> {
                         ? new Targets.Growth(
                                 scaling.starting(), scaling.max(), scaling.concurrency())
                         : Targets.Growth.NONE);
+    }
+
+    /// {@return the body of the gateway's own request to a ready replica}
+    Future<Buffer> get(long epoch, String path, int maxBytes) {
+        EngineClient engine = engines.get(epoch);
+        return engine == null
+                ? Future.failedFuture("the replica is not ready")
+                : engine.get(path, maxBytes);
     }
 
     void delete() {

@@ -1,6 +1,8 @@
 package io.stoker.model;
 
 import io.stoker.model.cost.WaitFor;
+import io.stoker.model.route.EngineKey;
+import io.stoker.model.route.RouteOptions;
 import java.util.List;
 
 /// What all controllers of a cluster understand, as a number that only grows.
@@ -145,6 +147,9 @@ public final class FeatureLevel {
             case IssuerUserCommand.LinkIssuerUser _, IssuerUserCommand.UnlinkIssuerUser _ ->
                     ISSUER_USERS;
             case PriceCommand.SetRate _, Command.ReportForeignUse _ -> SIXTH;
+            case ServiceCommand.PutService c
+                    when !c.spec().route().options().equals(RouteOptions.DEFAULT) ->
+                    SHARED_SERVING;
             case ServiceCommand.PutService _,
                     DecommissionCommand.DecommissionNode _,
                     DecommissionCommand.CancelDecommission _,
@@ -175,6 +180,9 @@ public final class FeatureLevel {
     }
 
     private static int of(JobSpec job) {
+        if (job.labels().containsKey(EngineKey.LABEL)) {
+            return SHARED_SERVING;
+        }
         if (MpiJob.is(job) || OnePerNode.of(job)) {
             return TOOLS;
         }

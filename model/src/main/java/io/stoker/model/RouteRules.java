@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.stoker.model.route.RouteOptions;
 import java.util.List;
 
 /// How a gateway passes requests to the replicas of a service.
@@ -25,7 +26,8 @@ public record RouteRules(
         long firstByteTimeoutMillis,
         long idleTimeoutMillis,
         long maxBodyBytes,
-        List<String> models) {
+        List<String> models,
+        RouteOptions options) {
     public static final RouteRules DEFAULT =
             new RouteRules(
                     Balance.LEAST_LOAD,
@@ -37,7 +39,7 @@ public record RouteRules(
                     600_000,
                     600_000,
                     120_000,
-                    16L << 20,
+                    32L << 20,
                     List.of());
 
     private static final int MAX_MODELS = 64;
@@ -61,5 +63,83 @@ public record RouteRules(
         if (queueTimeoutMillis < 1 || firstByteTimeoutMillis < 1 || idleTimeoutMillis < 1) {
             throw new IllegalArgumentException("route: expected timeouts above 0, found 0");
         }
+    }
+
+    public RouteRules(
+            Balance balance,
+            int retries,
+            double rateLimit,
+            double tokenRateLimit,
+            int maxConcurrency,
+            int queueSize,
+            long queueTimeoutMillis,
+            long firstByteTimeoutMillis,
+            long idleTimeoutMillis,
+            long maxBodyBytes,
+            List<String> models) {
+        this(
+                balance,
+                retries,
+                rateLimit,
+                tokenRateLimit,
+                maxConcurrency,
+                queueSize,
+                queueTimeoutMillis,
+                firstByteTimeoutMillis,
+                idleTimeoutMillis,
+                maxBodyBytes,
+                models,
+                RouteOptions.DEFAULT);
+    }
+
+    public RouteRules withOptions(RouteOptions value) {
+        return new RouteRules(
+                balance,
+                retries,
+                rateLimit,
+                tokenRateLimit,
+                maxConcurrency,
+                queueSize,
+                queueTimeoutMillis,
+                firstByteTimeoutMillis,
+                idleTimeoutMillis,
+                maxBodyBytes,
+                models,
+                value);
+    }
+
+    public RouteRules withModels(List<String> value) {
+        return new RouteRules(
+                balance,
+                retries,
+                rateLimit,
+                tokenRateLimit,
+                maxConcurrency,
+                queueSize,
+                queueTimeoutMillis,
+                firstByteTimeoutMillis,
+                idleTimeoutMillis,
+                maxBodyBytes,
+                value,
+                options);
+    }
+
+    /// Part of the state's digest, so default options leave no trace.
+    @Override
+    public String toString() {
+        return "RouteRules[balance=%s, retries=%s, rateLimit=%s, tokenRateLimit=%s, maxConcurrency=%s, queueSize=%s, queueTimeoutMillis=%s, firstByteTimeoutMillis=%s, idleTimeoutMillis=%s, maxBodyBytes=%s, models=%s%s]"
+                .formatted(
+                        balance,
+                        retries,
+                        rateLimit,
+                        tokenRateLimit,
+                        maxConcurrency,
+                        queueSize,
+                        queueTimeoutMillis,
+                        firstByteTimeoutMillis,
+                        idleTimeoutMillis,
+                        maxBodyBytes,
+                        models,
+                        options.equals(RouteOptions.DEFAULT) ? "" : ", options=" + options);
     }
 }

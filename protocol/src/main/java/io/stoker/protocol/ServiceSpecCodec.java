@@ -4,6 +4,7 @@ import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.RouteRules;
 import io.stoker.model.ScalingRules;
 import io.stoker.model.ServiceSpec;
+import io.stoker.model.route.RouteOptions;
 import io.stoker.protocol.proto.ServiceSpecRecord;
 import java.util.Optional;
 
@@ -42,6 +43,9 @@ final class ServiceSpecCodec {
                 .setIdleTimeoutMillis(route.idleTimeoutMillis())
                 .setMaxBodyBytes(route.maxBodyBytes())
                 .addAllModels(route.models());
+        if (!route.options().equals(RouteOptions.DEFAULT)) {
+            record.getRouteBuilder().setOptions(encode(route.options()));
+        }
         ServiceSpec.Rollout rollout = spec.rollout();
         record.getRolloutBuilder()
                 .setSurge(rollout.surge())
@@ -80,7 +84,8 @@ final class ServiceSpecCodec {
                         route.getFirstByteTimeoutMillis(),
                         route.getIdleTimeoutMillis(),
                         route.getMaxBodyBytes(),
-                        route.getModelsList()),
+                        route.getModelsList(),
+                        route.hasOptions() ? decode(route.getOptions()) : RouteOptions.DEFAULT),
                 new ServiceSpec.Rollout(
                         rollout.getSurge(),
                         rollout.getUnavailable(),
@@ -105,6 +110,24 @@ final class ServiceSpecCodec {
                 decode(record.getReadiness()),
                 record.hasLiveness() ? Optional.of(decode(record.getLiveness())) : Optional.empty(),
                 record.getDrainMillis());
+    }
+
+    private static ServiceSpecRecord.RouteOptions.Builder encode(RouteOptions options) {
+        return ServiceSpecRecord.RouteOptions.newBuilder()
+                .setBurst(options.burst())
+                .addAllPaths(options.paths())
+                .addAllOrigins(options.origins())
+                .setSessionHeader(options.sessionHeader())
+                .setDiscoverModels(options.discoverModels());
+    }
+
+    private static RouteOptions decode(ServiceSpecRecord.RouteOptions record) {
+        return new RouteOptions(
+                record.getBurst(),
+                record.getPathsList(),
+                record.getOriginsList(),
+                record.getSessionHeader(),
+                record.getDiscoverModels());
     }
 
     private static ServiceSpecRecord.Probe.Builder encode(ReplicaTemplate.Probe probe) {

@@ -22,7 +22,7 @@ final class PortCheck {
     private PortCheck() {}
 
     /// {@return why the probe fails; empty when it passes}
-    static Optional<String> failure(String host, int port, Probe probe) {
+    static Optional<String> failure(String host, int port, Probe probe, String engineKey) {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(probe.timeoutMillis());
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(host, port), (int) probe.timeoutMillis());
@@ -32,8 +32,13 @@ final class PortCheck {
             String authority = (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
             socket.getOutputStream()
                     .write(
-                            "GET %s HTTP/1.1\r\nHost: %s\r\nUser-Agent: stoker-probe\r\nConnection: close\r\n\r\n"
-                                    .formatted(probe.path(), authority)
+                            "GET %s HTTP/1.1\r\nHost: %s\r\nUser-Agent: stoker-probe\r\n%sConnection: close\r\n\r\n"
+                                    .formatted(
+                                            probe.path(),
+                                            authority,
+                                            engineKey.isEmpty()
+                                                    ? ""
+                                                    : "Authorization: Bearer " + engineKey + "\r\n")
                                     .getBytes(StandardCharsets.US_ASCII));
             Matcher status = STATUS.matcher(firstLine(socket, deadline));
             if (!status.matches()) {

@@ -6,6 +6,7 @@ import io.stoker.model.Order;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.ReplicaTemplate.Probe;
 import io.stoker.model.Workload;
+import io.stoker.model.route.EngineKey;
 import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,6 +48,11 @@ public final class ReplicaProbes implements AutoCloseable {
         if (readiness.isEmpty() || order.spec().kind() != JobKind.SERVICE) {
             return program;
         }
+        Optional<String> engineKey =
+                EngineKey.variable(labels).map(name -> variables.getOrDefault(name, ""));
+        if (engineKey.filter(String::isEmpty).isPresent()) {
+            throw new IOException("route.engineKey: the controller sent no key; upgrade it");
+        }
         String port = ports.computeIfAbsent(key, _ -> FreePorts.next()).toString();
         variables.put("PORT", port);
         variables.put("STOKER_HOST", host);
@@ -57,7 +63,8 @@ public final class ReplicaProbes implements AutoCloseable {
                             Integer.parseInt(port),
                             readiness.get(),
                             Probe.parse(labels.getOrDefault(ReplicaTemplate.LIVENESS, "")),
-                            false)
+                            false,
+                            engineKey.orElse(""))
                     .write(directory);
         }
         return order.spec().workload() instanceof Workload.Exec

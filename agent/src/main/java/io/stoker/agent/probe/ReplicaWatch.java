@@ -53,7 +53,8 @@ final class ReplicaWatch {
         Probe probe = note.readiness();
         int failures = 0;
         do {
-            Optional<String> failure = PortCheck.failure(host, note.port(), probe);
+            Optional<String> failure =
+                    PortCheck.failure(host, note.port(), probe, note.engineKey());
             failures = failure.isEmpty() ? 0 : failures + 1;
             if (failure.isEmpty() || !note.wasReady() || failures >= probe.failures()) {
                 readiness =
@@ -88,7 +89,7 @@ final class ReplicaWatch {
         while (death.isEmpty() && sleep(probe.periodMillis())) {
             Optional<String> failure =
                     note.wasReady()
-                            ? PortCheck.failure(host, note.port(), probe)
+                            ? PortCheck.failure(host, note.port(), probe, note.engineKey())
                             : Optional.empty();
             failures = failure.isEmpty() ? 0 : failures + 1;
             if (failures >= probe.failures()) {

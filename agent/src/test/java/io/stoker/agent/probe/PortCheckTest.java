@@ -40,7 +40,7 @@ class PortCheckTest {
                     return;
                 }
             });
-            assertThat(PortCheck.failure("127.0.0.1", server.getLocalPort(), HEALTH).orElse(""))
+            assertThat(PortCheck.failure("127.0.0.1", server.getLocalPort(), HEALTH, "").orElse(""))
                     .isEqualTo(failure);
         }
     }
@@ -50,25 +50,29 @@ class PortCheckTest {
         try (ServerSocket server =
                 new ServerSocket(FreePorts.next(), 5, InetAddress.getLoopbackAddress())) {
             int port = server.getLocalPort();
-            assertThat(PortCheck.failure("127.0.0.1", port, ReplicaTemplate.Probe.READINESS))
+            assertThat(PortCheck.failure("127.0.0.1", port, ReplicaTemplate.Probe.READINESS, ""))
                     .isEmpty();
             assertThat(
                             PortCheck.failure(
-                                    "127.0.0.1", port, new ReplicaTemplate.Probe("/", 100, 100, 1)))
+                                    "127.0.0.1",
+                                    port,
+                                    new ReplicaTemplate.Probe("/", 100, 100, 1),
+                                    ""))
                     .contains("no answer within 100 ms");
         }
     }
 
     @Test
     void aClosedPortNamesTheVariableToUse() {
-        assertThat(PortCheck.failure("127.0.0.1", FreePorts.next(), HEALTH).orElseThrow())
+        assertThat(PortCheck.failure("127.0.0.1", FreePorts.next(), HEALTH, "").orElseThrow())
                 .contains("$PORT");
     }
 
     @Test
     void theNextAgentReadsTheNote(@TempDir Path directory) throws IOException {
         var note =
-                new ReplicaNote(12_345, ReplicaTemplate.Probe.READINESS, Optional.of(HEALTH), true);
+                new ReplicaNote(
+                        12_345, ReplicaTemplate.Probe.READINESS, Optional.of(HEALTH), true, "key");
         note.write(directory);
         assertThat(ReplicaNote.read(directory)).contains(note);
         Files.writeString(directory.resolve("replica"), "12");

@@ -86,7 +86,35 @@ public record InferenceService(
             double firstByteTimeoutSeconds,
             double idleTimeoutSeconds,
             long maxBodyBytes,
-            List<String> models) {}
+            List<String> models,
+            @Nullable RoutingOptions options) {
+        public Routing(
+                String balance,
+                int retries,
+                double rateLimit,
+                double tokenRateLimit,
+                int maxConcurrency,
+                int queueSize,
+                double queueTimeoutSeconds,
+                double firstByteTimeoutSeconds,
+                double idleTimeoutSeconds,
+                long maxBodyBytes,
+                List<String> models) {
+            this(
+                    balance,
+                    retries,
+                    rateLimit,
+                    tokenRateLimit,
+                    maxConcurrency,
+                    queueSize,
+                    queueTimeoutSeconds,
+                    firstByteTimeoutSeconds,
+                    idleTimeoutSeconds,
+                    maxBodyBytes,
+                    models,
+                    null);
+        }
+    }
 
     public record Rollout(
             int surge,

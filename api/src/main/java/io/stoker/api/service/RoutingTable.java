@@ -11,7 +11,17 @@ public record RoutingTable(
         @Doc("if false, the caller has this version, and both lists are empty") boolean changed,
         @Doc("whether the cluster asks for no tokens") boolean open,
         List<Entry> services,
-        @Doc("ids of the tokens that are not revoked") List<String> tokenIds) {
+        @Doc("ids of the tokens that are not revoked") List<String> tokenIds,
+        @Doc("encrypts the ids of responses") @Nullable String responseKey) {
+    public RoutingTable(
+            String version,
+            long index,
+            boolean changed,
+            boolean open,
+            List<Entry> services,
+            List<String> tokenIds) {
+        this(version, index, changed, open, services, tokenIds, null);
+    }
 
     public record Entry(
             String name,
@@ -48,14 +58,52 @@ public record RoutingTable(
             long firstByteTimeoutMillis,
             long idleTimeoutMillis,
             long maxBodyBytes,
-            List<String> models) {}
+            List<String> models,
+            @Nullable RoutingOptions options) {
+        public Rules(
+                String balance,
+                int retries,
+                double rateLimit,
+                double tokenRateLimit,
+                int maxConcurrency,
+                int queueSize,
+                long queueTimeoutMillis,
+                long firstByteTimeoutMillis,
+                long idleTimeoutMillis,
+                long maxBodyBytes,
+                List<String> models) {
+            this(
+                    balance,
+                    retries,
+                    rateLimit,
+                    tokenRateLimit,
+                    maxConcurrency,
+                    queueSize,
+                    queueTimeoutMillis,
+                    firstByteTimeoutMillis,
+                    idleTimeoutMillis,
+                    maxBodyBytes,
+                    models,
+                    null);
+        }
+    }
 
     public record Target(
             @Doc("of the replica's attempt") long epoch,
             long job,
             @Doc("HOST:PORT") String address,
             @Nullable Integer revision,
-            @Doc("`route.models` of its revision") @Nullable List<String> models) {
+            @Doc("`route.models` of its revision") @Nullable List<String> models,
+            @Doc("the bearer token that its engine asks for") @Nullable String engineKey) {
+        public Target(
+                long epoch,
+                long job,
+                String address,
+                @Nullable Integer revision,
+                @Nullable List<String> models) {
+            this(epoch, job, address, revision, models, null);
+        }
+
         public Target(long epoch, long job, String address) {
             this(epoch, job, address, null, null);
         }

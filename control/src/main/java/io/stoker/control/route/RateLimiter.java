@@ -55,6 +55,6 @@ final class RateLimiter {
     }
 
     private static double burst(RouteRules rules, double rate) {
-        return Rates.burst(rate);
+        return rules.options().burst() > 0 ? rules.options().burst() : Rates.burst(rate);
     }
 }

@@ -29,7 +29,8 @@ public enum Capability {
     WORKER_RETRIES("retries.scope: worker", FeatureLevel.REPLACEMENT, false),
     MPI("launcher: mpi", FeatureLevel.TOOLS, false),
     JAX("launcher: jax", FeatureLevel.TOOLS, false),
-    SCRIPT_CONTAINERS("batch scripts in containers", FeatureLevel.TOOLS, false);
+    SCRIPT_CONTAINERS("batch scripts in containers", FeatureLevel.TOOLS, false),
+    ENGINE_KEY("route.engineKey", FeatureLevel.SHARED_SERVING, false);
 
     /// The label of a node that lacks something: `pod`, or `agent-` and the agent's feature level.
     /// Controllers set it from [FeatureLevel#RULES] on.

@@ -24,6 +24,7 @@ import io.stoker.model.Workload;
 import io.stoker.model.files.JobFiles;
 import io.stoker.model.interactive.Interactive;
 import io.stoker.model.interactive.Notification;
+import io.stoker.model.route.EngineKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -65,6 +66,10 @@ public enum JobFeature {
     INPUT("", label(Interactive.INPUT)),
     READINESS("readiness", probe(ReplicaTemplate.READINESS), Capability.REPLICAS),
 
+    ENGINE_KEY(
+            "route.engineKey",
+            label(EngineKey.LABEL, job -> EngineKey.variable(job.labels()).isPresent()),
+            Capability.ENGINE_KEY),
     RIGHT_SIZE("rightSize", label(WorkerSize.LABEL, JobFeature::isRightSized), InPods.IGNORED),
     OUTPUT_FILE("output", field(job -> !job.output().file().isEmpty()), InPods.IGNORED),
     PROGRESS(

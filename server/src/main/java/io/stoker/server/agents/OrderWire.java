@@ -4,6 +4,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Membership;
 import io.stoker.model.Order;
+import io.stoker.model.route.EngineKey;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.WitnessContact;
 import io.stoker.protocol.WordsCodec;
@@ -18,6 +19,7 @@ import io.stoker.protocol.proto.ToAgent;
 import io.stoker.protocol.proto.Witness;
 import io.stoker.server.view.AccessBook;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /// Orders as agents read them.
@@ -35,7 +37,8 @@ final class OrderWire {
         ToAgent.Builder out = ToAgent.newBuilder();
         switch (order) {
             case Order.StartWorker o -> {
-                StartWorker.Builder start = start(o, secrets.apply(o.spec())).addAllResume(resume);
+                StartWorker.Builder start =
+                        start(o, secrets.apply(withEngineKey(o, access))).addAllResume(resume);
                 access.jobToken(o.jobId(), o.epoch()).ifPresent(start::setApiToken);
                 out.setStart(start);
             }
@@ -87,6 +90,19 @@ final class OrderWire {
                                     .setGraceMillis(o.graceMillis()));
         }
         return out.build();
+    }
+
+    private static JobSpec withEngineKey(Order.StartWorker order, AccessBook access) {
+        JobSpec job = order.spec();
+        return EngineKey.variable(job.labels())
+                .map(name -> {
+                    var variables = new TreeMap<>(job.environment());
+                    variables.remove(JobSpec.SECRET + name);
+                    // The node refuses an empty key.
+                    variables.put(name, access.engineKey(order.jobId(), order.epoch()).orElse(""));
+                    return job.withEnvironment(variables);
+                })
+                .orElse(job);
     }
 
     /// A node never sees a witness's own key.

@@ -59,6 +59,20 @@ public record AccessBook(
         });
     }
 
+    /// {@return the key of one replica's engine, which every controller derives alike}
+    public Optional<String> engineKey(long jobId, long epoch) {
+        return derived("engine " + jobId + " " + epoch);
+    }
+
+    /// {@return the key with which gateways encrypt the ids of responses}
+    public Optional<String> responseKey() {
+        return derived("responses");
+    }
+
+    private Optional<String> derived(String purpose) {
+        return signingKey.map(key -> HexFormat.of().formatHex(signed(key, purpose)));
+    }
+
     /// {@return HMAC-SHA256 of a text, whose first word must tell what it is for}
     public static byte[] signed(SigningKey key, String text) {
         try {

@@ -8,6 +8,8 @@ import io.stoker.model.ReplicaTemplate.Probe;
 import io.stoker.model.RouteRules;
 import io.stoker.model.ScalingRules;
 import io.stoker.model.ServiceSpec;
+import io.stoker.model.route.EngineKey;
+import io.stoker.model.route.RouteOptions;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Quantities;
@@ -19,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -73,7 +76,16 @@ public final class ServiceFile {
         ScalingRules scaling = scaling(fields);
         Probe readiness = probe(fields, "readiness", Probe.READINESS).orElse(Probe.READINESS);
         Optional<Probe> liveness = probe(fields, "liveness", Probe.LIVENESS);
-        RouteRules route = section(fields, "route", RouteRules.DEFAULT, ServiceFile::route);
+        var labels = new TreeMap<String, String>();
+        RouteRules route =
+                section(
+                        fields,
+                        "route",
+                        RouteRules.DEFAULT,
+                        inner -> {
+                            engineKey(inner).ifPresent(name -> labels.put(EngineKey.LABEL, name));
+                            return route(inner);
+                        });
         ServiceSpec.Rollout rollout =
                 section(fields, "rollout", ServiceSpec.Rollout.DEFAULT, ServiceFile::rollout);
         long drainMillis =
@@ -99,7 +111,13 @@ public final class ServiceFile {
                 fields.has("priority")
                         ? read
                         : defaults.queued(fields, read.withPriority(PriorityClass.HIGH.priority()));
-        var template = new ReplicaTemplate(job, readiness, liveness, drainMillis);
+        job.labels().forEach(labels::putIfAbsent);
+        var template =
+                new ReplicaTemplate(
+                        fields.made("labels", job, () -> job.withLabels(labels)),
+                        readiness,
+                        liveness,
+                        drainMillis);
         return fields.made(
                 "name",
                 ServiceSpec.of(JobSpec.named("service")),
@@ -217,7 +235,32 @@ public final class ServiceFile {
                 millis(fields, "firstByteTimeout", usual.firstByteTimeoutMillis()),
                 millis(fields, "idleTimeout", usual.idleTimeoutMillis()),
                 maxBodyMib << 20,
-                fields.texts("models").orElse(List.of()));
+                fields.texts("models").orElse(List.of()),
+                options(fields));
+    }
+
+    private static RouteOptions options(Fields fields) {
+        RouteOptions usual = RouteOptions.DEFAULT;
+        Optional<List<String>> paths = fields.texts("paths");
+        if (paths.filter(List::isEmpty).isPresent()) {
+            fields.wrong(
+                    "paths", "expected at least one path, found none; leave it out to allow all");
+        }
+        return new RouteOptions(
+                count(fields, "burst", 1_000_000, usual.burst()),
+                paths.orElse(usual.paths()),
+                fields.texts("origins").orElse(usual.origins()),
+                fields.text("sessionHeader")
+                        .map(name -> name.equals("none") ? "" : name)
+                        .orElse(usual.sessionHeader()),
+                fields.truth("discoverModels").orElse(usual.discoverModels()));
+    }
+
+    private static Optional<String> engineKey(Fields fields) {
+        return fields.parsed(
+                "engineKey",
+                "the upper-case name of the variable from which the engine reads its key, such as VLLM_API_KEY",
+                text -> Optional.of(text).filter(EngineKey.VARIABLE.asMatchPredicate()));
     }
 
     private static ServiceSpec.Rollout rollout(Fields fields) {

@@ -3,6 +3,7 @@ package io.stoker.server.api.gateway;
 import io.stoker.api.service.GatewayCaller;
 import io.stoker.api.service.GatewayUpdate;
 import io.stoker.api.service.LiveGateway;
+import io.stoker.api.service.RoutingOptions;
 import io.stoker.api.service.RoutingTable;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.model.AccessToken;
@@ -12,6 +13,8 @@ import io.stoker.model.RouteRules;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.UserEvent;
+import io.stoker.model.route.EngineKey;
+import io.stoker.model.route.RouteOptions;
 import io.stoker.server.access.Identity;
 import io.stoker.server.access.Sessions;
 import io.stoker.server.access.Tokens;
@@ -28,11 +31,13 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /// What gateways ask of a controller, over the API or from within its process. Safe for any thread.
 public final class GatewayHub implements AutoCloseable {
@@ -120,12 +125,20 @@ public final class GatewayHub implements AutoCloseable {
                         .map(AccessToken::id)
                         .sorted()
                         .toList();
+        Optional<String> responseKey = views.access().responseKey();
         return new RoutingTable(
-                digest(List.of(services, tokenIds)), index, true, open, services, tokenIds);
+                digest(List.of(services, tokenIds, responseKey.isPresent())),
+                index,
+                true,
+                open,
+                services,
+                tokenIds,
+                responseKey.orElse(null));
     }
 
     private static RoutingTable.Entry entry(Views views, Service service) {
         RouteRules rules = service.spec().route();
+        RouteOptions options = rules.options();
         return new RoutingTable.Entry(
                 service.name(),
                 service.spec().template().job().queue(),
@@ -141,11 +154,30 @@ public final class GatewayHub implements AutoCloseable {
                         rules.firstByteTimeoutMillis(),
                         rules.idleTimeoutMillis(),
                         rules.maxBodyBytes(),
-                        rules.models()),
+                        rules.models(),
+                        new RoutingOptions(
+                                options.burst(),
+                                options.paths(),
+                                options.origins(),
+                                options.sessionHeader(),
+                                options.discoverModels())),
                 views.endpoints(service).stream()
                         .map(one ->
-                                new RoutingTable.Target(one.epoch(), one.jobId(), one.address()))
+                                new RoutingTable.Target(
+                                        one.epoch(),
+                                        one.jobId(),
+                                        one.address(),
+                                        null,
+                                        null,
+                                        engineKey(views, one.jobId(), one.epoch())))
                         .toList());
+    }
+
+    private static @Nullable String engineKey(Views views, long jobId, long epoch) {
+        return views.job(jobId)
+                .flatMap(job -> EngineKey.variable(job.spec().labels()))
+                .flatMap(_ -> views.access().engineKey(jobId, epoch))
+                .orElse(null);
     }
 
     private static String digest(Object value) {

@@ -4,6 +4,7 @@ import static io.stoker.api.ApiVersion.V1;
 
 import io.stoker.api.NamedMetadata;
 import io.stoker.api.service.InferenceService;
+import io.stoker.api.service.RoutingOptions;
 import io.stoker.api.service.ServiceEndpoint;
 import io.stoker.control.scale.ScalingStatus;
 import io.stoker.model.ReplicaTemplate;
@@ -14,6 +15,7 @@ import io.stoker.model.ServiceSpec;
 import io.stoker.model.ServiceStatus;
 import io.stoker.model.ServiceStatus.Phase;
 import io.stoker.model.ServiceStatus.Replica;
+import io.stoker.model.route.RouteOptions;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.http.Json;
 import io.stoker.server.http.StoredText;
@@ -51,6 +53,7 @@ record ServiceShape(Views views, long now) {
     private static InferenceService.Spec spec(ServiceSpec spec) {
         ScalingRules scaling = spec.scaling();
         RouteRules route = spec.route();
+        RouteOptions options = route.options();
         ServiceSpec.Rollout rollout = spec.rollout();
         ReplicaTemplate template = spec.template();
         return new InferenceService.Spec(
@@ -78,7 +81,13 @@ record ServiceShape(Views views, long now) {
                         seconds(route.firstByteTimeoutMillis()),
                         seconds(route.idleTimeoutMillis()),
                         route.maxBodyBytes(),
-                        spec.models()),
+                        spec.models(),
+                        new RoutingOptions(
+                                options.burst(),
+                                options.paths(),
+                                options.origins(),
+                                options.sessionHeader(),
+                                options.discoverModels())),
                 new InferenceService.Rollout(
                         rollout.surge(),
                         rollout.unavailable() < 0 ? null : rollout.unavailable(),

@@ -1,0 +1,5 @@
+/// What the gateway itself asks of model servers.
+@NullMarked
+package io.stoker.gateway.engine;
+
+import org.jspecify.annotations.NullMarked;
