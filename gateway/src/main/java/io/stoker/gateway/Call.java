@@ -3,6 +3,11 @@ package io.stoker.gateway;
 import io.stoker.control.route.Demand;
 import io.stoker.control.route.Result;
 import io.stoker.control.route.Ticket;
+import io.stoker.gateway.http.Cors;
+import io.stoker.gateway.http.Headers;
+import io.stoker.gateway.http.Locations;
+import io.stoker.gateway.http.TrustedProxies;
+import io.stoker.gateway.openai.IdRewriter;
 import io.stoker.model.RouteRules;
 import io.stoker.server.access.Identity;
 import io.stoker.server.listener.Connection;
@@ -11,6 +16,9 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.SocketAddress;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +42,7 @@ final class Call {
     private final HttpServerResponse response;
     private final Connection connection;
     private final OpenCalls calls;
+    private final TrustedProxies proxies;
     private final long startNanos = System.nanoTime();
     private Buffer body = Buffer.buffer(0);
     private Object payer = "";
@@ -44,9 +53,14 @@ final class Call {
     private @Nullable Upstream upstream;
     private @Nullable Ticket<Call> ticket;
     private @Nullable Forward forward;
+    private @Nullable Destination destination;
+    private @Nullable IdRewriter rewriter;
+    private @Nullable Tunnel tunnel;
+    private String origin = "";
     private boolean over;
 
-    Call(HttpServerRequest request, OpenCalls calls) {
+    Call(HttpServerRequest request, OpenCalls calls, TrustedProxies proxies) {
+        this.proxies = proxies;
         this.request = request;
         this.response = request.response();
         this.connection = Connection.of(request);
@@ -81,6 +95,23 @@ final class Call {
 
     void belongsTo(Upstream target) {
         service = target.name();
+    }
+
+    /// {@return the allowed origin of another site's page; empty for none}
+    String origin() {
+        return origin;
+    }
+
+    void fromOrigin(String allowed) {
+        origin = allowed;
+    }
+
+    void routedTo(Destination found) {
+        destination = found;
+    }
+
+    Destination destination() {
+        return Objects.requireNonNull(destination);
     }
 
     /// Reads the whole body, which retries and routing by prompt need.
@@ -161,8 +192,14 @@ final class Call {
                                 who.user(),
                                 who.tokenId().isEmpty() ? "user " + who.user() : who.tokenId(),
                                 blocks,
-                                0,
-                                Demand.Only.ANY));
+                                session(target, who),
+                                destination().only()));
+    }
+
+    private long session(Upstream target, Identity who) {
+        String header = target.rules().options().sessionHeader();
+        String value = header.isEmpty() ? null : request.getHeader(header);
+        return value == null || value.isEmpty() ? 0 : 2L * Objects.hash(who.user(), value) + 1;
     }
 
     /// {@return path and query for the replica}
@@ -171,8 +208,40 @@ final class Call {
         return rest.startsWith("/") ? rest : "/" + rest;
     }
 
-    void copyHeaders(MultiMap out) {
-        Headers.toReplica(request, token, prefix, out);
+    void copyHeaders(long epoch, MultiMap out) {
+        Headers.toReplica(request, token, prefix, proxies.sent(request), out);
+        rewriter = destination().rewriter(epoch);
+        if (rewriter != null) {
+            out.set("Accept-Encoding", "identity");
+        }
+    }
+
+    /// @param lengthBytes of the replica's answer; negative if unknown
+    void answerHeaders(MultiMap in, SocketAddress replica, long lengthBytes) {
+        Headers.toCaller(in, new Locations(replica, prefix), response.headers());
+        allowOrigin();
+        if (lengthBytes >= 0 && rewriter == null) {
+            response.putHeader("Content-Length", Long.toString(lengthBytes));
+        }
+    }
+
+    private void allowOrigin() {
+        if (!origin.isEmpty()) {
+            Cors.allow(request, origin);
+        }
+    }
+
+    /// Answers 101, and stays open for as long as the WebSocket does.
+    void upgrade(NetSocket replica) {
+        Headers.upgrade(response.headers());
+        replica.pause();
+        request.toNetSocket()
+                .onComplete(
+                        caller -> {
+                            tunnel = new Tunnel(connection, caller, replica);
+                            tunnel.start(_ -> {}, this::callerLeft);
+                        },
+                        _ -> connection.abort());
     }
 
     void forwardedBy(Forward next) {
@@ -191,7 +260,8 @@ final class Call {
 
     void write(Buffer chunk) {
         connection.writeStarted(false);
-        response.write(chunk).onComplete(_ -> connection.writeEnded());
+        response.write(rewriter == null ? chunk : rewriter.next(chunk, false))
+                .onComplete(_ -> connection.writeEnded());
     }
 
     /// Ends a replica's answer.
@@ -199,7 +269,7 @@ final class Call {
         if (response.getStatusCode() < 400) {
             calls.metrics.completed(service, System.nanoTime() - startNanos);
         }
-        end(last);
+        end(rewriter == null ? last : rewriter.next(last, true));
     }
 
     void reply(int status, String contentType, byte[] bytes) {
@@ -207,6 +277,7 @@ final class Call {
             response.setStatusCode(status)
                     .putHeader("Content-Type", contentType)
                     .putHeader("X-Content-Type-Options", "nosniff");
+            allowOrigin();
             end(Buffer.buffer(bytes));
         }
     }
@@ -233,6 +304,10 @@ final class Call {
         if (over) {
             return;
         }
+        if (tunnel != null) {
+            callerLeft();
+            return;
+        }
         if (response.headWritten()) {
             calls.metrics.cut(service);
             close(response.getStatusCode());
@@ -257,7 +332,7 @@ final class Call {
         reply(
                 error.status(),
                 openAi ? "application/json" : "application/problem+json",
-                openAi ? error.openAi() : error.problem());
+                openAi ? error.openAi(request.uri().contains("/v1/messages")) : error.problem());
     }
 
     private void callerLeft() {
@@ -274,13 +349,20 @@ final class Call {
         if (forward != null) {
             forward.cancel();
         }
+        if (tunnel != null) {
+            tunnel.close();
+        }
         if (upstream != null && ticket != null) {
             upstream.finish(ticket, Result.NEUTRAL);
         }
     }
 
     void checkTimeout(long now) {
-        if (forward != null) {
+        if (tunnel != null && upstream != null) {
+            if (now - tunnel.activeAt() > upstream.rules().idleTimeoutMillis()) {
+                callerLeft();
+            }
+        } else if (forward != null) {
             forward.checkTimeout(now);
         } else if (upstream == null && now - startNanos / 1_000_000 > calls.bodyTimeoutMillis) {
             throw new GatewayError(

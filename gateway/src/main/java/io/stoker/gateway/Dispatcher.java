@@ -3,8 +3,12 @@ package io.stoker.gateway;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.api.service.RoutingTable;
+import io.stoker.gateway.http.Cors;
+import io.stoker.gateway.http.Headers;
+import io.stoker.gateway.openai.ApiPaths;
 import io.stoker.server.access.Identity;
 import io.stoker.server.http.Json;
+import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.pipeline.OriginFilter;
 import io.stoker.server.listener.Violations;
@@ -18,13 +22,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /// Checks each request, finds its service and answers the gateway's own paths. Belongs to the event
 /// loop.
 final class Dispatcher {
-    private static final String BEARER = "Bearer ";
-    private static final String SERVICES = "/s/";
+    static final String SERVICES = "/s/";
     private static final String MODELS = "/v1/models";
 
     /// Also in the forms that servers decode: `%2e`, `%2f`, backslashes and path parameters.
@@ -38,6 +42,7 @@ final class Dispatcher {
     private final TokenCache tokens;
     private final Upstreams services;
     private final OpenCalls calls;
+    private final RequestRouter router;
     private String acceptedHost = "";
     private boolean loaded;
     private boolean connected;
@@ -54,6 +59,7 @@ final class Dispatcher {
         this.origins = new OriginFilter(config.http(), "--gateway");
         this.tokens = new TokenCache(loop, controllers);
         this.services = new Upstreams(loop, metrics);
+        this.router = new RequestRouter(services);
         this.calls =
                 new OpenCalls(
                         loop,
@@ -80,6 +86,7 @@ final class Dispatcher {
                                 && config.http().onLoopback()
                                 && config.http().publicUrl().isEmpty();
         tokens.update(table);
+        router.update(table);
         services.update(table, addresses);
     }
 
@@ -89,9 +96,13 @@ final class Dispatcher {
     }
 
     void handle(HttpServerRequest request) {
-        Call call = new Call(request, calls);
+        Call call = new Call(request, calls, config.proxies());
         call.guarded(() -> {
-            check(request);
+            check(call);
+            if (!call.origin().isEmpty() && Cors.isPreflight(request)) {
+                call.reply(204, "text/plain", new byte[0]);
+                return;
+            }
             if ("/healthz".equals(request.path())) {
                 call.reply(200, "text/plain", "ok\n".getBytes(StandardCharsets.UTF_8));
                 return;
@@ -108,18 +119,31 @@ final class Dispatcher {
         });
     }
 
-    private void check(HttpServerRequest request) {
+    private void check(Call call) {
+        HttpServerRequest request = call.request();
         Violations.of(request)
                 .ifPresent(message -> {
                     throw new GatewayError(400, "bad_request", message);
                 });
         String host = Objects.requireNonNull(request.getHeader("Host"));
         String origin = request.getHeader("Origin");
+        if (origin != null
+                && allowsOrigin(Objects.requireNonNullElse(request.path(), ""), origin)
+                && !origins.isOwn(host, origin)) {
+            call.fromOrigin(origin);
+            origin = null;
+        }
         if (origin != null || !host.equals(acceptedHost)) {
             try {
                 origins.require(host, Optional.ofNullable(origin));
             } catch (ProblemException foreign) {
-                throw GatewayError.of(foreign.problem());
+                throw foreign.problem().code() == ProblemCode.FOREIGN_ORIGIN
+                        ? new GatewayError(
+                                403,
+                                "foreign_origin",
+                                foreign.problem().detail()
+                                        + ", or allow the page in the service's route.origins")
+                        : GatewayError.of(foreign.problem());
             }
             acceptedHost = host;
         }
@@ -131,21 +155,31 @@ final class Dispatcher {
                     "bad_path",
                     "URL: expected a path without `..`, such as /s/SERVICE/PATH; the gateway is not a general proxy");
         }
+        if (request.getHeader("Content-Type") instanceof String type
+                && (type.equals("application/grpc") || type.startsWith("application/grpc+"))) {
+            throw new GatewayError(
+                    415,
+                    "not_supported",
+                    "Content-Type: gRPC is not served; use the engine's HTTP API");
+        }
         if (!loaded) {
             throw new GatewayError(
                     503, "no_controller", "this gateway has not reached a controller yet", 1_000);
         }
     }
 
+    /// A preflight names no model, so there the permission of any service counts.
+    private boolean allowsOrigin(String path, String origin) {
+        return path.startsWith(SERVICES)
+                ? services.allowsOrigin(path.split("/", 4)[2], origin)
+                : ApiPaths.namesModel(path) && services.allowsOrigin("", origin);
+    }
+
     private String token(HttpServerRequest request) {
         if (open) {
             return "";
         }
-        String header = Objects.requireNonNullElse(request.getHeader("Authorization"), "");
-        String token =
-                header.regionMatches(true, 0, BEARER, 0, BEARER.length())
-                        ? header.substring(BEARER.length()).strip()
-                        : "";
+        String token = Headers.token(request);
         if (token.isEmpty() || !token.chars().allMatch(c -> c > ' ' && c <= '~')) {
             throw new GatewayError(
                     401,
@@ -174,20 +208,15 @@ final class Dispatcher {
             call.read(
                     who,
                     service.rules().maxBodyBytes(),
-                    _ -> call.submit(services.named(name, who), who, token, prefix));
+                    body -> router.byName(call, who, token, name, body));
         } else if (request.method() == HttpMethod.GET
                 && (path.equals(MODELS) || path.startsWith(MODELS + "/"))) {
-            call.reply(
-                    200,
-                    "application/json",
-                    Json.bytes(models(path.substring(MODELS.length()), who)));
-        } else if (path.startsWith("/v1/")) {
-            call.read(
-                    who,
-                    services.maxBodyBytes(),
-                    body ->
-                            call.submit(
-                                    services.serving(Prompts.model(body), who), who, token, ""));
+            services.refreshModels()
+                    .onComplete(_ ->
+                            call.guarded(
+                                    () -> listModels(call, path.substring(MODELS.length()), who)));
+        } else if (ApiPaths.namesModel(path)) {
+            call.read(who, services.maxBodyBytes(), body -> router.byModel(call, who, token, body));
         } else if (path.equals("/metrics") && !config.builtIn()) {
             scrape(call, who);
         } else {
@@ -218,17 +247,23 @@ final class Dispatcher {
                         loop);
     }
 
-    private ObjectNode models(String rest, Identity who) {
+    private void listModels(Call call, String rest, Identity who) {
+        Predicate<String> shown = id -> services.serving(id, who).allowsOrigin(call.origin());
+        ObjectNode answer;
         if (rest.length() > 1) {
-            return model(
+            String id =
                     URLDecoder.decode(
-                            rest.substring(1).replace("+", "%2B"), StandardCharsets.UTF_8),
-                    who);
+                            rest.substring(1).replace("+", "%2B"), StandardCharsets.UTF_8);
+            if (!shown.test(id)) {
+                throw Upstreams.unknownModel(id);
+            }
+            answer = model(id, who);
+        } else {
+            answer = Json.object().put("object", "list");
+            ArrayNode data = answer.putArray("data");
+            services.models(who).stream().filter(shown).forEach(id -> data.add(model(id, who)));
         }
-        ObjectNode list = Json.object().put("object", "list");
-        ArrayNode data = list.putArray("data");
-        services.models(who).forEach(id -> data.add(model(id, who)));
-        return list;
+        call.reply(200, "application/json", Json.bytes(answer));
     }
 
     private ObjectNode model(String id, Identity who) {

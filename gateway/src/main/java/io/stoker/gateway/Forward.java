@@ -2,9 +2,10 @@ package io.stoker.gateway;
 
 import io.stoker.control.route.Result;
 import io.stoker.control.route.Ticket;
+import io.stoker.gateway.engine.EngineClient;
+import io.stoker.gateway.http.Headers;
 import io.stoker.model.RouteRules;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpServerResponse;
@@ -22,6 +23,8 @@ final class Forward {
     private final Upstream service;
     private final Ticket<Call> ticket;
     private final Call call;
+    private final long epoch;
+    private final EngineClient engine;
     private @Nullable HttpClientRequest request;
 
     /// The only chunk of an answer, kept for one write together with the headers and the end.
@@ -36,21 +39,25 @@ final class Forward {
     private boolean paused;
     private boolean over;
 
-    Forward(Upstream service, Ticket<Call> ticket) {
+    Forward(Upstream service, Ticket<Call> ticket, long epoch, EngineClient engine) {
+        this.epoch = epoch;
+        this.engine = engine;
         this.service = service;
         this.ticket = ticket;
         this.call = ticket.request();
     }
 
-    void start(HttpClient client, SocketAddress address) {
+    void start() {
+        SocketAddress address = engine.address();
         RequestOptions options =
                 new RequestOptions()
                         .setServer(address)
                         .setHost(address.host())
                         .setPort(address.port())
                         .setMethod(call.request().method())
-                        .setURI(call.replicaUri());
-        client.request(options)
+                        .setURI(call.destination().uri(epoch, call.replicaUri()));
+        engine.client()
+                .request(options)
                 .onComplete(
                         this::connected,
                         _ ->
@@ -71,20 +78,43 @@ final class Forward {
             return;
         }
         call.guarded(() -> {
-            call.copyHeaders(connected.headers());
+            call.destination().requireModel();
+            call.copyHeaders(epoch, connected.headers());
+            if (engine.key() != null) {
+                connected.putHeader("Authorization", "Bearer " + engine.key());
+            }
             connected
                     .response()
                     .onComplete(response -> call.guarded(() -> answered(response)), this::broken);
+            if (Headers.opensWebSocket(call.request())) {
+                connected.connect();
+                return;
+            }
             boolean bodiless =
                     call.body().length() == 0
                             && !call.request().headers().contains("Content-Length");
-            (bodiless ? connected.end() : connected.end(call.body())).onComplete(_ -> sent = true);
+            (bodiless
+                            ? connected.end()
+                            : connected.end(call.destination().body(epoch, call.body())))
+                    .onComplete(_ -> sent = true);
         });
     }
 
     private void answered(HttpClientResponse response) {
         response.exceptionHandler(this::broken);
         int status = response.statusCode();
+        if (!over && status == 101 && Headers.opensWebSocket(call.request())) {
+            verdict = Result.SUCCESS;
+            begin(response);
+            service.begun(ticket);
+            call.upgrade(response.netSocket());
+            return;
+        }
+        if (!over && status == 404 && service.isReady(epoch) && call.destination().renamed(epoch)) {
+            disconnect();
+            service.send(ticket, epoch);
+            return;
+        }
         if (over || status < 200 || status > 599) {
             failed(Result.FAILURE, 502, "replica_failed", "answered with the status " + status);
             return;
@@ -126,7 +156,7 @@ final class Forward {
         HttpServerResponse out = call.response();
         if (!begun) {
             begin(response);
-            out.setChunked(lengthBytes < 0);
+            out.setChunked(!out.headers().contains("Content-Length"));
             if (verdict == Result.SUCCESS) {
                 service.begun(ticket);
             }
@@ -145,10 +175,7 @@ final class Forward {
 
     private void begin(HttpClientResponse response) {
         begun = true;
-        Headers.toCaller(response.headers(), call.response().headers());
-        if (lengthBytes >= 0) {
-            call.response().putHeader("Content-Length", Long.toString(lengthBytes));
-        }
+        call.answerHeaders(response.headers(), engine.address(), lengthBytes);
         call.begin(response.statusCode());
     }
 
@@ -219,7 +246,8 @@ final class Forward {
             boolean flowing =
                     begun
                             && verdict == Result.SUCCESS
-                            && EventLoop.now() - heardAt < FLOWING_MILLIS;
+                            && (call.response().getStatusCode() == 101
+                                    || EventLoop.now() - heardAt < FLOWING_MILLIS);
             service.finish(ticket, flowing ? Result.SUCCESS : Result.NEUTRAL);
         }
     }

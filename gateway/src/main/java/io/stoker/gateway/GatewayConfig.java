@@ -1,5 +1,6 @@
 package io.stoker.gateway;
 
+import io.stoker.gateway.http.TrustedProxies;
 import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.listener.HttpLimits;
 
@@ -14,7 +15,22 @@ public record GatewayConfig(
         String advertisedHost,
         boolean builtIn,
         HttpLimits limits,
-        long memoryBytes) {
+        long memoryBytes,
+        TrustedProxies proxies) {
+
+    public GatewayConfig(
+            HttpConfig http,
+            String advertisedHost,
+            boolean builtIn,
+            HttpLimits limits,
+            long memoryBytes) {
+        this(http, advertisedHost, builtIn, limits, memoryBytes, TrustedProxies.NONE);
+    }
+
+    public GatewayConfig withProxies(TrustedProxies value) {
+        return new GatewayConfig(http, advertisedHost, builtIn, limits, memoryBytes, value);
+    }
+
     /// {@return the default limits, with a quarter of the heap for requests}
     public static GatewayConfig of(HttpConfig http, String advertisedHost, boolean builtIn) {
         return new GatewayConfig(

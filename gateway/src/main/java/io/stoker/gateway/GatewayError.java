@@ -90,8 +90,10 @@ public final class GatewayError extends RuntimeException {
     }
 
     /// {@return the body in the form of OpenAI's API}
-    byte[] openAi() {
-        ObjectNode body = Json.object();
+    ///
+    /// @param anthropic whether to add what Anthropic's form has beside it
+    byte[] openAi(boolean anthropic) {
+        ObjectNode body = anthropic ? Json.object().put("type", "error") : Json.object();
         String type =
                 switch (status) {
                     case 401 -> "authentication_error";

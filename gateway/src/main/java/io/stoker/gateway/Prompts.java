@@ -26,24 +26,6 @@ final class Prompts {
 
     private Prompts() {}
 
-    /// {@return the value of `model`}
-    static String model(byte[] body) {
-        try (JsonParser parser = JSON.createParser(body)) {
-            if (seek(parser, Set.of("model")) && parser.currentToken() == JsonToken.VALUE_STRING) {
-                return parser.getText();
-            }
-        } catch (IOException malformed) {
-            throw new GatewayError(
-                    400,
-                    "malformed_json",
-                    "the body is not JSON, so it names no model; other bodies go to /s/SERVICE/v1/...");
-        }
-        throw new GatewayError(
-                400,
-                "missing_model",
-                "model: expected the name of a model in the body, found none; GET /v1/models lists them");
-    }
-
     /// {@return a hash for each block of the prompt, or of the whole body if it has no prompt}
     static long[] blocks(byte[] body) {
         try (JsonParser parser = JSON.createParser(body)) {

@@ -10,6 +10,7 @@ import io.stoker.control.route.ServiceRouter;
 import io.stoker.control.route.Targets;
 import io.stoker.control.route.Ticket;
 import io.stoker.gateway.engine.EngineClient;
+import io.stoker.gateway.engine.ModelCatalog;
 import io.stoker.model.RouteRules;
 import io.stoker.model.route.RouteOptions;
 import io.vertx.core.Future;
@@ -31,14 +32,19 @@ final class Upstream implements ServiceRouter.Listener<Call> {
     private final ServiceRouter<Call> router;
     private RoutingTable.Entry entry;
     private RouteRules rules;
-    private Map<Long, SocketAddress> addresses = Map.of();
+    private final ModelCatalog catalog;
     private final Map<Long, EngineClient> engines = new HashMap<>();
     private boolean deleted;
     private boolean reported;
     private long timer;
     private long timerAt = Long.MAX_VALUE;
 
-    Upstream(RoutingTable.Entry entry, EventLoop loop, GatewayMetrics metrics, Runnable reportNow) {
+    Upstream(
+            RoutingTable.Entry entry,
+            EventLoop loop,
+            GatewayMetrics metrics,
+            Runnable reportNow,
+            Runnable modelsChanged) {
         this.entry = entry;
         this.rules = rules(entry.rules());
         this.loop = loop;
@@ -46,6 +52,15 @@ final class Upstream implements ServiceRouter.Listener<Call> {
         this.reportNow = reportNow;
         this.router =
                 new ServiceRouter<>(EventLoop.now(), entry.name(), rules, System.nanoTime(), this);
+        this.catalog =
+                new ModelCatalog(
+                        entry.name(),
+                        loop::after,
+                        () -> {
+                            modelsChanged.run();
+                            router.wake(EventLoop.now());
+                            settle();
+                        });
     }
 
     private static RouteRules rules(RoutingTable.Rules rules) {
@@ -91,6 +106,19 @@ final class Upstream implements ServiceRouter.Listener<Call> {
         return rules;
     }
 
+    ModelCatalog catalog() {
+        return catalog;
+    }
+
+    boolean isReady(long epoch) {
+        return engines.containsKey(epoch);
+    }
+
+    /// @param origin of another site's page; empty for none
+    boolean allowsOrigin(String origin) {
+        return origin.isEmpty() || !deleted && rules.options().allowsOrigin(origin);
+    }
+
     boolean deleted() {
         return deleted;
     }
@@ -102,7 +130,7 @@ final class Upstream implements ServiceRouter.Listener<Call> {
     void update(RoutingTable.Entry next, Map<Long, SocketAddress> resolved) {
         entry = next;
         rules = rules(next.rules());
-        addresses = resolved;
+
         engines.clear();
         for (RoutingTable.Target target : next.targets()) {
             if (resolved.get(target.epoch()) instanceof SocketAddress address) {
@@ -112,6 +140,7 @@ final class Upstream implements ServiceRouter.Listener<Call> {
             }
         }
         deleted = false;
+        catalog.update(next, engines, rules.options().discoverModels());
         router.update(EventLoop.now(), rules, targets());
         settle();
     }
@@ -119,7 +148,7 @@ final class Upstream implements ServiceRouter.Listener<Call> {
     private Targets targets() {
         SortedMap<Long, Integer> revisions = new TreeMap<>();
         for (RoutingTable.Target target : entry.targets()) {
-            if (addresses.containsKey(target.epoch())) {
+            if (isReady(target.epoch())) {
                 revisions.put(target.epoch(), Objects.requireNonNullElse(target.revision(), 1));
             }
         }
@@ -146,6 +175,8 @@ final class Upstream implements ServiceRouter.Listener<Call> {
     void delete() {
         deleted = true;
         router.delete(EventLoop.now());
+        engines.clear();
+        catalog.update(entry, engines, false);
         settle();
     }
 
@@ -176,9 +207,10 @@ final class Upstream implements ServiceRouter.Listener<Call> {
 
     @Override
     public void send(Ticket<Call> ticket, long epoch) {
-        Forward forward = new Forward(this, ticket);
+        Forward forward =
+                new Forward(this, ticket, epoch, Objects.requireNonNull(engines.get(epoch)));
         ticket.request().forwardedBy(forward);
-        forward.start(loop.client(), Objects.requireNonNull(addresses.get(epoch)));
+        forward.start();
     }
 
     @Override

@@ -28,6 +28,11 @@ public enum Setting {
             "",
             Kind.TEXT,
             "PEM file with the gateway's certificate chain and PKCS #8 key; default the controller's certificate"),
+    GATEWAY_PROXIES(
+            "gatewayProxies",
+            "",
+            Kind.TEXT,
+            "addresses or networks of load balancers, with commas between, whose X-Forwarded headers the gateway passes on"),
     DATA_DIR(
             "dataDir",
             "",

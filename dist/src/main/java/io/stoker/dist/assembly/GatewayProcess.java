@@ -18,6 +18,7 @@ import io.stoker.gateway.GatewayConfig;
 import io.stoker.gateway.GatewayError;
 import io.stoker.gateway.LocalControlPlane;
 import io.stoker.gateway.RemoteControlPlane;
+import io.stoker.gateway.http.TrustedProxies;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.api.gateway.GatewayHub;
@@ -172,7 +173,19 @@ public final class GatewayProcess {
                 new HttpConfig(address.host(), address.port(), access, Version.NUMBER)
                         .withTls(tls)
                         .withPublicUrl(settings.publicUrl());
-        return GatewayConfig.of(http, PortGuard.advertised(settings, address).host(), builtIn);
+        return GatewayConfig.of(http, PortGuard.advertised(settings, address).host(), builtIn)
+                .withProxies(proxies(settings));
+    }
+
+    private static TrustedProxies proxies(Settings settings) {
+        String text = settings.text(Setting.GATEWAY_PROXIES);
+        try {
+            return TrustedProxies.parse(text);
+        } catch (IllegalArgumentException malformed) {
+            throw CliFailure.usage(
+                    "gatewayProxies (%s): expected addresses or networks such as 10.0.0.5,10.1.0.0/16, found %s"
+                            .formatted(settings.value(Setting.GATEWAY_PROXIES).origin(), text));
+        }
     }
 
     private static Optional<SSLContext> ownCertificate(

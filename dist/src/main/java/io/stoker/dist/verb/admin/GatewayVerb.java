@@ -37,6 +37,7 @@ public final class GatewayVerb extends NamedVerb {
                 spec,
                 Setting.GATEWAY,
                 Setting.GATEWAY_CERTIFICATE,
+                Setting.GATEWAY_PROXIES,
                 Setting.SERVER,
                 Setting.CA,
                 Setting.LISTEN,

@@ -100,6 +100,7 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.AGENTS,
                 Setting.GATEWAY,
                 Setting.GATEWAY_CERTIFICATE,
+                Setting.GATEWAY_PROXIES,
                 Setting.TLS,
                 Setting.NODE_ADDRESS,
                 Setting.GPUS,

@@ -49,13 +49,18 @@ public final class OriginFilter implements Filter {
                             "Host: expected localhost or a loopback address, found %s; bind another address with %s HOST:PORT, or name a reverse proxy with --public-url URL"
                                     .formatted(host.isEmpty() ? "nothing" : host, flag)));
         }
-        if (origin.isPresent() && !sameSite(origin.get(), host) && !isPublicOrigin(origin.get())) {
+        if (origin.isPresent() && !isOwn(host, origin.get())) {
             throw new ProblemException(
                     Problem.of(
                             ProblemCode.FOREIGN_ORIGIN,
                             "Origin: expected this server's own (%s), found %s; name a reverse proxy with --public-url URL"
                                     .formatted(host, origin.get())));
         }
+    }
+
+    /// {@return whether an origin is that of this server's own pages}
+    public boolean isOwn(String host, String origin) {
+        return sameSite(origin, host) || isPublicOrigin(origin);
     }
 
     /// Proxies often pass the name on without its port.

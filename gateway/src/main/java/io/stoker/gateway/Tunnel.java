@@ -1,0 +1,62 @@
+package io.stoker.gateway;
+
+import io.stoker.server.listener.Connection;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.NetSocket;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Copies the bytes of a WebSocket in both directions, each only as fast as its receiver reads.
+/// Belongs to the event loop.
+final class Tunnel {
+    private final Connection connection;
+    private final NetSocket caller;
+    private final NetSocket replica;
+    private long activeAt = EventLoop.now();
+
+    /// @param connection the caller's, which ends a caller who stops reading
+    Tunnel(Connection connection, NetSocket caller, NetSocket replica) {
+        this.connection = connection;
+        this.caller = caller;
+        this.replica = replica;
+    }
+
+    /// @param answered sees the replica's bytes
+    /// @param ended called at least once when either side has closed
+    void start(Consumer<Buffer> answered, Runnable ended) {
+        for (NetSocket socket : List.of(caller, replica)) {
+            socket.exceptionHandler(_ -> {}).endHandler(_ -> ended.run());
+        }
+        // A stopping gateway gives it the time of any open request.
+        caller.shutdownHandler(_ -> {});
+        caller.handler(bytes -> copy(bytes, caller, replica));
+        replica.handler(bytes -> {
+            connection.writeStarted(false);
+            copy(bytes, replica, caller).onComplete(_ -> connection.writeEnded());
+            answered.accept(bytes);
+        });
+        replica.resume();
+    }
+
+    private Future<Void> copy(Buffer bytes, NetSocket from, NetSocket to) {
+        activeAt = EventLoop.now();
+        Future<Void> written = to.write(bytes);
+        if (to.writeQueueFull()) {
+            from.pause();
+            to.drainHandler(_ -> from.resume());
+        }
+        return written;
+    }
+
+    /// {@return when bytes last passed in either direction}
+    long activeAt() {
+        return activeAt;
+    }
+
+    /// What the replica has sent still reaches the caller.
+    void close() {
+        connection.writeStarted(true);
+        caller.write(Buffer.buffer(0)).onComplete(_ -> caller.close());
+    }
+}
