@@ -1,5 +1,6 @@
 # Settings of stoker-gateway.service. Restart it after a change.
-# It needs an operator's token: name its file as STOKER_TOKEN_FILE in /etc/default/stoker-gateway.
+# It needs a token from `stoker token create gateway --role gateway --expires never`:
+# name its file as STOKER_TOKEN_FILE in /etc/default/stoker-gateway.
 
 # Only the log.
 dataDir: /var/lib/stoker-gateway

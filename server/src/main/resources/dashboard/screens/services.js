@@ -6,6 +6,7 @@ import { attempt, confirm } from '../core/says.js';
 import { count, duration, trim } from '../core/format.js';
 import { agoMark, bar, clockMark, empty, problemMark, realmMark } from '../parts/marks.js';
 import { mayChange } from '../core/roles.js';
+import '../parts/token-usage.js';
 
 /**
  * The parts of the API's `Service` that this screen reads.
@@ -96,6 +97,7 @@ class ServicesScreen extends Part {
           <label>Maximum <input name="max" type="number" min="0" max="1000" required .value=${String(spec.replicas.max)}></label>
           <button class="small">Scale</button></form>` : nothing}</section>
       <section class="panel"><header><h2>Replicas</h2></header>${status.replicas.length ? this.replicas(status.replicas) : empty('No replica', '')}</section>
+      ${spec.job.realm === 'simulated' ? nothing : html`<token-usage .service=${metadata.name}></token-usage>`}
       <section class="panel"><header><h2>Scaling decisions</h2></header>
         ${status.decisions.length ? this.decisions(status.decisions) : empty('The number of replicas has not changed', '')}</section>`;
   }

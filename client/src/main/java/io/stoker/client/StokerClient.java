@@ -20,6 +20,7 @@ import io.stoker.api.history.UsageReport;
 import io.stoker.api.node.Gpu;
 import io.stoker.api.policy.Policy;
 import io.stoker.api.pool.AutoscalerStatus;
+import io.stoker.api.service.TokenUsage;
 import io.stoker.client.wire.EventStream;
 import io.stoker.client.wire.JdkTransport;
 import io.stoker.client.wire.ServerClient;
@@ -126,6 +127,15 @@ public record StokerClient(ServerClient connection) {
 
     public Tokens tokens() {
         return new Tokens(api("tokens"));
+    }
+
+    public Keys keys() {
+        return new Keys(api("keys"));
+    }
+
+    /// {@return the tokens of calls of models}
+    public Reply<TokenUsage> tokenUsage(Query query) {
+        return api("usage").at("tokens").with(query).get(TokenUsage.class);
     }
 
     public Users users() {

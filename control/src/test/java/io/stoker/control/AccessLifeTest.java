@@ -9,7 +9,12 @@ import io.stoker.model.Command;
 import io.stoker.model.Rejection;
 import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
+import io.stoker.model.key.TokenCount;
+import io.stoker.model.key.UsageLabels;
+import io.stoker.model.key.UsageRow;
+import io.stoker.model.usage.UsageEntry;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// Tokens through the whole brain: made, revoked, expired, and kept over a restart.
@@ -80,5 +85,25 @@ class AccessLifeTest {
         t.ask(new Command.SetSigningKey(t.now, new SigningKey("cd".repeat(32))));
 
         assertThat(t.state().access().signingKey()).contains(new SigningKey("ab".repeat(32)));
+    }
+
+    @Test
+    void oldTokenCountsAreKeptByMonthAndUnusedOnesGo() {
+        var labels = new UsageLabels("chat", "default", "bo", "chat", "ada", "");
+        List<UsageRow> rows =
+                LongStream.range(0, 100)
+                        .mapToObj(day ->
+                                new UsageRow(labels, new TokenCount(day * 86_400_000, 1, 2, 3, 0)))
+                        .toList();
+        t.ask(new Command.RecordUsage(100 * 86_400_000L, "a", 1, rows));
+
+        assertThat(t.state().image().resources(UsageEntry.Account.class).getFirst().days())
+                .extracting(TokenCount::requests)
+                .startsWith(31L, 28L, 1L)
+                .hasSize(43);
+
+        t.ask(new Command.RecordUsage(501 * 86_400_000L, "b", 1, List.of()));
+
+        assertThat(t.state().image().resources(UsageEntry.Account.class)).isEmpty();
     }
 }

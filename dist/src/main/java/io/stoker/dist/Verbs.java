@@ -2,6 +2,7 @@ package io.stoker.dist;
 
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.verb.access.DashboardVerb;
+import io.stoker.cli.verb.access.KeyVerb;
 import io.stoker.cli.verb.access.SecretVerb;
 import io.stoker.cli.verb.access.TokenVerb;
 import io.stoker.cli.verb.access.UserVerb;
@@ -89,6 +90,7 @@ public final class Verbs {
                 new LoginVerb(),
                 new DashboardVerb(),
                 TokenVerb.verb(),
+                KeyVerb.verb(),
                 CertsVerb.verb(),
                 new BackupVerb(),
                 new RestoreVerb(),

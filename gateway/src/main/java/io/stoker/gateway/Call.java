@@ -56,6 +56,7 @@ final class Call {
     private @Nullable Destination destination;
     private @Nullable IdRewriter rewriter;
     private @Nullable Tunnel tunnel;
+    private @Nullable CallUsage usage;
     private String origin = "";
     private boolean over;
 
@@ -179,18 +180,24 @@ final class Call {
         hold(OVERHEAD_BYTES + body.length());
         token = callerToken;
         prefix = pathPrefix;
+        usage = CallUsage.admit(this, calls, who, target);
         upstream = target;
         long[] blocks =
                 target.rules().balance() == RouteRules.Balance.PREFIX
                         ? Prompts.blocks(body.getBytes())
                         : NO_BLOCKS;
-        // Tokens of jobs and issuers come and go, so they count by their user.
+        // Tokens of jobs and issuers come and go, so they count by their user. So do keys under a
+        // rate limit, because a user can make any number.
         ticket =
                 target.arrive(
                         this,
                         new Demand(
                                 who.user(),
-                                who.tokenId().isEmpty() ? "user " + who.user() : who.tokenId(),
+                                who.tokenId().isEmpty()
+                                                || who.scope().isKey()
+                                                        && target.rules().tokenRateLimit() > 0
+                                        ? "user " + who.user()
+                                        : who.tokenId(),
                                 blocks,
                                 session(target, who),
                                 destination().only()));
@@ -214,6 +221,14 @@ final class Call {
         if (rewriter != null) {
             out.set("Accept-Encoding", "identity");
         }
+        if (usage != null) {
+            usage.sending(out);
+        }
+    }
+
+    Buffer replicaBody(long epoch) {
+        Buffer routed = destination().body(epoch, body);
+        return usage == null ? routed : usage.request(routed);
     }
 
     /// @param lengthBytes of the replica's answer; negative if unknown
@@ -251,6 +266,9 @@ final class Call {
     /// The answer begins, so there is no further try.
     void begin(int status) {
         response.setStatusCode(status);
+        if (usage != null) {
+            usage.answering(status, response.headers());
+        }
         release(body.length());
         body = Buffer.buffer(0);
         if (status < 400) {
@@ -258,10 +276,15 @@ final class Call {
         }
     }
 
+    private Buffer shown(Buffer chunk, boolean last) {
+        Buffer counted = usage == null ? chunk : usage.answer(chunk, last);
+        return rewriter == null ? counted : rewriter.next(counted, last);
+    }
+
     void write(Buffer chunk) {
+        Buffer out = shown(chunk, false);
         connection.writeStarted(false);
-        response.write(rewriter == null ? chunk : rewriter.next(chunk, false))
-                .onComplete(_ -> connection.writeEnded());
+        response.write(out).onComplete(_ -> connection.writeEnded());
     }
 
     /// Ends a replica's answer.
@@ -269,7 +292,7 @@ final class Call {
         if (response.getStatusCode() < 400) {
             calls.metrics.completed(service, System.nanoTime() - startNanos);
         }
-        end(rewriter == null ? last : rewriter.next(last, true));
+        end(shown(last, true));
     }
 
     void reply(int status, String contentType, byte[] bytes) {
@@ -346,6 +369,9 @@ final class Call {
         calls.remove(this);
         release(heldBytes);
         calls.metrics.answered(service, status);
+        if (usage != null) {
+            usage.close(status == CALLER_LEFT);
+        }
         if (forward != null) {
             forward.cancel();
         }

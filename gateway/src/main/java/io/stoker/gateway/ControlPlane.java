@@ -2,6 +2,8 @@ package io.stoker.gateway;
 
 import io.stoker.api.service.GatewayCaller;
 import io.stoker.api.service.GatewayUpdate;
+import io.stoker.api.service.GatewayUsage;
+import io.stoker.api.service.KeyBudgets;
 import io.stoker.api.service.RoutingTable;
 import java.io.IOException;
 
@@ -18,4 +20,9 @@ public interface ControlPlane {
     /// @throws GatewayError if the token is not valid
     /// @throws IOException if no controller answers
     GatewayCaller identify(String token) throws IOException;
+
+    /// Passes token counts on to the leader.
+    ///
+    /// @throws IOException also if they may have been stored
+    KeyBudgets count(String gateway, GatewayUsage batch) throws IOException;
 }

@@ -6,6 +6,7 @@ import io.stoker.api.service.RoutingTable;
 import io.stoker.gateway.http.Cors;
 import io.stoker.gateway.http.Headers;
 import io.stoker.gateway.openai.ApiPaths;
+import io.stoker.gateway.usage.UsageLedger;
 import io.stoker.server.access.Identity;
 import io.stoker.server.http.Json;
 import io.stoker.server.http.ProblemCode;
@@ -57,7 +58,6 @@ final class Dispatcher {
         this.loop = loop;
         this.metrics = metrics;
         this.origins = new OriginFilter(config.http(), "--gateway");
-        this.tokens = new TokenCache(loop, controllers);
         this.services = new Upstreams(loop, metrics);
         this.router = new RequestRouter(services);
         this.calls =
@@ -66,10 +66,15 @@ final class Dispatcher {
                         new MemoryBudget(config.memoryBytes()),
                         metrics,
                         config.limits().bodyTimeout().toMillis());
+        this.tokens = new TokenCache(loop, controllers, ledger());
     }
 
     EventLoop loop() {
         return loop;
+    }
+
+    UsageLedger ledger() {
+        return calls.keys.ledger;
     }
 
     Upstreams services() {
@@ -86,6 +91,7 @@ final class Dispatcher {
                                 && config.http().onLoopback()
                                 && config.http().publicUrl().isEmpty();
         tokens.update(table);
+        calls.keys.update(table);
         router.update(table);
         services.update(table, addresses);
     }
@@ -204,6 +210,13 @@ final class Dispatcher {
             }
             Upstream service = services.named(name, who);
             call.belongsTo(service);
+            if (who.scope().isKey()
+                    && request.method() == HttpMethod.GET
+                    && path.equals(prefix + MODELS)) {
+                // The engine's own list has models that the key does not open.
+                listModels(call, "", who, service::equals);
+                return;
+            }
             // Looked up again: the service may be gone by the end of the body.
             call.read(
                     who,
@@ -213,8 +226,12 @@ final class Dispatcher {
                 && (path.equals(MODELS) || path.startsWith(MODELS + "/"))) {
             services.refreshModels()
                     .onComplete(_ ->
-                            call.guarded(
-                                    () -> listModels(call, path.substring(MODELS.length()), who)));
+                            call.guarded(() ->
+                                    listModels(
+                                            call,
+                                            path.substring(MODELS.length()),
+                                            who,
+                                            _ -> true)));
         } else if (ApiPaths.namesModel(path)) {
             call.read(who, services.maxBodyBytes(), body -> router.byModel(call, who, token, body));
         } else if (path.equals("/metrics") && !config.builtIn()) {
@@ -228,6 +245,10 @@ final class Dispatcher {
     }
 
     private void scrape(Call call, Identity who) {
+        if (who.scope().isKey()) {
+            throw new GatewayError(
+                    403, "forbidden", "a key only calls models; use a token for metrics");
+        }
         if (!who.everywhere()) {
             throw new GatewayError(
                     403,
@@ -247,8 +268,11 @@ final class Dispatcher {
                         loop);
     }
 
-    private void listModels(Call call, String rest, Identity who) {
-        Predicate<String> shown = id -> services.serving(id, who).allowsOrigin(call.origin());
+    private void listModels(Call call, String rest, Identity who, Predicate<Upstream> wanted) {
+        Predicate<String> shown =
+                id ->
+                        wanted.test(services.serving(id, who))
+                                && services.serving(id, who).allowsOrigin(call.origin());
         ObjectNode answer;
         if (rest.length() > 1) {
             String id =

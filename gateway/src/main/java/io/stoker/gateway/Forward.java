@@ -93,9 +93,7 @@ final class Forward {
             boolean bodiless =
                     call.body().length() == 0
                             && !call.request().headers().contains("Content-Length");
-            (bodiless
-                            ? connected.end()
-                            : connected.end(call.destination().body(epoch, call.body())))
+            (bodiless ? connected.end() : connected.end(call.replicaBody(epoch)))
                     .onComplete(_ -> sent = true);
         });
     }

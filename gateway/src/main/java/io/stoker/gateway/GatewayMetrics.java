@@ -5,6 +5,7 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.stoker.control.route.BreakerState;
+import io.stoker.model.key.TokenCount;
 import io.stoker.server.metrics.Metrics;
 import java.util.List;
 import java.util.Locale;
@@ -22,6 +23,7 @@ final class GatewayMetrics {
     private final Counter requests;
     private final Counter retries;
     private final Counter cuts;
+    private final Counter tokens;
     private final Histogram firstToken;
     private final Histogram duration;
     private volatile List<Gauges> gauges = List.of();
@@ -41,6 +43,12 @@ final class GatewayMetrics {
                         "stoker_gateway_broken_streams_total",
                         "Answers that a replica began and did not finish",
                         "service");
+        tokens =
+                counter(
+                        "stoker_gateway_tokens_total",
+                        "Tokens by type: prompt or completion",
+                        "service",
+                        "type");
         firstToken =
                 histogram(
                         "stoker_gateway_first_token_seconds",
@@ -123,6 +131,11 @@ final class GatewayMetrics {
         duration.labelValues(service).observe(nanos / 1e9);
     }
 
+    void counted(String service, TokenCount count) {
+        tokens.labelValues(service, "prompt").inc(count.prompt());
+        tokens.labelValues(service, "completion").inc(count.completion());
+    }
+
     void retried(String service) {
         retries.labelValues(service).inc();
     }
@@ -140,7 +153,7 @@ final class GatewayMetrics {
     }
 
     void forget(String service) {
-        Stream.of(requests, retries, cuts)
+        Stream.of(requests, retries, cuts, tokens)
                 .forEach(metric -> metric.removeIf(labels -> labels.getFirst().equals(service)));
         firstToken.remove(service);
         duration.remove(service);

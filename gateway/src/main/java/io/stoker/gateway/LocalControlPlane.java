@@ -2,10 +2,13 @@ package io.stoker.gateway;
 
 import io.stoker.api.service.GatewayCaller;
 import io.stoker.api.service.GatewayUpdate;
+import io.stoker.api.service.GatewayUsage;
+import io.stoker.api.service.KeyBudgets;
 import io.stoker.api.service.RoutingTable;
 import io.stoker.server.api.gateway.GatewayHub;
 import io.stoker.server.http.ProblemException;
 import java.io.IOException;
+import java.util.Optional;
 
 /// The controller in the gateway's own process.
 ///
@@ -33,5 +36,11 @@ public record LocalControlPlane(GatewayHub hub, ControlPlane leader) implements 
         } catch (ProblemException refused) {
             throw GatewayError.of(refused.problem());
         }
+    }
+
+    @Override
+    public KeyBudgets count(String gateway, GatewayUsage batch) throws IOException {
+        Optional<KeyBudgets> own = hub.count(gateway, batch);
+        return own.isPresent() ? own.get() : leader.count(gateway, batch);
     }
 }

@@ -12,6 +12,7 @@ final class OpenCalls {
     final EventLoop loop;
     final MemoryBudget memory;
     final GatewayMetrics metrics;
+    final KeyLimits keys = new KeyLimits();
     final long bodyTimeoutMillis;
     private final Set<Call> calls = new LinkedHashSet<>();
     private boolean sweeping;

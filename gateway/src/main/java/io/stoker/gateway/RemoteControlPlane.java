@@ -3,6 +3,8 @@ package io.stoker.gateway;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.api.service.GatewayCaller;
 import io.stoker.api.service.GatewayUpdate;
+import io.stoker.api.service.GatewayUsage;
+import io.stoker.api.service.KeyBudgets;
 import io.stoker.api.service.RoutingTable;
 import io.stoker.client.wire.Transport;
 import io.stoker.server.http.Json;
@@ -55,6 +57,17 @@ public final class RemoteControlPlane implements ControlPlane {
                 GatewayCaller.class);
     }
 
+    @Override
+    public KeyBudgets count(String gateway, GatewayUsage batch) throws IOException {
+        return Json.read(
+                call(
+                        "POST",
+                        "/api/v1/gateways/" + gateway + "/usage",
+                        Json.bytes(batch),
+                        Optional.empty()),
+                KeyBudgets.class);
+    }
+
     private String call(String method, String path, byte[] body, Optional<String> callerToken)
             throws IOException {
         int first = current;
@@ -63,6 +76,7 @@ public final class RemoteControlPlane implements ControlPlane {
             URI server = servers.get(index);
             Map<String, String> headers = new LinkedHashMap<>();
             headers.put("Content-Type", "application/json");
+            headers.put(GatewayCaller.KEYS_HEADER, "1");
             callerToken
                     .or(() -> tokens.getOrDefault(server, Optional.empty()))
                     .ifPresent(token -> headers.put("Authorization", "Bearer " + token));

@@ -4,6 +4,7 @@ import io.stoker.api.service.GatewayUpdate;
 import io.stoker.api.service.RoutingTable;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.control.service.GatewayReport;
+import io.stoker.gateway.usage.UsageSender;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,6 +31,7 @@ final class Sync implements AutoCloseable {
 
     private final ControlPlane controllers;
     private final Dispatcher dispatcher;
+    private final UsageSender usage;
     private final String url;
     private final boolean builtIn;
     private final String name = "gateway-" + ServerClient.newKey().substring(0, 12);
@@ -44,12 +46,14 @@ final class Sync implements AutoCloseable {
     Sync(ControlPlane controllers, Dispatcher dispatcher, String url, boolean builtIn) {
         this.controllers = controllers;
         this.dispatcher = dispatcher;
+        this.usage = new UsageSender(dispatcher.ledger(), batch -> controllers.count(name, batch));
         this.url = url;
         this.builtIn = builtIn;
     }
 
     void start() {
         poller.start();
+        usage.start();
     }
 
     Optional<Throwable> awaitConnected(Duration timeout) {
@@ -207,5 +211,6 @@ final class Sync implements AutoCloseable {
         closed = true;
         poller.interrupt();
         reporter.interrupt();
+        usage.close(Duration.ofSeconds(builtIn ? 3 : 10));
     }
 }

@@ -2,7 +2,10 @@ package io.stoker.gateway;
 
 import io.stoker.api.service.GatewayCaller;
 import io.stoker.api.service.RoutingTable;
+import io.stoker.gateway.usage.UsageLedger;
 import io.stoker.model.AccessRole;
+import io.stoker.model.key.BudgetPeriod;
+import io.stoker.model.key.TokenScope;
 import io.stoker.server.access.Identity;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -29,11 +32,13 @@ final class TokenCache {
 
     private final EventLoop loop;
     private final ControlPlane controllers;
+    private final UsageLedger ledger;
     private final LinkedHashMap<String, Grant> grants = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<String, Future<Identity>> checks = new HashMap<>();
     private Set<String> validIds = Set.of();
 
-    TokenCache(EventLoop loop, ControlPlane controllers) {
+    TokenCache(EventLoop loop, ControlPlane controllers, UsageLedger ledger) {
+        this.ledger = ledger;
         this.loop = loop;
         this.controllers = controllers;
     }
@@ -42,6 +47,7 @@ final class TokenCache {
     void update(RoutingTable table) {
         if (table.changed()) {
             validIds = Set.copyOf(table.tokenIds());
+            ledger.retainKeys(validIds);
         }
         grants.values()
                 .removeIf(grant ->
@@ -122,12 +128,30 @@ final class TokenCache {
                         caller.queues(),
                         caller.tokenId(),
                         caller.expiresAt(),
-                        caller.job());
+                        caller.job(),
+                        caller.key() instanceof GatewayCaller.Scope key
+                                ? scope(key)
+                                : TokenScope.API);
         grants.put(token, new Grant(who, EventLoop.now()));
         if (grants.size() > MAX_TOKENS) {
             grants.pollFirstEntry();
         }
         promise.complete(who);
+    }
+
+    private TokenScope scope(GatewayCaller.Scope key) {
+        if (key.tokens() > 0) {
+            ledger.raise(key.spent());
+        }
+        return new TokenScope(
+                TokenScope.Kind.KEY,
+                key.models().entrySet().stream()
+                        .map(one -> new TokenScope.Grant(one.getKey(), one.getValue()))
+                        .toList(),
+                key.requestsPerSecond(),
+                key.maxOpen(),
+                key.tokens(),
+                BudgetPeriod.valueOf(key.period()));
     }
 
     private void denied(String token, Exception failure, Promise<Identity> promise) {

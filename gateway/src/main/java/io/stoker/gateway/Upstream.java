@@ -94,6 +94,10 @@ final class Upstream implements ServiceRouter.Listener<Call> {
         return entry.name();
     }
 
+    String owner() {
+        return Objects.requireNonNullElse(entry.owner(), "");
+    }
+
     String queue() {
         return entry.queue();
     }

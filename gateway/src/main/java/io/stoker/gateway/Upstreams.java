@@ -94,7 +94,7 @@ final class Upstreams {
     /// A service in a queue that the token does not open looks like none.
     Upstream named(String name, Identity who) {
         Upstream service = services.get(name);
-        if (service == null || service.deleted() || !who.uses(service.queue())) {
+        if (service == null || service.deleted() || !KeyAccess.reaches(who, service)) {
             throw new GatewayError(
                     404,
                     "unknown_service",
@@ -131,7 +131,7 @@ final class Upstreams {
 
     private List<Upstream> candidates(String model, Identity who) {
         List<Upstream> found = new ArrayList<>(byModel().getOrDefault(model, List.of()));
-        found.removeIf(service -> !who.uses(service.queue()));
+        found.removeIf(service -> !KeyAccess.allows(who, service, model));
         return found;
     }
 

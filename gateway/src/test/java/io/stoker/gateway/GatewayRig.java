@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.stoker.api.service.GatewayCaller;
 import io.stoker.api.service.GatewayUpdate;
+import io.stoker.api.service.GatewayUsage;
+import io.stoker.api.service.KeyBudgets;
 import io.stoker.api.service.RoutingTable;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.access.AccessConfig;
@@ -53,6 +55,7 @@ final class GatewayRig implements ControlPlane, AutoCloseable {
 
     final BlockingQueue<GatewayUpdate> reports = new LinkedBlockingQueue<>();
     final Map<String, GatewayCaller> tokens = new ConcurrentHashMap<>();
+
     final Gateway gateway;
     volatile boolean away;
     private final HttpClient http =
@@ -220,6 +223,11 @@ final class GatewayRig implements ControlPlane, AutoCloseable {
         requirePresent();
         return Optional.ofNullable(tokens.get(token))
                 .orElseThrow(() -> new GatewayError(401, "invalid_token", "unknown"));
+    }
+
+    @Override
+    public KeyBudgets count(String name, GatewayUsage batch) {
+        return new KeyBudgets(List.of());
     }
 
     private void requirePresent() throws IOException {

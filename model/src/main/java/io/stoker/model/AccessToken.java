@@ -1,6 +1,8 @@
 package io.stoker.model;
 
+import io.stoker.model.key.TokenScope;
 import java.util.List;
+import java.util.Locale;
 
 /// What the cluster remembers of a token: whom it lets in and what he may do, and of its secret
 /// only the hash.
@@ -14,6 +16,7 @@ import java.util.List;
 /// @param note what it is for, such as `laptop`; may be empty
 /// @param createdAt epoch ms
 /// @param expiresAt epoch ms from which on it opens nothing; 0 for never
+/// @param scope where it counts
 public record AccessToken(
         String id,
         String hash,
@@ -22,7 +25,8 @@ public record AccessToken(
         List<String> queues,
         String note,
         long createdAt,
-        long expiresAt) {
+        long expiresAt,
+        TokenScope scope) {
 
     /// Most queues of one token.
     public static final int MOST_QUEUES = 100;
@@ -48,6 +52,40 @@ public record AccessToken(
             throw new IllegalArgumentException(
                     "expiresAt: expected a time after 1970, found %d".formatted(expiresAt));
         }
+    }
+
+    /// A token for the API.
+    public AccessToken(
+            String id,
+            String hash,
+            String user,
+            AccessRole role,
+            List<String> queues,
+            String note,
+            long createdAt,
+            long expiresAt) {
+        this(id, hash, user, role, queues, note, createdAt, expiresAt, TokenScope.API);
+    }
+
+    /// {@return `key`, `gateway` or the role}
+    public String roleWord() {
+        return scope.isApi() ? role.word() : scope.kind().name().toLowerCase(Locale.ROOT);
+    }
+
+    /// The state's digest holds this text, so a token for the API keeps the one that it had.
+    @Override
+    public String toString() {
+        return "AccessToken[id=%s, hash=%s, user=%s, role=%s, queues=%s, note=%s, createdAt=%s, expiresAt=%s%s]"
+                .formatted(
+                        id,
+                        hash,
+                        user,
+                        role,
+                        queues,
+                        note,
+                        createdAt,
+                        expiresAt,
+                        scope.isApi() ? "" : ", scope=" + scope);
     }
 
     static void requireHex(String field, String text, int digits) {

@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.stoker.model.key.UsageRow;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -321,6 +322,16 @@ public sealed interface Command
 
     /// Gives a cluster that has none the key that its jobs' tokens are signed with.
     record SetSigningKey(long at, SigningKey key) implements AccessCommand {}
+
+    /// Counts the tokens that a gateway has seen.
+    ///
+    /// @param sequence counts up in each gateway process; a batch that comes again is ignored
+    record RecordUsage(long at, String gateway, long sequence, List<UsageRow> rows)
+            implements AccessCommand {
+        public RecordUsage {
+            rows = List.copyOf(rows);
+        }
+    }
 
     /// Lets commands of a newer [FeatureLevel] be proposed: every controller understands them.
     record RaiseFeatureLevel(long at, int level) implements ClusterCommand {}

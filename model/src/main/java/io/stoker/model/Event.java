@@ -18,6 +18,7 @@ public sealed interface Event
                 Event.ReservationEvent,
                 Event.PowerEvent,
                 Event.AccessEvent,
+                Event.UsageChanged,
                 Event.ClusterEvent,
                 IssuerUserEvent,
                 UserEvent,
@@ -489,4 +490,12 @@ public sealed interface Event
 
     /// A reservation is gone: deleted, or its only time is over.
     record ReservationEnded(String name, String by) implements ReservationEvent {}
+
+    /// A record of token accounting was stored or removed. Lists of events leave it out.
+    record UsageChanged(Resource entry, boolean removed) implements Event {
+        @Override
+        public Subject subject() {
+            return entry.subject();
+        }
+    }
 }

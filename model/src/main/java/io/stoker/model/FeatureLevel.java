@@ -92,6 +92,8 @@ public final class FeatureLevel {
                     RecoveryCommand.ExcludeSilentWorkers _,
                     RecoveryCommand.ExpireReplacement _ ->
                     REPLACEMENT;
+            case Command.RecordUsage _ -> SHARED_SERVING;
+            case Command.CreateToken c when !c.token().scope().isApi() -> SHARED_SERVING;
             case Command.PutQueue c when !c.queue().admission().isOpen() -> TEAMS;
             case Command.PutQueue c -> c.queue().limits().any() ? SIXTH : FIRST;
 

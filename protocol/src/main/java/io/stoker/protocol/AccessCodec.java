@@ -5,6 +5,7 @@ import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
 import io.stoker.model.Command;
 import io.stoker.model.SigningKey;
+import io.stoker.model.key.TokenScope;
 import io.stoker.protocol.proto.AccessRoleRecord;
 import io.stoker.protocol.proto.AccessTokenRecord;
 import io.stoker.protocol.proto.CommandRecord;
@@ -16,8 +17,11 @@ final class AccessCodec {
     private AccessCodec() {}
 
     static AccessTokenRecord encode(AccessToken token) {
-        return AccessTokenRecord.newBuilder()
-                .setId(bytes(token.id()))
+        var record = AccessTokenRecord.newBuilder();
+        if (!token.scope().isApi()) {
+            record.setScope(KeyCodec.encode(token.scope()));
+        }
+        return record.setId(bytes(token.id()))
                 .setHash(bytes(token.hash()))
                 .setUser(token.user())
                 .setRole(encode(token.role()))
@@ -38,7 +42,8 @@ final class AccessCodec {
                     record.getQueuesList(),
                     record.getNote(),
                     record.getCreatedAt(),
-                    record.getExpiresAt());
+                    record.getExpiresAt(),
+                    record.hasScope() ? KeyCodec.decode(record.getScope()) : TokenScope.API);
         } catch (IllegalArgumentException refused) {
             throw WordsCodec.refusal("token", refused);
         }

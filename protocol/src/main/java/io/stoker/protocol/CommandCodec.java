@@ -176,6 +176,7 @@ public final class CommandCodec {
             case Command.SetNodeSelector c -> record.setSetNodeSelector(JobUpdateCodec.encode(c));
             case Command.UpdateJob c -> record.setUpdateJob(JobUpdateCodec.encode(c));
             case UserCommand c -> record.setUser(UserCodec.encode(c));
+            case Command.RecordUsage c -> record.setRecordUsage(KeyCodec.encode(c));
             case SecretCommand c -> record.setUser(UserCodec.encode(c));
             case Command.SetPriority c ->
                     record.setSetPriority(
@@ -395,6 +396,7 @@ public final class CommandCodec {
                 case REPORT_STRAGGLER ->
                         FailureCodec.decode(record.getAt(), record.getReportStraggler());
                 case PUT_POWER_BUDGET, DELETE_POWER_BUDGET -> PowerCodec.command(record);
+                case RECORD_USAGE -> KeyCodec.decode(record.getAt(), record.getRecordUsage());
                 case CREATE_TOKEN, REVOKE_TOKEN, SET_SIGNING_KEY -> AccessCodec.command(record);
                 case REPORT_FOREIGN_USE ->
                         LeaseCodec.decode(record.getAt(), record.getReportForeignUse());

@@ -36,6 +36,7 @@ import io.stoker.model.User;
 import io.stoker.model.UserSecret;
 import io.stoker.model.cost.Rate;
 import io.stoker.model.health.NodeFaults;
+import io.stoker.model.usage.UsageEntry;
 import io.stoker.protocol.cost.CostCodec;
 import io.stoker.protocol.health.NodeFaultsCodec;
 import io.stoker.protocol.proto.EndRecord;
@@ -125,6 +126,7 @@ public final class SnapshotCodec {
 
     private static PieceRecord.Builder piece(Resource resource) {
         return switch (resource) {
+            case UsageEntry entry -> PieceRecord.newBuilder().setUsageEntry(KeyCodec.encode(entry));
             case User user -> PieceRecord.newBuilder().setUser(UserCodec.encode(user));
             case UserSecret secret -> PieceRecord.newBuilder().setSecret(UserCodec.encode(secret));
             case IssuerUser user ->
@@ -399,6 +401,7 @@ public final class SnapshotCodec {
                 case KEY -> keys.add(ImageCodec.decode(piece.getKey()));
                 case USAGE -> usage.add(RecordCodec.decode(piece.getUsage()));
                 case POWER_BUDGET -> powerBudgets.add(PowerCodec.decode(piece.getPowerBudget()));
+                case USAGE_ENTRY -> resources.add(KeyCodec.decode(piece.getUsageEntry()));
                 case USER -> resources.add(UserCodec.decode(piece.getUser()));
                 case SECRET -> resources.add(UserCodec.decode(piece.getSecret()));
                 case ISSUER_USER -> resources.add(IssuerUserCodec.decode(piece.getIssuerUser()));

@@ -48,6 +48,11 @@ import io.stoker.model.Workflow;
 import io.stoker.model.Workload;
 import io.stoker.model.cost.Curve;
 import io.stoker.model.cost.Rate;
+import io.stoker.model.key.BudgetPeriod;
+import io.stoker.model.key.TokenCount;
+import io.stoker.model.key.TokenScope;
+import io.stoker.model.key.UsageLabels;
+import io.stoker.model.key.UsageRow;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +67,15 @@ import java.util.TreeMap;
 final class Examples {
 
     private static final long AT = 1_763_776_800_123L;
+
+    static final TokenScope KEY =
+            new TokenScope(
+                    TokenScope.Kind.KEY,
+                    List.of(new TokenScope.Grant("tiny", "bo")),
+                    0.5,
+                    4,
+                    1_000,
+                    BudgetPeriod.DAY);
 
     private Examples() {}
 
@@ -294,6 +308,37 @@ final class Examples {
                         "root"));
         all.put("RaiseFeatureLevel", new Command.RaiseFeatureLevel(AT, 2));
         all.put("StartTimeline", new Command.StartTimeline(AT, -7, 3));
+        all.put(
+                "RecordUsage",
+                new Command.RecordUsage(
+                        AT,
+                        "gateway-1",
+                        7,
+                        List.of(
+                                new UsageRow(
+                                        new UsageLabels(
+                                                "chat",
+                                                "research",
+                                                "bo",
+                                                "tiny",
+                                                "ada",
+                                                "0badcafe"),
+                                        new TokenCount(AT, 4, 30, 20, 1)))));
+        all.put(
+                "CreateToken.key",
+                new Command.CreateToken(
+                        AT,
+                        new AccessToken(
+                                "0badcafe",
+                                "ab".repeat(32),
+                                "ada",
+                                AccessRole.VIEWER,
+                                List.of(),
+                                "",
+                                AT,
+                                0,
+                                KEY),
+                        "ada"));
         all.put("RevokeToken", new Command.RevokeToken(AT, "0badcafe", "root"));
         all.put(
                 "SetSigningKey",

@@ -29,6 +29,7 @@ import io.stoker.model.WorkerExit;
 import io.stoker.model.cost.Curve;
 import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.cost.Rate;
+import io.stoker.model.key.TokenScope;
 import java.util.List;
 import java.util.Optional;
 
@@ -182,7 +183,8 @@ abstract class RandomCluster extends RandomJobs {
                 list(3, () -> text(1, 20)),
                 text(0, 30),
                 positiveLong(),
-                positiveLong());
+                positiveLong(),
+                draws.happens(0.5) ? TokenScope.API : Examples.KEY);
     }
 
     SigningKey signingKey() {

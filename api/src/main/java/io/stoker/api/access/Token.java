@@ -12,7 +12,7 @@ public record Token(
         String kind,
         String id,
         String user,
-        @Values({"viewer", "submitter", "operator", "admin"}) String role,
+        @Values({"viewer", "submitter", "operator", "admin", "gateway"}) String role,
         List<String> queues,
         String note,
         @Timestamp @Nullable String createdAt,

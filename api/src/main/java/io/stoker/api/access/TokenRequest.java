@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 @SchemaName("TokenWish")
 public record TokenRequest(
         String user,
-        @Doc("default `submitter`") @Values({"viewer", "submitter", "operator", "admin"})
+        @Doc("default `submitter`") @Values({"viewer", "submitter", "operator", "admin", "gateway"})
                 @Nullable String role,
         @Nullable List<String> queues,
         @Nullable String note,

@@ -30,9 +30,10 @@ public record RoutingTable(
             Rules rules,
             @Doc("ready replicas") List<Target> targets,
             @Nullable Traffic traffic,
-            @Nullable Scaling scaling) {
+            @Nullable Scaling scaling,
+            @Nullable String owner) {
         public Entry(String name, String queue, long createdAt, Rules rules, List<Target> targets) {
-            this(name, queue, createdAt, rules, targets, null, null);
+            this(name, queue, createdAt, rules, targets, null, null, null);
         }
     }
 

@@ -19,11 +19,18 @@ import java.util.concurrent.locks.LockSupport;
 /// The load on a proxy.
 final class Callers {
     private static final int CONNECTIONS = 8;
-    private static final String BODY = "{\"prompt\":\"" + "x".repeat(1_011) + "\"}";
+    static final String PATH = "/v1/chat/completions";
+    private static final String BODY = body("fast", false);
 
     record Sample(long sentNanos, long tookNanos, boolean ok) {}
 
     private Callers() {}
+
+    /// {@return a request of about 1 KiB}
+    static String body(String model, boolean stream) {
+        return "{\"messages\":[{\"role\":\"user\",\"content\":\"%s\"}],\"model\":\"%s\",\"stream\":%s}"
+                .formatted("word ".repeat(190), model, stream);
+    }
 
     /// Posts 1 KiB over kept connections.
     ///
@@ -38,11 +45,11 @@ final class Callers {
             long first = start + i * gapNanos;
             callers.add(() -> {
                 List<Sample> samples = new ArrayList<>();
-                try (HttpLink link = new HttpLink(target.port())) {
+                try (HttpLink link = new HttpLink(target.port(), target.key())) {
                     for (long due = first; System.nanoTime() < end; due += CONNECTIONS * gapNanos) {
                         LockSupport.parkNanos(due - System.nanoTime());
                         long sent = System.nanoTime();
-                        boolean ok = link.post(target.prefix() + "/", BODY).status() == 200;
+                        boolean ok = link.post(PATH, BODY).status() == 200;
                         samples.add(new Sample(sent, System.nanoTime() - sent, ok));
                     }
                 }
@@ -54,15 +61,17 @@ final class Callers {
                 .toList();
     }
 
-    /// {@return a connection on which a GET has been sent}
-    static Socket open(int port, String path) throws IOException {
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+    /// {@return a connection on which a request for a stream has been sent}
+    ///
+    /// @param behaviour of the [StandInReplica]
+    static Socket open(Target target, String model, String behaviour) throws IOException {
+        String body = body(model, true);
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), target.port());
         socket.setSoTimeout(60_000);
         socket.getOutputStream()
                 .write(
-                        ("GET "
-                                        + path
-                                        + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
+                        "POST %s?%s HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\nConnection: close\r\n\r\n%s"
+                                .formatted(PATH, behaviour, target.key(), body.length(), body)
                                 .getBytes(StandardCharsets.US_ASCII));
         return socket;
     }
@@ -78,7 +87,7 @@ final class Callers {
             long delayMillis = 2_000L * i / count;
             callers.add(() -> {
                 Thread.sleep(delayMillis);
-                try (Socket socket = open(target.port(), target.prefix() + "/stream")) {
+                try (Socket socket = open(target, "fast", "stream")) {
                     socket.getInputStream().skipNBytes(1);
                     peak.accumulateAndGet(flowing.incrementAndGet(), Math::max);
                     String text =
@@ -108,7 +117,7 @@ final class Callers {
                 && StandInReplica.TOKEN.repeat(StandInReplica.TOKENS).contentEquals(body);
     }
 
-    private static <T> List<T> all(ExecutorService threads, List<Callable<T>> tasks)
+    static <T> List<T> all(ExecutorService threads, List<Callable<T>> tasks)
             throws IOException, InterruptedException {
         List<T> results = new ArrayList<>();
         try (threads) {

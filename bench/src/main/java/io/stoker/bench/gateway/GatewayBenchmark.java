@@ -25,7 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// What a separate gateway costs, and how it copes with a killed replica and a stalled service.
+/// What a separate gateway costs with keys and accounting, and how it copes with a killed replica
+/// and a stalled service.
 public final class GatewayBenchmark implements Benchmark {
     private static final long ROUND_MILLIS = 2_000;
     private static final int STALLED_REQUESTS = 1_000;
@@ -64,9 +65,9 @@ public final class GatewayBenchmark implements Benchmark {
             throw new IllegalArgumentException("rounds, perSecond: expected 1 or more, found 0");
         }
         List<Map<String, Object>> rows = new ArrayList<>();
-        try (LiveCluster cluster = LiveCluster.start(parameters.text("stoker"), 4);
+        try (LiveCluster cluster = LiveCluster.withTokens(parameters.text("stoker"), 5);
                 GatewayRig rig = new GatewayRig(cluster)) {
-            int replica = rig.serve("fast", 1, 2).getFirst();
+            int replica = rig.serve("fast", 1, Map.of()).getFirst();
             Target gateway = rig.gateway(parameters.text("stoker"), "fast");
             List<Target> targets =
                     new ArrayList<>(
@@ -78,9 +79,16 @@ public final class GatewayBenchmark implements Benchmark {
             }
             Callers.post(gateway, 0, parameters.whole("warmupSeconds") * 1_000L);
             Measured cost = latency(targets, parameters, rows).get(1);
-            rig.serve("stalled", 1, 2);
-            stalled(gateway, parameters.whole("rounds"), rows);
-            Callers.Streams streams = Callers.stream(gateway, parameters.whole("streams"));
+            rig.serve("stalled", 1, Map.of());
+            stalled(
+                    gateway,
+                    gateway.withKey(rig.key("stalled", "stalled")),
+                    Math.ceilDiv(parameters.whole("rounds"), 2),
+                    rows);
+            Callers.Streams streams =
+                    Callers.stream(
+                            gateway.withKey(rig.key("streams", "fast")),
+                            parameters.whole("streams"));
             rows.add(row("streams", "atOnce", streams.peak()));
             rows.add(row("streams", "whole", streams.whole()));
             rows.add(
@@ -88,6 +96,13 @@ public final class GatewayBenchmark implements Benchmark {
                             "streams",
                             "peakResidentMib",
                             peakResidentMib(gateway.process().orElseThrow())));
+            heavyCaller(HeavyCaller.run(rig, gateway), rows);
+            rows.add(
+                    row(
+                            "streams",
+                            "tokensNotCounted",
+                            streams.whole() * StandInReplica.TOKENS
+                                    - rig.completionTokens("streams")));
             killed(rig, gateway, 0, parameters.whole("perSecond"), rows);
             killed(rig, gateway, 2, parameters.whole("perSecond"), rows);
             affinity(rows);
@@ -104,6 +119,28 @@ public final class GatewayBenchmark implements Benchmark {
 
     private static Map<String, Object> row(String part, String figure, Object value) {
         return BenchResult.row("case", part, "figure", figure, "value", value);
+    }
+
+    private static void heavyCaller(HeavyCaller.Outcome outcome, List<Map<String, Object>> rows) {
+        double longestMillis =
+                outcome.light().stream().mapToLong(Sample::tookNanos).max().orElse(0) / 1e6;
+        rows.add(row("heavy caller", "sent", outcome.heavy().size()));
+        rows.add(
+                row(
+                        "heavy caller",
+                        "answered",
+                        outcome.heavy().stream().filter(Sample::ok).count()));
+        rows.add(row("light caller", "sent", outcome.light().size()));
+        rows.add(
+                row(
+                        "light caller",
+                        "failed",
+                        outcome.light().stream().filter(one -> !one.ok()).count()));
+        rows.add(
+                row(
+                        "light caller",
+                        "longestWaitInRequests",
+                        longestMillis / StandInReplica.SLOW_MILLIS - 1));
     }
 
     private static final class Measured {
@@ -152,7 +189,8 @@ public final class GatewayBenchmark implements Benchmark {
         return all;
     }
 
-    private static void stalled(Target gateway, int rounds, List<Map<String, Object>> rows)
+    private static void stalled(
+            Target gateway, Target stalled, int rounds, List<Map<String, Object>> rows)
             throws IOException, InterruptedException {
         long alone = 0;
         long beside = 0;
@@ -161,7 +199,7 @@ public final class GatewayBenchmark implements Benchmark {
             List<Socket> hung = new ArrayList<>();
             try {
                 while (hung.size() < STALLED_REQUESTS) {
-                    hung.add(Callers.open(gateway.port(), "/s/stalled/stall"));
+                    hung.add(Callers.open(stalled, "stalled", "stall"));
                 }
                 beside += throughput(gateway);
             } finally {
@@ -189,7 +227,8 @@ public final class GatewayBenchmark implements Benchmark {
             List<Map<String, Object>> rows)
             throws IOException, InterruptedException {
         ProcessHandle victim;
-        try (HttpLink link = new HttpLink(rig.serve("fast", 2, retries).getFirst())) {
+        try (HttpLink link =
+                new HttpLink(rig.serve("fast", 2, Map.of("retries", retries)).getFirst())) {
             victim = ProcessHandle.of(Long.parseLong(link.get("/pid").body())).orElseThrow();
         }
         CompletableFuture<Long> killedNanos =

@@ -39,7 +39,11 @@ final class GatewayRig implements AutoCloseable {
     /// Something that takes requests.
     ///
     /// @param process absent for a replica that is called directly
-    record Target(String name, int port, String prefix, Optional<Process> process) {
+    record Target(String name, int port, String key, Optional<Process> process) {
+        Target withKey(String other) {
+            return new Target(name, port, other, process);
+        }
+
         double cpuSeconds() {
             return process.flatMap(one -> one.info().totalCpuDuration())
                             .orElse(Duration.ZERO)
@@ -60,7 +64,7 @@ final class GatewayRig implements AutoCloseable {
     /// Creates or changes a service.
     ///
     /// @return the ports of its replicas, once they are ready
-    List<Integer> serve(String name, int replicas, int retries)
+    List<Integer> serve(String name, int replicas, Map<String, Integer> route)
             throws IOException, InterruptedException {
         List<String> run =
                 List.of(
@@ -87,7 +91,7 @@ final class GatewayRig implements AutoCloseable {
                         "readiness",
                         Map.of("http", "/"),
                         "route",
-                        Map.of("retries", retries));
+                        route);
         try (HttpLink api = cluster.connect()) {
             LiveCluster.json(
                     api.post("/api/v1/services", new ObjectMapper().writeValueAsString(file)));
@@ -105,12 +109,49 @@ final class GatewayRig implements AutoCloseable {
         }
     }
 
+    /// {@return a key with every limit on, and none of them reached}
+    String key(String user, String model) throws IOException {
+        return secret(
+                "keys",
+                Map.of(
+                        "user",
+                        user,
+                        "models",
+                        List.of(model),
+                        "rate",
+                        "1M/s",
+                        "maxOpen",
+                        100_000,
+                        "tokens",
+                        "1000B/day"));
+    }
+
+    private String secret(String collection, Map<String, Object> body) throws IOException {
+        try (HttpLink api = cluster.connect()) {
+            return LiveCluster.json(
+                            api.post(
+                                    "/api/v1/" + collection,
+                                    new ObjectMapper().writeValueAsString(body)))
+                    .get("secret")
+                    .asText();
+        }
+    }
+
+    /// {@return the completion tokens that the controller has for a user}
+    long completionTokens(String user) throws IOException {
+        try (HttpLink api = cluster.connect()) {
+            return LiveCluster.json(api.get("/api/v1/usage/tokens?user=" + user))
+                    .at("/total/completionTokens")
+                    .asLong();
+        }
+    }
+
     Target gateway(String stoker, String service) throws IOException, InterruptedException {
         int port = FreePorts.next();
         return start(
                 "gateway",
                 port,
-                "/s/" + service,
+                key("bench", service),
                 stoker,
                 "gateway",
                 "--server",
@@ -129,21 +170,24 @@ final class GatewayRig implements AutoCloseable {
         return start("nginx", port, "", program, "-e", "stderr", "-c", config.toString());
     }
 
-    private Target start(String name, int port, String prefix, String... command)
+    private Target start(String name, int port, String key, String... command)
             throws IOException, InterruptedException {
         Path log = folder.resolve(name + ".txt");
-        Process process =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile())
-                        .start();
+        var builder = new ProcessBuilder(command);
+        if (!key.isEmpty()) {
+            builder.environment()
+                    .put(
+                            "STOKER_TOKEN",
+                            secret("tokens", Map.of("user", "gateway", "role", "gateway")));
+        }
+        Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
         processes.add(process);
-        for (long start = System.nanoTime(); !answers(port, prefix + "/"); pause(start, name)) {
+        for (long start = System.nanoTime(); !answers(port, "/healthz"); pause(start, name)) {
             if (!process.isAlive()) {
                 throw new IOException(name + " ended: " + Files.readString(log));
             }
         }
-        return new Target(name, port, prefix, Optional.of(process));
+        return new Target(name, port, key, Optional.of(process));
     }
 
     private static boolean answers(int port, String path) {

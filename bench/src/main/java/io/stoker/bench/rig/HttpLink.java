@@ -39,6 +39,14 @@ public final class HttpLink implements Closeable {
         this(new Socket(InetAddress.getLoopbackAddress(), port), answerMillis, "");
     }
 
+    /// @param token sent with every request; empty for none
+    public HttpLink(int port, String token) throws IOException {
+        this(
+                new Socket(InetAddress.getLoopbackAddress(), port),
+                60_000,
+                token.isEmpty() ? "" : "Authorization: Bearer " + token + "\r\n");
+    }
+
     private HttpLink(Socket socket, int answerMillis, String always) throws IOException {
         this.socket = socket;
         this.always = always;

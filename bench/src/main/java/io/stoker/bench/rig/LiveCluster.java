@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 public final class LiveCluster implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String OPEN = "--insecure-loopback";
     private static final long READY_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final List<String> command;
@@ -60,6 +61,12 @@ public final class LiveCluster implements AutoCloseable {
         return start(stoker, slots, Files.createTempDirectory("stoker-bench-"), flags);
     }
 
+    /// Starts one that asks for tokens.
+    public static LiveCluster withTokens(String stoker, int slots)
+            throws IOException, InterruptedException {
+        return startIn(stoker, slots, Files.createTempDirectory("stoker-bench-"), List.of());
+    }
+
     /// Starts one that finds this state in its data directory, as after a crash.
     public static LiveCluster start(String stoker, StateImage found, String... flags)
             throws IOException, InterruptedException {
@@ -73,6 +80,12 @@ public final class LiveCluster implements AutoCloseable {
     }
 
     private static LiveCluster start(String stoker, int slots, Path folder, List<String> flags)
+            throws IOException, InterruptedException {
+        return startIn(
+                stoker, slots, folder, Stream.concat(Stream.of(OPEN), flags.stream()).toList());
+    }
+
+    private static LiveCluster startIn(String stoker, int slots, Path folder, List<String> flags)
             throws IOException, InterruptedException {
         int http = FreePorts.next();
         int agents = FreePorts.next();
@@ -89,8 +102,7 @@ public final class LiveCluster implements AutoCloseable {
                         "--data-dir",
                         folder.resolve("data").toString(),
                         "--gpus",
-                        Integer.toString(slots),
-                        "--insecure-loopback");
+                        Integer.toString(slots));
         LiveCluster cluster =
                 new LiveCluster(
                         Stream.concat(command.stream(), flags.stream()).toList(),
@@ -138,7 +150,11 @@ public final class LiveCluster implements AutoCloseable {
     }
 
     public HttpLink connect() throws IOException {
-        return new HttpLink(port);
+        return new HttpLink(
+                port,
+                command.contains(OPEN)
+                        ? ""
+                        : Files.readString(folder.resolve("data/token")).strip());
     }
 
     /// {@return CPU time of the process so far}

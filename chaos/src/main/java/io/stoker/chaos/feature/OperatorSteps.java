@@ -31,6 +31,9 @@ import io.stoker.model.SigningKey;
 import io.stoker.model.cost.Curve;
 import io.stoker.model.cost.Rate;
 import io.stoker.model.health.Finding;
+import io.stoker.model.key.TokenCount;
+import io.stoker.model.key.UsageLabels;
+import io.stoker.model.key.UsageRow;
 import io.stoker.simulator.shell.Scenario;
 import io.stoker.simulator.shell.SimulatedCluster;
 import java.util.List;
@@ -270,6 +273,13 @@ final class OperatorSteps {
                 step.number(2),
                 at -> new Command.CreateToken(at, token, BY),
                 at -> new Command.RevokeToken(at, id, BY));
+        var labels = new UsageLabels("chat", "default", user, "chat", user, id);
+        var rows = List.of(new UsageRow(labels, new TokenCount(cluster.now(), 1, 7, 3, 0)));
+        // The same batch twice, as after a lost reply.
+        client.during(
+                step.number(2),
+                at -> new Command.RecordUsage(at, id, 1, rows),
+                at -> new Command.RecordUsage(at, id, 1, rows));
         client.during(
                 step.number(2),
                 at ->

@@ -1,14 +1,14 @@
 package io.stoker.control.route;
 
 /// Fills at a rate, up to a capacity. It starts full.
-final class TokenBucket {
+public final class TokenBucket {
     /// Counted downwards from full, so that rate and capacity can change between calls.
     private double used;
 
     private long filledAt;
 
     /// {@return the time until it holds a token; 0 if it does now}
-    long waitMillis(long now, double perSecond, double capacity) {
+    public long waitMillis(long now, double perSecond, double capacity) {
         return waitMillis(now, perSecond, capacity, 0);
     }
 
@@ -24,7 +24,7 @@ final class TokenBucket {
         return filledAt;
     }
 
-    void take() {
+    public void take() {
         used++;
     }
 

@@ -99,6 +99,7 @@ public final class ClusterState {
     final Timelines timelines = new Timelines();
     final UserTable users = new UserTable();
     final SecretTable secrets = new SecretTable();
+    final UsageTable tokenUsage = new UsageTable();
     final WaitingCounts waiting = new WaitingCounts();
 
     /// Not part of the state: forks and simulations have none.
@@ -122,7 +123,8 @@ public final class ClusterState {
                     suspended,
                     timelines,
                     users,
-                    secrets);
+                    secrets,
+                    tokenUsage);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel = FeatureLevel.FIRST;

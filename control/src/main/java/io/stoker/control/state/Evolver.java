@@ -232,6 +232,7 @@ public final class Evolver {
                 state.placementsChanged();
             }
             case UserEvent e -> state.users.evolve(state, e.user());
+            case Event.UsageChanged e -> state.tokenUsage.evolve(state, e);
             case SecretEvent e -> state.secrets.evolve(state, e);
             case IssuerUserEvent e -> state.issuerUsers.evolve(state, e);
             case DecommissionEvent e -> state.decommissions.evolve(state, e);

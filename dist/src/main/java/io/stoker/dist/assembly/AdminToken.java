@@ -8,6 +8,7 @@ import io.stoker.model.AccessToken;
 import io.stoker.model.Command;
 import io.stoker.model.SigningKey;
 import io.stoker.model.UserCommand;
+import io.stoker.model.key.TokenScope;
 import io.stoker.server.access.TokenText;
 import io.stoker.server.api.cluster.BackupParts;
 import io.stoker.server.shell.LiveShell;
@@ -112,14 +113,15 @@ final class AdminToken {
             return;
         }
 
-        Optional<String> made = create(shell, user, AccessRole.ADMIN, "of " + data);
+        Optional<String> made = create(shell, user, AccessRole.ADMIN, TokenScope.API, "of " + data);
         if (made.isPresent()) {
             SecretFile.write(file(data), made.get());
         }
     }
 
     /// {@return a new token that never expires; empty unless this controller leads}
-    static Optional<String> create(LiveShell shell, String user, AccessRole role, String note)
+    static Optional<String> create(
+            LiveShell shell, String user, AccessRole role, TokenScope scope, String note)
             throws IOException {
         TokenText made = TokenText.made(new SecureRandom());
         Outcome outcome =
@@ -136,7 +138,8 @@ final class AdminToken {
                                                 List.of(),
                                                 note,
                                                 at,
-                                                0),
+                                                0,
+                                                scope),
                                         "first start"));
         return outcome instanceof Outcome.Done ? Optional.of(made.text()) : Optional.empty();
     }

@@ -144,7 +144,7 @@ public final class GatewayProcess {
             gateway.close();
             throw new CliFailure(
                     ExitCode.NOT_ALLOWED,
-                    "the controller refuses this gateway: %s%n  Put an operator's token from `stoker token create` into STOKER_TOKEN or STOKER_TOKEN_FILE."
+                    "the controller refuses this gateway: %s%n  Put a token from `stoker token create gateway --role gateway` into STOKER_TOKEN or STOKER_TOKEN_FILE."
                             .formatted(refused.getMessage()));
         }
         return gateway;

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.kubernetes.edge.ApiServer;
 import io.stoker.model.AccessRole;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.key.TokenScope;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.trust.Doorkeeper;
 import io.stoker.trust.Authority;
@@ -97,8 +99,10 @@ final class ReleaseSecrets implements AutoCloseable {
             publishJoinTokens(Holder.Kind.CONTROLLER, "controller", "");
             // An agent joins in an init container. The selector keeps a large fleet's list short.
             publishJoinTokens(Holder.Kind.NODE, "agent", "status.phase=Pending");
-            publishApiToken("gateway", AccessRole.OPERATOR);
-            publishApiToken("prometheus", AccessRole.VIEWER);
+            publishApiToken("prometheus", TokenScope.API);
+            if (shell.views().featureLevel() >= FeatureLevel.SHARED_SERVING) {
+                publishApiToken("gateway", TokenScope.GATEWAY);
+            }
             lastFailure = "";
         } catch (IOException | GeneralSecurityException | RuntimeException failed) {
             if (!failed.toString().equals(lastFailure)) {
@@ -170,7 +174,7 @@ final class ReleaseSecrets implements AutoCloseable {
     }
 
     /// A revoked token is replaced, which is how it is rotated.
-    private void publishApiToken(String user, AccessRole role) throws IOException {
+    private void publishApiToken(String user, TokenScope scope) throws IOException {
         Optional<Map<String, String>> stored = read(user);
         if (stored.isEmpty()) {
             return;
@@ -182,7 +186,9 @@ final class ReleaseSecrets implements AutoCloseable {
                         .filter(text -> AdminToken.known(text, shell))
                         .findFirst();
         if (token.isEmpty()) {
-            token = AdminToken.create(shell, user, role, "of Helm release " + release);
+            token =
+                    AdminToken.create(
+                            shell, user, AccessRole.VIEWER, scope, "of Helm release " + release);
         }
         if (token.isPresent()) {
             apiTokens.put(user, token.get());

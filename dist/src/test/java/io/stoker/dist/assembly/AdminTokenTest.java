@@ -8,6 +8,7 @@ import io.stoker.model.AccessToken;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.UserCommand;
+import io.stoker.model.key.TokenScope;
 import io.stoker.server.access.TokenText;
 import io.stoker.server.access.Tokens;
 import io.stoker.server.port.JournalPort;
@@ -67,7 +68,8 @@ class AdminTokenTest {
     }
 
     private void fileOfDisabled(String user) throws IOException {
-        AdminToken.bring(data, AdminToken.create(shell, user, AccessRole.ADMIN, ""));
+        AdminToken.bring(
+                data, AdminToken.create(shell, user, AccessRole.ADMIN, TokenScope.API, ""));
         shell.propose(at -> new UserCommand.SetUserDisabled(at, user, true, "deputy")).join();
         assertThat(fileSignsIn()).isFalse();
     }

@@ -106,7 +106,14 @@ class GatewayIT {
                             .run("gateway", "--gateway", separate);
             assertThat(refused.err()).contains("needs the role operator");
 
-            Process gateway = startGateway(separate, up, admin);
+            Process gateway =
+                    startGateway(
+                            separate,
+                            up,
+                            up.shell()
+                                    .run("token", "create", "gateway", "--role", "gateway")
+                                    .out()
+                                    .strip());
             try {
                 assertThat(up.shell().run("submit", "web.yaml", "--wait").code()).isZero();
                 TestWaits.await()
@@ -120,11 +127,12 @@ class GatewayIT {
                         Stream.of(builtIn, separate)
                                 .map(one -> "http://" + one + "/s/web/")
                                 .toList();
+                String key = up.shell().run("key", "create", "--model", "web").out().strip();
                 for (String url : urls) {
                     assertThat(
-                                    Stream.of(admin, viewer.secret(), bound.secret(), "wrong")
+                                    Stream.of(admin, key, viewer.secret(), bound.secret(), "wrong")
                                             .map(token -> get(url, token).statusCode()))
-                            .containsExactly(200, 200, 404, 401);
+                            .containsExactly(200, 403, 200, 404, 401);
                 }
                 client.tokens().revoke(viewer.id());
                 for (String url : urls) {
@@ -224,7 +232,7 @@ class GatewayIT {
     }
 
     /// The first controller that it is told of does not answer.
-    private Process startGateway(String separate, LiveProcess up, String admin) throws IOException {
+    private Process startGateway(String separate, LiveProcess up, String token) throws IOException {
         var builder =
                 new ProcessBuilder(
                         LiveProcess.java(
@@ -236,7 +244,7 @@ class GatewayIT {
                                         folder.resolve("gateway").toString(),
                                         "--server",
                                         "http://" + FreePorts.nextAddress() + "," + up.url())));
-        builder.environment().put("STOKER_TOKEN", admin);
+        builder.environment().put("STOKER_TOKEN", token);
         return builder.redirectErrorStream(true)
                 .redirectOutput(folder.resolve("gateway.txt").toFile())
                 .start();

@@ -42,7 +42,7 @@ public final class Allowances {
         }
         int[] wait = {0};
         buckets.compute(
-                who.user(),
+                who.scope().isApi() ? who.user() : "token " + who.tokenId(),
                 (_, bucket) -> {
                     double left = bucket == null ? most() : left(bucket, now);
                     if (left >= cost) {

@@ -18,6 +18,7 @@ import io.stoker.model.ScheduleSpec;
 import io.stoker.model.SecretCommand;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.UserCommand;
+import io.stoker.model.key.TokenScope;
 import io.stoker.server.view.Views;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -136,6 +137,7 @@ final class CommandRules {
                     Command.RunSchedule _,
                     Command.TurnReservation _,
                     Command.SetSigningKey _,
+                    Command.RecordUsage _,
                     Command.StartTimeline _,
                     Command.RaiseFeatureLevel _ ->
                     throw new NotAllowedException("this command is internal to the cluster");
@@ -325,7 +327,7 @@ final class CommandRules {
     }
 
     /// An administrator gives no more than he has. Everybody may sign in to a dashboard, for a
-    /// while.
+    /// while, and make keys for themselves.
     private void token(Identity who, AccessToken token) {
         if (!who.role().includes(token.role()) || !who.reaches(token)) {
             throw new NotAllowedException(
@@ -341,8 +343,14 @@ final class CommandRules {
                 token.expiresAt() != 0
                         && token.expiresAt() <= token.createdAt() + Identity.SESSION_MILLIS
                         && (who.expiresAt() == 0 || token.expiresAt() <= who.expiresAt());
-        boolean session = token.user().equals(who.user()) && brief && who.jobId() == 0;
-        if (!session) {
+        if (token.scope().kind() == TokenScope.Kind.GATEWAY) {
+            require(who, AccessRole.ADMIN, "make tokens for gateways");
+        }
+        boolean own =
+                token.user().equals(who.user())
+                        && (brief || token.scope().isKey())
+                        && who.jobId() == 0;
+        if (!own) {
             require(who, AccessRole.ADMIN, "give access");
             if (!who.everywhere() && token.role() == AccessRole.ADMIN) {
                 throw new NotAllowedException(
@@ -377,6 +385,7 @@ final class CommandRules {
         boolean own =
                 token.user().equals(who.user())
                         && who.jobId() == 0
+                        && token.scope().kind() != TokenScope.Kind.GATEWAY
                         && who.role().includes(token.role());
         if (!own) {
             require(

@@ -125,7 +125,11 @@ final class GuardedViews implements Views {
                 long job = EventJobs.of(event);
                 yield job < 0 ? inOwnQueue(who, event) : sees(job);
             }
-            case Event.AccessEvent _, IssuerUserEvent _, UserEvent _, SecretEvent _ ->
+            case Event.AccessEvent _,
+                    Event.UsageChanged _,
+                    IssuerUserEvent _,
+                    UserEvent _,
+                    SecretEvent _ ->
                     who.unlimited();
             case Event.NodeEvent _,
                     Event.FaultEvent _,

@@ -5,6 +5,7 @@ import io.stoker.model.AccessToken;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.key.TokenScope;
 import java.util.List;
 
 /// Who asks, and what he may do.
@@ -16,13 +17,15 @@ import java.util.List;
 /// @param tokenId the token that let him in; empty for none
 /// @param expiresAt when that token ends, epoch ms; 0 for never
 /// @param jobId the job whose worker asks, 0 for people and other programs
+/// @param scope of the token
 public record Identity(
         String user,
         AccessRole role,
         List<String> queues,
         String tokenId,
         long expiresAt,
-        long jobId) {
+        long jobId,
+        TokenScope scope) {
 
     /// Everybody, where the API is open to all on this machine.
     public static final Identity ANYBODY = new Identity("", AccessRole.ADMIN, List.of(), "", 0, 0);
@@ -39,6 +42,16 @@ public record Identity(
 
     public Identity {
         queues = List.copyOf(queues);
+    }
+
+    public Identity(
+            String user,
+            AccessRole role,
+            List<String> queues,
+            String tokenId,
+            long expiresAt,
+            long jobId) {
+        this(user, role, queues, tokenId, expiresAt, jobId, TokenScope.API);
     }
 
     /// {@return whether nothing is closed to him}

@@ -38,7 +38,7 @@ final class JobIdentities {
             return List.of(job.spec().queue());
         }
         // Where nobody has a token, nobody is bound to anything.
-        if (book.tokens().isEmpty() || tokens.stream().anyMatch(one -> one.queues().isEmpty())) {
+        if (book.users().isEmpty() || tokens.stream().anyMatch(one -> one.queues().isEmpty())) {
             return List.of();
         }
         Set<String> queues = new LinkedHashSet<>(Set.of(job.spec().queue()));

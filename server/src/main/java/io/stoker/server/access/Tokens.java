@@ -1,6 +1,7 @@
 package io.stoker.server.access;
 
 import io.stoker.model.AccessToken;
+import io.stoker.model.key.TokenScope;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.AccessBook;
 import java.nio.charset.StandardCharsets;
@@ -66,7 +67,21 @@ public final class Tokens {
 
     /// {@return who holds this token}
     public Answer identify(String text) {
+        return identify(text, TokenScope.Kind.API);
+    }
+
+    /// @param also the kind of token that counts beside those for the API
+    public Answer identify(String text, TokenScope.Kind also) {
         Answer answer = verify(text);
+        if (answer instanceof Known(Identity holder)
+                && !holder.scope().isApi()
+                && holder.scope().kind() != also) {
+            return new Refused(
+                    Reason.UNKNOWN,
+                    holder.scope().isKey()
+                            ? "expected a token, found a key, which only calls models at a gateway of this version"
+                            : "expected a user's token, found one that only runs a gateway");
+        }
         return answer instanceof Known(Identity who) && isDisabled(who)
                 ? new Refused(Reason.UNKNOWN, disabledText(who.user()))
                 : answer;
@@ -156,7 +171,8 @@ public final class Tokens {
                         token.queues(),
                         token.id(),
                         token.expiresAt(),
-                        0));
+                        0,
+                        token.scope()));
     }
 
     /// A token that the leader has just made is known to the others a moment later.

@@ -10,6 +10,7 @@ import io.stoker.server.access.SignInCodes;
 import io.stoker.server.access.Tokens;
 import io.stoker.server.access.UserGroups;
 import io.stoker.server.api.access.AuditRoutes;
+import io.stoker.server.api.access.KeyRoutes;
 import io.stoker.server.api.access.OidcUserRoutes;
 import io.stoker.server.api.access.SecretRoutes;
 import io.stoker.server.api.access.SessionRoutes;
@@ -34,6 +35,7 @@ import io.stoker.server.api.explain.WhatIfRoutes;
 import io.stoker.server.api.explain.WhatIfRunner;
 import io.stoker.server.api.gateway.GatewayHub;
 import io.stoker.server.api.gateway.GatewayRoutes;
+import io.stoker.server.api.gateway.TokenUsageRoutes;
 import io.stoker.server.api.health.HealthRoutes;
 import io.stoker.server.api.history.HistoryRoutes;
 import io.stoker.server.api.job.JobRoutes;
@@ -205,6 +207,8 @@ public final class HttpFaces implements AutoCloseable {
                         new MetricsRoutes(whole, metrics),
                         generator,
                         new TokenRoutes(asking, tokens),
+                        new KeyRoutes(asking),
+                        new TokenUsageRoutes(whole),
                         new OidcUserRoutes(asking),
                         new UserRoutes(asking, new UserGroups(whole)),
                         new SecretRoutes(asking, data.map(EncryptionKeys::new)),

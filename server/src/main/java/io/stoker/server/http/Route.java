@@ -1,6 +1,7 @@
 package io.stoker.server.http;
 
 import io.stoker.model.AccessRole;
+import io.stoker.model.key.TokenScope;
 import io.stoker.server.access.Permission;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ public final class Route {
     private Optional<Permission> permission = Optional.of(new Permission(AccessRole.ADMIN, true));
     private boolean audited;
     private boolean routine;
+    private TokenScope.Kind admitted = TokenScope.Kind.API;
     private Source source;
     private Idempotency idempotency;
     private Optional<Class<?>> body = Optional.empty();
@@ -99,6 +101,16 @@ public final class Route {
     public Route needsClusterWide(AccessRole role) {
         permission = Optional.of(new Permission(role, true));
         return this;
+    }
+
+    /// Also lets in tokens of this kind, whatever their role.
+    public Route admits(TokenScope.Kind kind) {
+        admitted = kind;
+        return this;
+    }
+
+    public TokenScope.Kind admitted() {
+        return admitted;
     }
 
     /// Lets everybody call without a token; each controller answers for itself.

@@ -38,6 +38,7 @@ final class ExpiryMetrics {
                             controller.views().access().tokens().values().stream()
                                     .filter(token ->
                                             token.expiresAt() - token.createdAt() > MIN_TOKEN_MILLIS
+                                                    && !token.scope().isKey()
                                                     && !token.expired(controller.now()))
                                     .mapToDouble(token -> token.expiresAt() / 1_000.0)
                                     .min()

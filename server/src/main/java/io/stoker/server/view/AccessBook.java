@@ -17,7 +17,7 @@ import javax.crypto.spec.SecretKeySpec;
 /// Who may use the cluster, ready to be looked up. Never changes: another takes its place.
 ///
 /// @param tokens by id
-/// @param users tokens by their users
+/// @param users tokens for the API by their users
 /// @param signingKey what jobs' tokens and checkpoints are signed with; empty before a controller
 ///   has led
 public record AccessBook(
@@ -36,7 +36,9 @@ public record AccessBook(
     static AccessBook of(AccessImage image) {
         return new AccessBook(
                 image.tokens().stream().collect(Collectors.toMap(AccessToken::id, token -> token)),
-                image.tokens().stream().collect(Collectors.groupingBy(AccessToken::user)),
+                image.tokens().stream()
+                        .filter(token -> token.scope().isApi())
+                        .collect(Collectors.groupingBy(AccessToken::user)),
                 image.signingKey());
     }
 

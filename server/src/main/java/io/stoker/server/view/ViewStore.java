@@ -89,6 +89,9 @@ public final class ViewStore implements Views {
             return;
         }
         shown.touch(event, state);
+        if (event instanceof Event.UsageChanged) {
+            return;
+        }
         events.add(new Effect.Publish(atIndex, at, event));
         // These read the job or node as it was before the event.
         use.observe(at, event, this);

@@ -24,6 +24,7 @@ import io.stoker.model.ServiceStatus;
 import io.stoker.model.User;
 import io.stoker.model.UserEvent;
 import io.stoker.model.cost.Rate;
+import io.stoker.model.usage.UsageEntry;
 import io.stoker.server.http.TestCluster;
 import io.stoker.server.view.Views;
 import java.util.List;
@@ -84,6 +85,7 @@ class EventVisibilityTest {
                             "bo"),
                     new IssuerUserEvent.IssuerUserUnlinked("bo", "root"),
                     new UserEvent.UserEnabled(User.named("bo"), "root"),
+                    new Event.UsageChanged(new UsageEntry.Spent("id", 0, 1), false),
                     new SecretEvent.SecretDeleted("bo", "hub", "bo"),
                     new Event.TokenRevoked("id", "bo", "root"));
 

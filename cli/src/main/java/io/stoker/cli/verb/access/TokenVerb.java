@@ -99,7 +99,7 @@ public final class TokenVerb {
                     Options.text(
                             spec,
                             "ROLE",
-                            "viewer, submitter (default), operator or admin; each role includes the ones before it.",
+                            "viewer, submitter (default), operator or admin; each role includes the ones before it. Or gateway, which only runs `stoker gateway`.",
                             "--role");
                     Options.texts(
                             spec,
@@ -146,7 +146,10 @@ public final class TokenVerb {
                                 made.expiresAt() == null
                                         ? ""
                                         : ", valid until " + made.expiresAt()));
-        session.say("  The user saves it in ~/.config/stoker/token (mode 0600).");
+        session.say(
+                made.role().equals("gateway")
+                        ? "  Save it in the file that the gateway's STOKER_TOKEN_FILE names (mode 0600)."
+                        : "  The user saves it in ~/.config/stoker/token (mode 0600).");
         return ExitCode.OK;
     }
 

@@ -39,6 +39,7 @@ public final class UsageVerb extends NamedVerb {
                         "stoker usage --since 30d",
                         "stoker usage --by queue --since 2026-11 --until 2026-12",
                         "stoker usage --by month,user -o csv",
+                        "stoker usage --tokens --by key,user,model",
                         "stoker usage --since 30d --cluster all"));
     }
 
@@ -49,6 +50,10 @@ public final class UsageVerb extends NamedVerb {
                 "GROUPS",
                 "user (default), queue, gpu-type, hour, day or month; several with commas between.",
                 "--by");
+        Options.flag(
+                spec,
+                "Show the tokens of calls of models, by key, user, model, service, queue, day or month in UTC.",
+                "--tokens");
         Options.text(spec, "TIME", "From this time, such as 2026-11, 2026-11-01 or 7d.", "--since");
         Options.text(spec, "TIME", "Up to this time; default now.", "--until");
         Options.text(
@@ -62,6 +67,8 @@ public final class UsageVerb extends NamedVerb {
     @Override
     public int run(Arguments arguments, Session session) {
         String by = arguments.text("--by").orElse("user");
+        boolean tokens =
+                arguments.has("--tokens") || by.matches("(?i).*\\b(key|model|service)\\b.*");
         Query query =
                 Query.NONE
                         .with("by", by)
@@ -69,9 +76,14 @@ public final class UsageVerb extends NamedVerb {
                         .with("until", arguments.textOrNull("--until"))
                         .with(
                                 "zone",
-                                arguments.text("--zone").orElse(ZoneId.systemDefault().getId()))
+                                arguments
+                                        .text("--zone")
+                                        .orElse(tokens ? "UTC" : ZoneId.systemDefault().getId()))
                         .with("user", arguments.textOrNull("-u"))
                         .with("queue", arguments.textOrNull("-q"));
+        if (tokens) {
+            return TokenTable.print(arguments, session, by, query);
+        }
         OutputFormat format = Listing.format(arguments);
         var all = AllClusters.ask(arguments, session, client -> client.usage(query));
         if (all.isPresent()) {
@@ -80,7 +92,7 @@ public final class UsageVerb extends NamedVerb {
                             .print(
                                     listing(by, format.forPeople()),
                                     format,
-                                    reply -> rows(reply, format));
+                                    reply -> rows(reply, format, UsageReport.Item.class));
             all.get()
                     .values()
                     .forEach((name, reply) ->
@@ -88,7 +100,7 @@ public final class UsageVerb extends NamedVerb {
             return code;
         }
         Reply<UsageReport> reply = Servers.client(arguments, session).usage(query);
-        List<UsageReport.Item> rows = rows(reply, format).values();
+        List<UsageReport.Item> rows = rows(reply, format, UsageReport.Item.class).values();
         if (format.forPeople() && rows.isEmpty()) {
             session.say("No jobs ran in this period.");
         } else {
@@ -100,12 +112,12 @@ public final class UsageVerb extends NamedVerb {
     }
 
     /// {@return the groups; a table of several ends with their total}
-    private static Items<UsageReport.Item> rows(Reply<UsageReport> reply, OutputFormat format) {
+    static <T> Items<T> rows(Reply<?> reply, OutputFormat format, Class<T> type) {
         List<Json> rows = new ArrayList<>(reply.json().at("items").items());
         if (format.forPeople() && rows.size() > 1) {
             rows.add(reply.json().at("total"));
         }
-        return Items.of(new Json.Obj(Map.of("items", new Json.Arr(rows))), UsageReport.Item.class);
+        return Items.of(new Json.Obj(Map.of("items", new Json.Arr(rows))), type);
     }
 
     private static void notes(
@@ -169,7 +181,7 @@ public final class UsageVerb extends NamedVerb {
         };
     }
 
-    private static String number(@Nullable Double value, int digits, String unknown) {
+    static String number(@Nullable Double value, int digits, String unknown) {
         return value == null ? unknown : String.format(Locale.ROOT, "%." + digits + "f", value);
     }
 }

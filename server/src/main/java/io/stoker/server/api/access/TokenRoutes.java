@@ -10,6 +10,8 @@ import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.key.TokenScope;
 import io.stoker.server.access.Identity;
 import io.stoker.server.access.Sessions;
 import io.stoker.server.access.TokenText;
@@ -43,7 +45,7 @@ public final class TokenRoutes implements ResourceApi {
     private static final String PATH = "/api/v1/tokens";
 
     /// Tokens end after 90 days unless somebody says otherwise.
-    private static final long USUAL_MILLIS = 90L * 86_400_000;
+    static final long USUAL_MILLIS = 90L * 86_400_000;
 
     private final Asking asking;
     private final Views views;
@@ -91,7 +93,7 @@ public final class TokenRoutes implements ResourceApi {
             case Event.TokenCreated(AccessToken token, String by) ->
                     EventText.of(
                                     "token %s was created for %s with role %s by %s",
-                                    token.id(), token.user(), token.role().word(), by)
+                                    token.id(), token.user(), token.roleWord(), by)
                             .by(by);
             case Event.TokenRevoked(String id, String user, String by) ->
                     EventText.of(
@@ -120,6 +122,7 @@ public final class TokenRoutes implements ResourceApi {
         boolean all = who.role() == AccessRole.ADMIN;
         List<AccessToken> wanted =
                 views.access().tokens().values().stream()
+                        .filter(token -> !token.scope().isKey())
                         .filter(token ->
                                 all && who.reaches(token) || who.user().equals(token.user()))
                         .sorted(
@@ -135,7 +138,7 @@ public final class TokenRoutes implements ResourceApi {
                 "Token",
                 token.id(),
                 token.user(),
-                token.role().word(),
+                token.roleWord(),
                 token.queues(),
                 token.note(),
                 Json.time(token.createdAt()),
@@ -148,10 +151,18 @@ public final class TokenRoutes implements ResourceApi {
     ///
     /// @param lastsMillis 0 for ever
     private record Wish(
-            String user, AccessRole role, List<String> queues, String note, long lastsMillis) {}
+            String user,
+            AccessRole role,
+            List<String> queues,
+            String note,
+            long lastsMillis,
+            TokenScope scope) {}
 
     private Reply create(Request request) {
         Wish wish = Bodies.fields(request, TokenRoutes::read);
+        if (!wish.scope().isApi()) {
+            asking.requireFeatureLevel(FeatureLevel.SHARED_SERVING, "tokens for gateways");
+        }
         TokenText text = TokenText.made(random);
         AccessToken token = token(wish, text, asking.controller().now());
         asking.ask(at -> new Command.CreateToken(at, token, Callers.by(request)));
@@ -183,7 +194,8 @@ public final class TokenRoutes implements ResourceApi {
                     wish.queues(),
                     wish.note(),
                     now,
-                    wish.lastsMillis() == 0 ? 0 : now + wish.lastsMillis());
+                    wish.lastsMillis() == 0 ? 0 : now + wish.lastsMillis(),
+                    wish.scope());
         } catch (IllegalArgumentException refused) {
             throw new ProblemException(
                     Problem.of(ProblemCode.INVALID_FIELD, String.valueOf(refused.getMessage())));
@@ -196,10 +208,16 @@ public final class TokenRoutes implements ResourceApi {
         }
         Map<String, AccessRole> roles =
                 Map.of(
-                        "viewer", AccessRole.VIEWER,
-                        "submitter", AccessRole.SUBMITTER,
-                        "operator", AccessRole.OPERATOR,
-                        "admin", AccessRole.ADMIN);
+                        "viewer",
+                        AccessRole.VIEWER,
+                        "submitter",
+                        AccessRole.SUBMITTER,
+                        "operator",
+                        AccessRole.OPERATOR,
+                        "admin",
+                        AccessRole.ADMIN,
+                        "gateway",
+                        AccessRole.VIEWER);
         String user = fields.text("user").orElse("nobody");
         if (user.equals("unknown")) {
             fields.wrong("user", "expected a name, found a reserved word");
@@ -209,12 +227,17 @@ public final class TokenRoutes implements ResourceApi {
                     "note", "expected another text; this one is reserved for browser sessions");
         }
         boolean ever = fields.text("expires").filter("never"::equals).isPresent();
+        boolean gateway = fields.text("role").filter("gateway"::equalsIgnoreCase).isPresent();
+        if (gateway && !fields.texts("queues").orElse(List.of()).isEmpty()) {
+            fields.wrong("queues", "a gateway serves all queues; leave it out");
+        }
         return new Wish(
                 user,
                 fields.choice("role", roles).orElse(AccessRole.SUBMITTER),
                 fields.texts("queues").orElse(List.of()),
                 fields.text("note").orElse(""),
-                ever ? 0 : fields.durationMillis("expires").orElse(USUAL_MILLIS));
+                ever ? 0 : fields.durationMillis("expires").orElse(USUAL_MILLIS),
+                gateway ? TokenScope.GATEWAY : TokenScope.API);
     }
 
     private Reply revoke(Request request) {

@@ -2,6 +2,8 @@ package io.stoker.server.api.gateway;
 
 import io.stoker.api.service.GatewayCaller;
 import io.stoker.api.service.GatewayUpdate;
+import io.stoker.api.service.GatewayUsage;
+import io.stoker.api.service.KeyBudgets;
 import io.stoker.api.service.LiveGateway;
 import io.stoker.api.service.RoutingOptions;
 import io.stoker.api.service.RoutingTable;
@@ -13,6 +15,7 @@ import io.stoker.model.RouteRules;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.UserEvent;
+import io.stoker.model.key.TokenScope;
 import io.stoker.model.route.EngineKey;
 import io.stoker.model.route.RouteOptions;
 import io.stoker.server.access.Identity;
@@ -23,6 +26,7 @@ import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
 import io.stoker.server.port.Controller;
+import io.stoker.server.view.SpentTokens;
 import io.stoker.server.view.Views;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -32,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -170,7 +175,10 @@ public final class GatewayHub implements AutoCloseable {
                                         null,
                                         null,
                                         engineKey(views, one.jobId(), one.epoch())))
-                        .toList());
+                        .toList(),
+                null,
+                null,
+                service.spec().template().job().user());
     }
 
     private static @Nullable String engineKey(Views views, long jobId, long epoch) {
@@ -254,7 +262,9 @@ public final class GatewayHub implements AutoCloseable {
     ///
     /// @throws ProblemException if it is not valid
     public GatewayCaller identify(String token) {
-        Identity who = io.stoker.server.http.pipeline.Gate.known(tokens.identify(token));
+        Identity who =
+                io.stoker.server.http.pipeline.Gate.known(
+                        tokens.identify(token, TokenScope.Kind.KEY));
         if (tokens.isSession(who)) {
             throw new ProblemException(
                     Problem.of(
@@ -264,9 +274,35 @@ public final class GatewayHub implements AutoCloseable {
         return caller(who);
     }
 
-    static GatewayCaller caller(Identity who) {
+    GatewayCaller caller(Identity who) {
         return new GatewayCaller(
-                who.user(), who.queues(), who.tokenId(), who.expiresAt(), who.jobId());
+                who.user(),
+                who.queues(),
+                who.tokenId(),
+                who.expiresAt(),
+                who.jobId(),
+                who.scope().isKey() ? scope(who.tokenId(), who.scope()) : null);
+    }
+
+    private GatewayCaller.Scope scope(String key, TokenScope scope) {
+        Map<String, String> owners = new TreeMap<>();
+        scope.grants().forEach(grant -> owners.put(grant.model(), grant.owner()));
+        return new GatewayCaller.Scope(
+                owners,
+                scope.requestsPerSecond(),
+                scope.maxOpen(),
+                scope.tokens(),
+                scope.period().name(),
+                new SpentTokens(controller.views(), controller.now()).of(key, scope));
+    }
+
+    /// Stores a gateway's token counts. May block.
+    ///
+    /// @return empty if this controller does not lead
+    public Optional<KeyBudgets> count(String gateway, GatewayUsage batch) {
+        return controller.views().ready()
+                ? Optional.of(UsageBatches.store(controller, gateway, batch))
+                : Optional.empty();
     }
 
     @Override

@@ -2,9 +2,12 @@ package io.stoker.server.api.gateway;
 
 import io.stoker.api.service.GatewayCaller;
 import io.stoker.api.service.GatewayUpdate;
+import io.stoker.api.service.GatewayUsage;
+import io.stoker.api.service.KeyBudgets;
 import io.stoker.api.service.LiveGateway;
 import io.stoker.api.service.RoutingTable;
 import io.stoker.model.AccessRole;
+import io.stoker.model.key.TokenScope;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Listing;
@@ -46,7 +49,18 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
                                 this::report)
                         .needsClusterWide(AccessRole.OPERATOR)
                         .routine()
+                        .admits(TokenScope.Kind.GATEWAY)
                         .takes(GatewayUpdate.class),
+                Route.post(
+                                PATH + "/{name}/usage",
+                                TAG,
+                                "Receives the tokens that a gateway has counted",
+                                this::count)
+                        .needsClusterWide(AccessRole.OPERATOR)
+                        .admits(TokenScope.Kind.GATEWAY)
+                        .routine()
+                        .takes(GatewayUsage.class)
+                        .replies(KeyBudgets.class),
                 Route.get(
                                 "/api/v1/routing/table",
                                 TAG,
@@ -58,13 +72,15 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
                                 "known",
                                 "string",
                                 "wait up to a second for a version other than this")
+                        .admits(TokenScope.Kind.GATEWAY)
                         .replies(RoutingTable.class),
                 // A POST, so that the session of a dashboard is refused.
                 Route.post(
                                 "/api/v1/routing/caller",
                                 TAG,
                                 "Identifies the user of this request's token, for gateways",
-                                request -> Reply.json(GatewayHub.caller(request.caller())))
+                                this::caller)
+                        .admits(TokenScope.Kind.KEY)
                         .needs(AccessRole.VIEWER)
                         .from(Route.Source.SELF)
                         .routine()
@@ -90,7 +106,19 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
         }
     }
 
-    private Reply report(Request request) {
+    private Reply caller(Request request) {
+        // An older gateway would take a key for a viewer's token.
+        if (request.caller().scope().isKey()
+                && request.header(GatewayCaller.KEYS_HEADER).isEmpty()) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.INVALID_TOKEN,
+                            "Authorization: found a key, and this gateway is too old for keys; upgrade it"));
+        }
+        return Reply.json(hub.caller(request.caller()));
+    }
+
+    private static String name(Request request) {
         String name = request.pathValue("name");
         if (!NAME.matcher(name).matches()) {
             throw new ProblemException(
@@ -98,11 +126,25 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
                             ProblemCode.INVALID_FIELD,
                             "name: expected 1 to 100 letters, digits, '.', '_' or '-'"));
         }
-        if (!hub.report(name, Bodies.fields(request, GatewayRoutes::update))) {
-            throw new ProblemException(
-                    Problem.of(
-                            ProblemCode.NOT_LEADER,
-                            "this controller is not the leader; try another one"));
+        return name;
+    }
+
+    private static ProblemException notLeader() {
+        return new ProblemException(
+                Problem.of(
+                        ProblemCode.NOT_LEADER,
+                        "this controller is not the leader; try another one"));
+    }
+
+    private Reply count(Request request) {
+        return Reply.json(
+                hub.count(name(request), Bodies.fields(request, UsageBatches::read))
+                        .orElseThrow(GatewayRoutes::notLeader));
+    }
+
+    private Reply report(Request request) {
+        if (!hub.report(name(request), Bodies.fields(request, GatewayRoutes::update))) {
+            throw notLeader();
         }
         return Reply.empty(204);
     }

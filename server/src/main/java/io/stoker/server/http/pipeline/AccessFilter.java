@@ -38,9 +38,11 @@ final class AccessFilter implements Filter {
         }
         // What only administrators read, such as a backup, holds keys to everything.
         boolean weighty = request.changes() || needed.get().least() == AccessRole.ADMIN;
-        Identity who = gate.identify(request, weighty);
+        Identity who = gate.identify(request, weighty, request.route().admitted());
         request.identified(who);
-        needed.get().require(who);
+        if (who.scope().isApi()) {
+            needed.get().require(who);
+        }
         requireAllowance(who, request);
         Reply reply = gate.whileSignedIn(who, caller.as(who, () -> next.handle(request)));
         return reply instanceof Reply.Live live ? live.within(caller, who) : reply;

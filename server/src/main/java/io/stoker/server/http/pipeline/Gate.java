@@ -1,5 +1,6 @@
 package io.stoker.server.http.pipeline;
 
+import io.stoker.model.key.TokenScope;
 import io.stoker.server.access.Identity;
 import io.stoker.server.access.TokenText;
 import io.stoker.server.access.Tokens;
@@ -30,13 +31,13 @@ public final class Gate {
     ///
     /// @param weighty whether the call changes something, or reads what is worth as much
     /// @throws ProblemException when nobody is let in so
-    Identity identify(Request request, boolean weighty) {
+    Identity identify(Request request, boolean weighty, TokenScope.Kind also) {
         if (config.access().open()) {
             return Identity.ANYBODY;
         }
         Optional<String> cookie = session(request);
         String token = cookie.isPresent() ? cookie.get() : bearer(request);
-        Identity who = known(tokens.identify(token));
+        Identity who = known(tokens.identify(token, also));
         boolean session = tokens.isSession(who);
         if (weighty && (session || cookie.isPresent())) {
             requirePage(request, session ? token : "");
@@ -133,7 +134,7 @@ public final class Gate {
     /// {@return whether a request shows a token that counts}
     boolean knows(Request request) {
         try {
-            identify(request, false);
+            identify(request, false, TokenScope.Kind.GATEWAY);
             return true;
         } catch (ProblemException stranger) {
             return false;

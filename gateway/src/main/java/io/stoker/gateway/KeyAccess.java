@@ -1,0 +1,95 @@
+package io.stoker.gateway;
+
+import io.stoker.gateway.usage.InferenceBody;
+import io.stoker.gateway.usage.InferencePath;
+import io.stoker.model.key.TokenScope;
+import io.stoker.server.access.Identity;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// Which services, models and paths a caller may use.
+final class KeyAccess {
+    private KeyAccess() {}
+
+    /// {@return whether the caller may use any model of a service}
+    static boolean reaches(Identity who, Upstream service) {
+        for (TokenScope.Grant grant : who.scope().grants()) {
+            if (grant.owner().equals(service.owner())
+                    && (grant.model().equals(service.name())
+                            || service.catalog().knows(grant.model()))) {
+                return who.uses(service.queue());
+            }
+        }
+        return !who.scope().isKey() && who.uses(service.queue());
+    }
+
+    static boolean allows(Identity who, Upstream service, String model) {
+        TokenScope scope = who.scope();
+        return who.uses(service.queue())
+                && (!scope.isKey()
+                        || scope.names(model, service.owner())
+                        || scope.names(service.name(), service.owner()));
+    }
+
+    /// Passes if a key may send this request.
+    static void require(
+            Call call, Identity who, Upstream service, InferencePath path, InferenceBody body) {
+        if (path == InferencePath.NONE) {
+            throw new GatewayError(
+                    403,
+                    "path_not_allowed",
+                    "URL: a key opens only inference paths such as POST /v1/chat/completions, found %s; use a token"
+                            .formatted(
+                                    GatewayError.quoted(
+                                            call.request().method()
+                                                    + " "
+                                                    + call.request().path())));
+        }
+        if (who.scope().tokens() > 0
+                && (path == InferencePath.REALTIME
+                        || path == InferencePath.GENERATION && body.background())) {
+            throw new GatewayError(
+                    403,
+                    "not_counted",
+                    "the tokens of WebSockets and background responses are not counted; use a key without a token budget");
+        }
+        if (allows(who, service, service.name())) {
+            return;
+        }
+        String model = call.destination().model();
+        String type = Objects.requireNonNullElse(call.request().getHeader("Content-Type"), "");
+        if (!body.isJson()
+                && call.body().length() > 0
+                && !(path == InferencePath.OTHER_INFERENCE
+                        && type.startsWith("multipart/")
+                        && !model.isEmpty())) {
+            throw new GatewayError(
+                    400,
+                    "malformed_json",
+                    "the body must be JSON in UTF-8 or a form, because the key is for single models");
+        }
+        for (String named : body.models().isEmpty() ? List.of(model) : body.models()) {
+            requireModel(who, service, named);
+        }
+    }
+
+    private static void requireModel(Identity who, Upstream service, String model) {
+        if (!model.isEmpty()) {
+            if (!allows(who, service, model)) {
+                throw Upstreams.unknownModel(model);
+            }
+            return;
+        }
+        // The engine chooses, so the key needs all that it could choose.
+        if (!Stream.concat(
+                        service.catalog().declared().stream(),
+                        service.catalog().discovered().stream())
+                .allMatch(name -> name.equals(service.name()) || allows(who, service, name))) {
+            throw new GatewayError(
+                    400,
+                    "missing_model",
+                    "model: expected one of the key's models, found none; GET /v1/models lists them");
+        }
+    }
+}

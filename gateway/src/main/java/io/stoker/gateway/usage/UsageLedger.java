@@ -1,0 +1,133 @@
+package io.stoker.gateway.usage;
+
+import io.stoker.api.service.GatewayUsage;
+import io.stoker.api.service.KeyBudgets;
+import io.stoker.model.key.BudgetPeriod;
+import io.stoker.model.key.TokenCount;
+import io.stoker.model.key.TokenScope;
+import io.stoker.model.key.UsageLabels;
+import io.stoker.model.key.UsageRow;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// A gateway's token counts until the leader has them, and what keys have used of their budgets.
+/// Safe for any thread.
+public final class UsageLedger {
+    /// Beyond this many, as in a long outage, sums are kept only by day and without their model.
+    private static final int MAX_EXACT_SUMS = 50_000;
+
+    private record Slot(UsageLabels labels, long at) {}
+
+    private final LinkedHashMap<Slot, TokenCount> pending = new LinkedHashMap<>();
+
+    /// By key: the leader's last figure and what this gateway has counted beyond it.
+    private final Map<String, KeyBudgets.Spent> spent = new HashMap<>();
+
+    private GatewayUsage batch = new GatewayUsage(0, List.of());
+
+    public synchronized void add(UsageLabels labels, TokenScope scope, TokenCount count, long now) {
+        long periodAt = scope.period().startAt(now);
+        long dayAt = BudgetPeriod.DAY.startAt(now);
+        pending.merge(
+                pending.size() < MAX_EXACT_SUMS
+                        ? new Slot(labels, Math.max(periodAt, dayAt))
+                        : new Slot(
+                                new UsageLabels(
+                                        labels.service(),
+                                        labels.queue(),
+                                        labels.owner(),
+                                        labels.service(),
+                                        labels.user(),
+                                        labels.key()),
+                                dayAt),
+                count,
+                TokenCount::plus);
+        if (scope.tokens() > 0) {
+            raise(
+                    new KeyBudgets.Spent(
+                            labels.key(),
+                            periodAt,
+                            spent(labels.key(), periodAt) + count.tokens()));
+        }
+    }
+
+    public synchronized long spent(String key, long periodAt) {
+        KeyBudgets.Spent known = spent.get(key);
+        return known == null || known.periodAt() != periodAt ? 0 : known.tokens();
+    }
+
+    /// Takes a figure unless a higher or later one is known: controllers may lag.
+    public synchronized void raise(KeyBudgets.Spent figure) {
+        spent.merge(
+                figure.key(),
+                figure,
+                (old, next) ->
+                        next.periodAt() > old.periodAt()
+                                        || next.periodAt() == old.periodAt()
+                                                && next.tokens() > old.tokens()
+                                ? next
+                                : old);
+    }
+
+    public synchronized void retainKeys(Set<String> valid) {
+        spent.keySet().retainAll(valid);
+    }
+
+    /// {@return the same batch until it is confirmed, so that the leader can tell a repeat}
+    public synchronized GatewayUsage batch() {
+        if (batch.rows().isEmpty() && !pending.isEmpty()) {
+            List<GatewayUsage.Row> rows = new ArrayList<>();
+            while (!pending.isEmpty() && rows.size() < UsageRow.MAX_IN_BATCH) {
+                Map.Entry<Slot, TokenCount> first = pending.pollFirstEntry();
+                UsageLabels labels = first.getKey().labels();
+                TokenCount count = first.getValue();
+                rows.add(
+                        new GatewayUsage.Row(
+                                labels.service(),
+                                labels.queue(),
+                                labels.owner(),
+                                labels.model(),
+                                labels.user(),
+                                labels.key(),
+                                first.getKey().at(),
+                                count.requests(),
+                                count.prompt(),
+                                count.completion(),
+                                count.estimated()));
+            }
+            batch = new GatewayUsage(batch.sequence() + 1, rows);
+        }
+        return batch;
+    }
+
+    /// The leader has the last batch, and `budgets` includes it.
+    public synchronized void confirmed(KeyBudgets budgets) {
+        batch = new GatewayUsage(batch.sequence(), List.of());
+        Map<String, KeyBudgets.Spent> figures = new HashMap<>();
+        budgets.keys().forEach(one -> figures.put(one.key(), one));
+        pending.forEach((slot, count) ->
+                figures.computeIfPresent(
+                        slot.labels().key(),
+                        (key, one) ->
+                                slot.at() < one.periodAt()
+                                        ? one
+                                        : new KeyBudgets.Spent(
+                                                key,
+                                                one.periodAt(),
+                                                one.tokens() + count.tokens())));
+        figures.values().forEach(this::raise);
+    }
+
+    /// {@return the sums that the leader has not confirmed}
+    public synchronized int unconfirmed() {
+        return batch.rows().size() + pending.size();
+    }
+
+    public synchronized boolean hasBudgets() {
+        return !spent.isEmpty();
+    }
+}

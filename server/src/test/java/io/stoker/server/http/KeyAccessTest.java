@@ -1,0 +1,179 @@
+package io.stoker.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.api.service.GatewayCaller;
+import io.stoker.api.service.GatewayUsage;
+import io.stoker.control.state.StateRestorer;
+import io.stoker.model.AccessRole;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.StateImage;
+import io.stoker.model.key.TokenCount;
+import io.stoker.model.usage.UsageEntry;
+import io.stoker.protocol.SnapshotCodec;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Keys, gateways' tokens and token usage at the API.
+final class KeyAccessTest {
+    private static final String KEYS = "/api/v1/keys";
+    private static final String CHAT = "{\"models\":[\"chat\"]";
+
+    private final Door door = new Door();
+    private final String admin = door.let("root", AccessRole.ADMIN);
+    private final String owner = door.let("bo", AccessRole.SUBMITTER);
+    private final String ada = door.let("ada", AccessRole.VIEWER, 4_000_000_000_000L);
+    private String gateway = "";
+
+    @BeforeEach
+    void serve() {
+        door.server.cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+        var made =
+                door.post(
+                        owner,
+                        "/api/v1/services",
+                        "{\"kind\":\"Service\",\"name\":\"chat\",\"run\":\"x\",\"replicas\":{\"min\":0,\"max\":1}}");
+        assertThat(made.status()).as(made.body()).isEqualTo(201);
+        gateway =
+                door.post(admin, "/api/v1/tokens", "{\"user\":\"g\",\"role\":\"gateway\"}")
+                        .json()
+                        .get("secret")
+                        .asText();
+    }
+
+    @AfterEach
+    void close() {
+        door.close();
+    }
+
+    private List<String> openTo(String token) {
+        return door.server.routes().stream()
+                .filter(route -> route.permission().isPresent())
+                .filter(route ->
+                        door.send(
+                                                token,
+                                                route.method(),
+                                                route.template().replaceAll("\\{[^}]*}", "1"),
+                                                "")
+                                        .status()
+                                != 401)
+                .map(Route::template)
+                .toList();
+    }
+
+    @Test
+    void aKeyOpensNoRouteAndAGatewaysTokenOnlyItsOwn() {
+        String key = door.post(ada, KEYS, CHAT + "}").json().get("secret").asText();
+        assertThat(openTo(key)).isEmpty();
+        assertThat(openTo(gateway))
+                .containsExactlyInAnyOrder(
+                        "/api/v1/gateways/{name}",
+                        "/api/v1/gateways/{name}/usage",
+                        "/api/v1/routing/table");
+        assertThat(List.of(key, gateway))
+                .allMatch(token ->
+                        door.post(token, "/api/v1/sessions", "{\"token\":\"" + token + "\"}")
+                                        .status()
+                                == 401);
+        assertThat(
+                        door.server
+                                .send(
+                                        "POST",
+                                        "/api/v1/routing/caller",
+                                        "",
+                                        "Authorization",
+                                        "Bearer " + key,
+                                        GatewayCaller.KEYS_HEADER,
+                                        "1")
+                                .body())
+                .contains("{\"chat\":\"bo\"}");
+    }
+
+    @Test
+    void aKeyGivesNoMoreThanItsMakerHas() {
+        assertThat(door.post(ada, KEYS, CHAT + ",\"user\":\"bo\"}").status()).isEqualTo(403);
+        assertThat(door.post(ada, KEYS, CHAT + ",\"expires\":\"never\"}").body())
+                .contains("your keys end by");
+        assertThat(door.post(door.let("cy", AccessRole.VIEWER, "other"), KEYS, CHAT + "}").body())
+                .contains("no service has the model chat");
+        String path = KEYS + "/" + door.post(ada, KEYS, CHAT + "}").json().get("id").asText();
+        assertThat(door.get(owner, KEYS).json().get("items")).isEmpty();
+        assertThat(door.send(owner, "DELETE", path, "").status()).isEqualTo(404);
+        assertThat(door.send(ada, "DELETE", path, "").status()).isEqualTo(200);
+    }
+
+    @Test
+    void aBatchCountsOnceAndOnlyItsCallerOwnerAndOperatorsSeeIt() throws Exception {
+        String id = door.post(ada, KEYS, CHAT + ",\"tokens\":\"1k\"}").json().get("id").asText();
+        var rows =
+                List.of(
+                        new GatewayUsage.Row(
+                                "chat",
+                                "default",
+                                "bo",
+                                "chat",
+                                "ada",
+                                id,
+                                TokenCount.MAX,
+                                1,
+                                7,
+                                3,
+                                0),
+                        new GatewayUsage.Row(
+                                "chat",
+                                "default",
+                                "bo",
+                                "chat",
+                                "",
+                                "",
+                                TokenCount.MAX,
+                                1,
+                                100,
+                                0,
+                                0));
+        assertThat(
+                        Stream.of(1, 1, 2, 1)
+                                .map(sequence ->
+                                        door.post(
+                                                        gateway,
+                                                        "/api/v1/gateways/g/usage",
+                                                        new String(
+                                                                Json.bytes(
+                                                                        new GatewayUsage(
+                                                                                sequence, rows)),
+                                                                StandardCharsets.UTF_8))
+                                                .json()
+                                                .at("/keys/0/tokens")
+                                                .asInt()))
+                .containsExactly(10, 10, 20, 20);
+        String other = door.let("cy", AccessRole.VIEWER);
+        assertThat(
+                        Stream.of(
+                                        admin,
+                                        owner,
+                                        ada,
+                                        other,
+                                        door.let("di", AccessRole.ADMIN, "other"))
+                                .map(token ->
+                                        door.get(token, "/api/v1/usage/tokens")
+                                                .json()
+                                                .at("/total/promptTokens")
+                                                .asInt(-1)))
+                .containsExactly(214, 214, 14, 0, 0);
+        assertThat(door.get(ada, "/metrics/tokens").body())
+                .contains("type=\"prompt\",user=\"ada\"} 14");
+        assertThat(door.get(other, "/metrics/tokens").body()).doesNotContain("ada");
+        StateImage image = door.server.cluster.controller().image().join();
+        assertThat(
+                        StateRestorer.restore(SnapshotCodec.decode(SnapshotCodec.encode(image)))
+                                .image()
+                                .resources(UsageEntry.class))
+                .hasSize(4)
+                .isEqualTo(image.resources(UsageEntry.class));
+    }
+}
