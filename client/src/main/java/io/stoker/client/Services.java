@@ -1,5 +1,6 @@
 package io.stoker.client;
 
+import io.stoker.api.service.CanaryWeight;
 import io.stoker.api.service.InferenceService;
 import io.stoker.api.service.ServiceEndpoint;
 import io.stoker.api.service.ServiceRollback;
@@ -39,6 +40,26 @@ public final class Services extends Resources<InferenceService> {
     /// @param revision null for the one before the present
     public Reply<InferenceService> rollback(String name, @Nullable Integer revision) {
         return action(name, "rollback", new ServiceRollback(revision));
+    }
+
+    /// Replaces all replicas by the rules of a rollout.
+    public Reply<InferenceService> restart(String name) {
+        return action(name, "restart");
+    }
+
+    /// Sets the share of requests that the new revision gets, from 1 to 99 percent.
+    public Reply<InferenceService> canary(String name, int percent) {
+        return action(name, "canary", new CanaryWeight(percent));
+    }
+
+    /// Rolls the canary's revision out to all replicas.
+    public Reply<InferenceService> promote(String name) {
+        return action(name, "promote");
+    }
+
+    /// Ends a canary or rollout, and returns to the stable revision.
+    public Reply<InferenceService> abort(String name) {
+        return action(name, "abort");
     }
 
     /// Removes a service. Its replicas finish their open requests first.

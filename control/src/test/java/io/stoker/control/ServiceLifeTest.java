@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.control.service.ReplicaProbe;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
@@ -43,10 +44,9 @@ class ServiceLifeTest {
     void onlyReadyReplicasAreEndpointsAndASlowStartIsNoFailure() {
         stage.put(chat("v1", 2));
         stage.in(Phase.STARTING).forEach(one -> stage.probe(one, false, false));
-        stage.theatre.pass(7_200_000);
+        stage.theatre.pass(1_700_000);
         assertThat(stage.endpoints()).isEmpty();
         assertThat(stage.in(Phase.STARTING)).extracting(Replica::jobId).containsExactly(1L, 2L);
-        assertThat(stage.service().status().rolloutError()).contains("answered 503");
 
         stage.settle();
         assertThat(stage.endpoints())
@@ -338,6 +338,7 @@ class ServiceLifeTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
     void afterAnyHistoryItConvergesAndOwnsEveryLiveJob(long seed) {
         Random random = new Random(seed);
+        stage.theatre.ask(new Command.RaiseFeatureLevel(stage.theatre.now, FeatureLevel.NEWEST));
         stage.put(chat("v0", 2));
         for (int i = 0; i < 150; i++) {
             disturb(random);
@@ -363,7 +364,7 @@ class ServiceLifeTest {
                 ready.isEmpty()
                         ? Optional.empty()
                         : Optional.of(ready.get(random.nextInt(ready.size())));
-        switch (random.nextInt(14)) {
+        switch (random.nextInt(16)) {
             case 0 -> stage.put(chat("v" + random.nextInt(9), random.nextInt(7)));
             case 1 -> stage.scale(random.nextInt(20));
             case 2 -> one.ifPresent(stage::crash);
@@ -376,6 +377,11 @@ class ServiceLifeTest {
             case 6 -> stage.theatre.ask(new Command.UndrainNode(now, random.nextInt(4), "root"));
             case 7 -> stage.theatre.ask(new ServiceCommand.RollbackService(now, "chat", 0, "ada"));
             case 8 -> stage.failOver();
+            case 9 -> stage.theatre.ask(new ServiceCommand.RestartService(now, "chat", "ada"));
+            case 10 ->
+                    stage.theatre.ask(
+                            new ServiceCommand.SetCanary(
+                                    now, "chat", 20 * random.nextInt(6), "ada"));
             default -> stage.second();
         }
     }

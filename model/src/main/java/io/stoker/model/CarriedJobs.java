@@ -47,7 +47,11 @@ public final class CarriedJobs {
             case ServiceCommand.PutService c -> {
                 ReplicaTemplate template = c.spec().template().withJob(jobs.getFirst());
                 yield new ServiceCommand.PutService(
-                        c.at(), c.spec().withTemplate(template), c.by(), c.idempotencyKey());
+                        c.at(),
+                        c.spec().withTemplate(template),
+                        c.by(),
+                        c.idempotencyKey(),
+                        c.takesHeldNames());
             }
             default -> command;
         };

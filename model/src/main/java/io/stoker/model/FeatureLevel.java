@@ -152,6 +152,12 @@ public final class FeatureLevel {
             case ServiceCommand.PutService c
                     when !c.spec().route().options().equals(RouteOptions.DEFAULT) ->
                     SHARED_SERVING;
+            case ServiceCommand.RestartService _, ServiceCommand.SetCanary _ -> SHARED_SERVING;
+            case ServiceCommand.PutService c
+                    when c.takesHeldNames() || c.spec().rollout().canaryPercent() > 0 ->
+                    SHARED_SERVING;
+            case ServiceCommand.UpdateReplicas c when c.status().canary().active() ->
+                    SHARED_SERVING;
             case ServiceCommand.PutService _,
                     DecommissionCommand.DecommissionNode _,
                     DecommissionCommand.CancelDecommission _,

@@ -38,6 +38,9 @@ public record ReplicaTemplate(
     public record Probe(String path, long periodMillis, long timeoutMillis, int failures) {
         private static final Pattern PATH = Pattern.compile("(/[!-~]{0,200})?");
 
+        /// Begins the message of a probe that timed out.
+        public static final String TIMED_OUT = "no answer within";
+
         public static final Probe READINESS = new Probe("", 1_000, 5_000, 3);
         public static final Probe LIVENESS = new Probe("", 10_000, 10_000, 3);
 

@@ -3,6 +3,7 @@ package io.stoker.model;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A service as the cluster state stores it. It owns one job for each replica.
 ///
@@ -11,13 +12,15 @@ import java.util.Optional;
 ///   that of `spec`
 /// @param desired how many replicas it should have
 /// @param decisions the newest changes of `desired`, oldest first
+/// @param keptOwner the owner while the replicas run as another user, otherwise empty
 public record Service(
         ServiceSpec spec,
         long version,
         List<Revision> revisions,
         int desired,
         List<ScaleDecision> decisions,
-        ServiceStatus status)
+        ServiceStatus status,
+        String keptOwner)
         implements Resource {
     /// The kind of its [Subject].
     public static final String KIND = "service";
@@ -28,7 +31,28 @@ public record Service(
     private static final int DECISIONS_KEPT = 10;
 
     /// One template, numbered from 1.
-    public record Revision(int number, long createdAt, ReplicaTemplate template) {}
+    ///
+    /// @param settings empty while those of the service's `spec` apply
+    public record Revision(
+            int number, long createdAt, ReplicaTemplate template, Optional<Settings> settings) {
+        public Revision(int number, long createdAt, ReplicaTemplate template) {
+            this(number, createdAt, template, Optional.empty());
+        }
+
+        /// Part of the state's digest, so absent settings are left out.
+        @Override
+        public String toString() {
+            return "Revision[number=%s, createdAt=%s, template=%s%s]"
+                    .formatted(
+                            number,
+                            createdAt,
+                            template,
+                            settings.map(one -> ", settings=" + one).orElse(""));
+        }
+    }
+
+    /// What belongs to a revision, but can change without new replicas.
+    public record Settings(RouteRules route, long startTimeoutMillis) {}
 
     /// One change of the desired number of replicas.
     public record ScaleDecision(long at, int from, int to, Trigger trigger, String reason) {}
@@ -51,6 +75,21 @@ public record Service(
                                 Math.max(0, decisions.size() - DECISIONS_KEPT), decisions.size()));
     }
 
+    public Service(
+            ServiceSpec spec,
+            long version,
+            List<Revision> revisions,
+            int desired,
+            List<ScaleDecision> decisions,
+            ServiceStatus status) {
+        this(spec, version, revisions, desired, decisions, status, "");
+    }
+
+    /// {@return the user who may change it, beside operators}
+    public String owner() {
+        return keptOwner.isEmpty() ? spec.template().job().user() : keptOwner;
+    }
+
     public String name() {
         return spec.name();
     }
@@ -71,7 +110,7 @@ public record Service(
 
     /// {@return the next version, with this status}
     public Service withStatus(ServiceStatus value) {
-        return new Service(spec, version + 1, revisions, desired, decisions, value);
+        return new Service(spec, version + 1, revisions, desired, decisions, value, keptOwner);
     }
 
     /// {@return the next version, with the nearest allowed number of replicas}
@@ -81,6 +120,84 @@ public record Service(
         if (to != desired) {
             all.add(new ScaleDecision(at, desired, to, trigger, reason));
         }
-        return new Service(spec, version + 1, revisions, to, all, status);
+        return new Service(spec, version + 1, revisions, to, all, status, keptOwner);
+    }
+
+    /// {@return the revision that a rollback returns to; 0 for none}
+    public int previous() {
+        Revision last = revisions.getLast();
+        // During or after a failed rollout, "back" is the revision that last worked.
+        if (status.stable() != 0 && status.stable() != last.number()) {
+            return status.stable();
+        }
+        return revisions.reversed().stream()
+                .filter(one -> !one.template().equals(last.template()))
+                .mapToInt(Revision::number)
+                .findFirst()
+                .orElse(0);
+    }
+
+    public Settings settings(int revision) {
+        return revision(revision)
+                .flatMap(Revision::settings)
+                .orElseGet(() -> new Settings(spec.route(), spec.rollout().timeoutMillis()));
+    }
+
+    /// {@return the revision whose route and queue gateways apply: the stable one while it serves}
+    public Revision routed() {
+        return revision(status.stable())
+                .filter(one -> serves(one.number()))
+                .orElseGet(this::target);
+    }
+
+    /// {@return the `route.models` of all revisions that serve or are about to}
+    public List<String> models() {
+        return revisions.stream()
+                .filter(one -> serves(one.number()))
+                .flatMap(one -> settings(one.number()).route().models().stream())
+                .distinct()
+                .toList();
+    }
+
+    /// {@return the names that no other service may have}
+    public List<String> claimedModels() {
+        return Stream.of(spec.models(), models(), settings(status.stable()).route().models())
+                .flatMap(List::stream)
+                .distinct()
+                .toList();
+    }
+
+    private boolean serves(int revision) {
+        return status.wanted().contains(revision) || status.runs(revision);
+    }
+
+    /// {@return how many replicas a revision should have} Each side of a canary is rounded up,
+    /// unless the rollout's rules put room before capacity.
+    public int desired(int revision) {
+        int percent = status.canary().active() ? status.canary().percent() : 100;
+        int newest = Math.ceilDiv(desired * percent, 100);
+        if (revision == status.target()) {
+            return newest;
+        }
+        if (desired == 0 || !status.wanted().contains(revision)) {
+            return 0;
+        }
+        return spec.rollout().unavailable() > 0
+                ? Math.max(1, desired - newest)
+                : Math.ceilDiv(desired * (100 - percent), 100);
+    }
+
+    /// Part of the state's digest, so an empty `keptOwner` is left out.
+    @Override
+    public String toString() {
+        return "Service[spec=%s, version=%s, revisions=%s, desired=%s, decisions=%s, status=%s%s]"
+                .formatted(
+                        spec,
+                        version,
+                        revisions,
+                        desired,
+                        decisions,
+                        status,
+                        keptOwner.isEmpty() ? "" : ", keptOwner=" + keptOwner);
     }
 }

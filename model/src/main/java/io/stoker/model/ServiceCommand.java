@@ -8,8 +8,20 @@ public sealed interface ServiceCommand extends Command {
     String name();
 
     /// Creates or changes a service; another template starts a rollout.
-    record PutService(long at, ServiceSpec spec, String by, Optional<IdempotencyKey> idempotencyKey)
+    ///
+    /// @param takesHeldNames whether it may take another user's [HeldName]
+    record PutService(
+            long at,
+            ServiceSpec spec,
+            String by,
+            Optional<IdempotencyKey> idempotencyKey,
+            boolean takesHeldNames)
             implements ServiceCommand {
+        public PutService(
+                long at, ServiceSpec spec, String by, Optional<IdempotencyKey> idempotencyKey) {
+            this(at, spec, by, idempotencyKey, false);
+        }
+
         @Override
         public String name() {
             return spec.name();
@@ -26,6 +38,23 @@ public sealed interface ServiceCommand extends Command {
     record RollbackService(long at, String name, int revision, String by)
             implements ServiceCommand {}
 
+    /// Replaces all replicas by the rules of a rollout.
+    record RestartService(long at, String name, String by) implements ServiceCommand {}
+
+    /// Sets the share of requests of the revision that is being rolled out.
+    ///
+    /// @param percent 1 to 99, [#ABORT] or [#PROMOTE]
+    record SetCanary(long at, String name, int percent, String by) implements ServiceCommand {
+        public static final int ABORT = 0;
+        public static final int PROMOTE = 100;
+
+        public SetCanary {
+            if (percent < ABORT || percent > PROMOTE) {
+                throw new IllegalArgumentException("percent: expected 0 to 100, found " + percent);
+            }
+        }
+    }
+
     /// Removes a service and cancels its replicas.
     record DeleteService(long at, String name, String by) implements ServiceCommand {}
 
@@ -39,7 +68,7 @@ public sealed interface ServiceCommand extends Command {
 
     /// The leader's next step for a service. Refused unless the service still has this version.
     ///
-    /// @param additions replicas of the status's target revision to submit
+    /// @param additions replicas to submit
     /// @param stops replicas whose jobs end
     /// @param summary what changed, for the event
     record UpdateReplicas(
@@ -57,11 +86,16 @@ public sealed interface ServiceCommand extends Command {
     }
 
     /// @param avoidNodes nodes that they take only when no other has room
-    record Additions(int count, List<Integer> avoidNodes) {
+    /// @param stable whether they run the stable revision, beside a canary, instead of the target
+    record Additions(int count, List<Integer> avoidNodes, boolean stable) {
         public static final Additions NONE = new Additions(0, List.of());
 
         public Additions {
             avoidNodes = List.copyOf(avoidNodes);
+        }
+
+        public Additions(int count, List<Integer> avoidNodes) {
+            this(count, avoidNodes, false);
         }
     }
 

@@ -24,7 +24,14 @@ public record ServiceSpec(
     /// @param unavailable ready replicas that may be missing from the desired number, or [#AUTO]
     /// @param minReadyMillis how long a new replica is ready before it replaces an old one
     /// @param timeoutMillis how long a new replica may run without being ready; 0 for no limit
-    public record Rollout(int surge, int unavailable, long minReadyMillis, long timeoutMillis) {
+    /// @param canaryPercent the share of requests that a new revision gets until it is promoted; 0
+    ///   for no canary
+    public record Rollout(
+            int surge,
+            int unavailable,
+            long minReadyMillis,
+            long timeoutMillis,
+            int canaryPercent) {
         /// None, but one of several when a new revision of the same size finds no room beside them.
         public static final int AUTO = -1;
 
@@ -37,6 +44,34 @@ public record ServiceSpec(
                         "rollout: expected surge or unavailable above 0, found %d and %d"
                                 .formatted(surge, unavailable));
             }
+            if (canaryPercent < 0 || canaryPercent > 99) {
+                throw new IllegalArgumentException(
+                        "canary: expected 0 to 99 percent, found " + canaryPercent);
+            }
+        }
+
+        public Rollout(int surge, int unavailable, long minReadyMillis, long timeoutMillis) {
+            this(surge, unavailable, minReadyMillis, timeoutMillis, 0);
+        }
+
+        public Rollout withTimeoutMillis(long value) {
+            return new Rollout(surge, unavailable, minReadyMillis, value, canaryPercent);
+        }
+
+        public Rollout withCanaryPercent(int value) {
+            return new Rollout(surge, unavailable, minReadyMillis, timeoutMillis, value);
+        }
+
+        /// Part of the state's digest, so an absent canary is left out.
+        @Override
+        public String toString() {
+            return "Rollout[surge=%s, unavailable=%s, minReadyMillis=%s, timeoutMillis=%s%s]"
+                    .formatted(
+                            surge,
+                            unavailable,
+                            minReadyMillis,
+                            timeoutMillis,
+                            canaryPercent == 0 ? "" : ", canaryPercent=" + canaryPercent);
         }
     }
 

@@ -20,7 +20,8 @@ public record ServiceStatus(
         int failures,
         long retryAt,
         String lastError,
-        long startMillis) {
+        long startMillis,
+        Canary canary) {
 
     /// Of a service without replicas.
     public static final ServiceStatus NEW = new ServiceStatus(1, 0, "", List.of(), 0, 0, "", 0);
@@ -31,7 +32,7 @@ public record ServiceStatus(
     /// @param nodeId of the worker that serves, -1 while it waits
     /// @param address `HOST:PORT`, empty until its node has reported it
     /// @param sinceAt when it entered the phase
-    /// @param message why its probe fails, or why it was stopped
+    /// @param message why its probe fails, why gateways avoid it, or why it was stopped
     public record Replica(
             long jobId,
             int revision,
@@ -45,6 +46,11 @@ public record ServiceStatus(
         /// {@return a replica that waits for a place}
         public static Replica pending(long jobId, int revision, long at) {
             return new Replica(jobId, revision, Phase.PENDING, 0, -1, "", at, "");
+        }
+
+        /// {@return whether it is ready, and gateways have not ejected it}
+        public boolean answers() {
+            return phase == Phase.READY && message.isEmpty();
         }
 
         public Replica in(Phase next, long at, String why) {
@@ -72,8 +78,91 @@ public record ServiceStatus(
         DRAINING
     }
 
+    /// Recent requests to one revision, and how many of them got errors.
+    public record Answers(long requests, long errors) {
+        public static final Answers NONE = new Answers(0, 0);
+
+        public Answers plus(long moreRequests, long moreErrors) {
+            return new Answers(requests + moreRequests, errors + moreErrors);
+        }
+    }
+
+    /// The target revision while it runs beside the stable one.
+    ///
+    /// @param percent its share of the requests; 0 for no canary
+    /// @param failures its replicas that have failed in a row
+    public record Canary(int percent, int failures, Answers answers, Answers stableAnswers) {
+        public static final Canary NONE = new Canary(0, 0, Answers.NONE, Answers.NONE);
+
+        public boolean active() {
+            return percent > 0;
+        }
+
+        public Canary withPercent(int value) {
+            return value == 0 ? NONE : new Canary(value, failures, answers, stableAnswers);
+        }
+
+        public Canary withFailures(int value) {
+            return active() ? new Canary(percent, value, answers, stableAnswers) : NONE;
+        }
+
+        public Canary withAnswers(Answers own, Answers stable) {
+            return new Canary(percent, failures, own, stable);
+        }
+    }
+
     public ServiceStatus {
         replicas = List.copyOf(replicas);
+    }
+
+    public ServiceStatus(
+            int target,
+            int stable,
+            String rolloutError,
+            List<Replica> replicas,
+            int failures,
+            long retryAt,
+            String lastError,
+            long startMillis) {
+        this(
+                target,
+                stable,
+                rolloutError,
+                replicas,
+                failures,
+                retryAt,
+                lastError,
+                startMillis,
+                Canary.NONE);
+    }
+
+    public ServiceStatus withCanary(Canary value) {
+        return new ServiceStatus(
+                target,
+                stable,
+                rolloutError,
+                replicas,
+                failures,
+                retryAt,
+                lastError,
+                startMillis,
+                value);
+    }
+
+    /// {@return the revisions that get new replicas}
+    public List<Integer> wanted() {
+        return canary.active() ? List.of(stable, target) : List.of(target);
+    }
+
+    /// {@return whether a rollout is under way, with a stable revision to go back to}
+    public boolean canGoBack() {
+        return stable != 0 && stable != target;
+    }
+
+    /// {@return whether a revision has a replica whose job has not ended}
+    public boolean runs(int revision) {
+        return replicas.stream()
+                .anyMatch(one -> one.revision() == revision && one.phase() != Phase.DRAINING);
     }
 
     public int count(Phase phase) {
@@ -82,7 +171,15 @@ public record ServiceStatus(
 
     public ServiceStatus withReplicas(List<Replica> value) {
         return new ServiceStatus(
-                target, stable, rolloutError, value, failures, retryAt, lastError, startMillis);
+                target,
+                stable,
+                rolloutError,
+                value,
+                failures,
+                retryAt,
+                lastError,
+                startMillis,
+                canary);
     }
 
     /// {@return the status at the start of a rollout}
@@ -103,6 +200,23 @@ public record ServiceStatus(
                 failures + 1,
                 at + pauseMillis,
                 why,
-                startMillis);
+                startMillis,
+                canary);
+    }
+
+    /// Part of the state's digest, so an absent canary is left out.
+    @Override
+    public String toString() {
+        return "ServiceStatus[target=%s, stable=%s, rolloutError=%s, replicas=%s, failures=%s, retryAt=%s, lastError=%s, startMillis=%s%s]"
+                .formatted(
+                        target,
+                        stable,
+                        rolloutError,
+                        replicas,
+                        failures,
+                        retryAt,
+                        lastError,
+                        startMillis,
+                        canary.active() ? ", canary=" + canary : "");
     }
 }

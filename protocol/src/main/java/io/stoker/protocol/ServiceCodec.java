@@ -1,11 +1,13 @@
 package io.stoker.protocol;
 
 import io.stoker.model.Command;
+import io.stoker.model.HeldName;
 import io.stoker.model.LoadHistory;
 import io.stoker.model.ScalingRules;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceStatus;
+import io.stoker.protocol.proto.HeldNameRecord;
 import io.stoker.protocol.proto.LoadHistoryRecord;
 import io.stoker.protocol.proto.ServiceCommandRecord;
 import io.stoker.protocol.proto.ServiceRecord;
@@ -24,12 +26,19 @@ final class ServiceCodec {
                         .setSpec(ServiceSpecCodec.encode(service.spec()))
                         .setVersion(service.version())
                         .setDesired(service.desired())
+                        .setKeptOwner(service.keptOwner())
                         .setStatus(encode(service.status()));
         for (Service.Revision one : service.revisions()) {
-            record.addRevisionsBuilder()
-                    .setNumber(one.number())
-                    .setCreatedAt(one.createdAt())
-                    .setTemplate(ServiceSpecCodec.encode(one.template()));
+            var revision =
+                    record.addRevisionsBuilder()
+                            .setNumber(one.number())
+                            .setCreatedAt(one.createdAt())
+                            .setTemplate(ServiceSpecCodec.encode(one.template()));
+            one.settings()
+                    .ifPresent(settings ->
+                            revision.getSettingsBuilder()
+                                    .setRoute(ServiceSpecCodec.encode(settings.route()))
+                                    .setStartTimeoutMillis(settings.startTimeoutMillis()));
         }
         for (Service.ScaleDecision one : service.decisions()) {
             record.addDecisionsBuilder()
@@ -49,7 +58,10 @@ final class ServiceCodec {
                     new Service.Revision(
                             one.getNumber(),
                             one.getCreatedAt(),
-                            ServiceSpecCodec.decode(one.getTemplate())));
+                            ServiceSpecCodec.decode(one.getTemplate()),
+                            one.hasSettings()
+                                    ? Optional.of(decode(one.getSettings()))
+                                    : Optional.empty()));
         }
         return new Service(
                 ServiceSpecCodec.decode(record.getSpec()),
@@ -65,7 +77,13 @@ final class ServiceCodec {
                                         Service.Trigger.valueOf(one.getTrigger()),
                                         one.getReason()))
                         .toList(),
-                decode(record.getStatus()));
+                decode(record.getStatus()),
+                record.getKeptOwner());
+    }
+
+    private static Service.Settings decode(ServiceRecord.Settings record) {
+        return new Service.Settings(
+                ServiceSpecCodec.decode(record.getRoute()), record.getStartTimeoutMillis());
     }
 
     private static ServiceStatusRecord.Builder encode(ServiceStatus status) {
@@ -78,6 +96,16 @@ final class ServiceCodec {
                         .setRetryAt(status.retryAt())
                         .setLastError(status.lastError())
                         .setStartMillis(status.startMillis());
+        ServiceStatus.Canary canary = status.canary();
+        if (canary.active()) {
+            record.getCanaryBuilder()
+                    .setPercent(canary.percent())
+                    .setFailures(canary.failures())
+                    .setRequests(canary.answers().requests())
+                    .setErrors(canary.answers().errors())
+                    .setStableRequests(canary.stableAnswers().requests())
+                    .setStableErrors(canary.stableAnswers().errors());
+        }
         for (ServiceStatus.Replica one : status.replicas()) {
             record.addReplicasBuilder()
                     .setJobId(one.jobId())
@@ -112,7 +140,16 @@ final class ServiceCodec {
                 record.getFailures(),
                 record.getRetryAt(),
                 record.getLastError(),
-                record.getStartMillis());
+                record.getStartMillis(),
+                decode(record.getCanary()));
+    }
+
+    private static ServiceStatus.Canary decode(ServiceStatusRecord.Canary record) {
+        return new ServiceStatus.Canary(
+                record.getPercent(),
+                record.getFailures(),
+                new ServiceStatus.Answers(record.getRequests(), record.getErrors()),
+                new ServiceStatus.Answers(record.getStableRequests(), record.getStableErrors()));
     }
 
     static ServiceCommandRecord.Builder encode(ServiceCommand command) {
@@ -122,6 +159,7 @@ final class ServiceCodec {
                 var put =
                         record.setBy(c.by())
                                 .getPutBuilder()
+                                .setTakesHeldNames(c.takesHeldNames())
                                 .setSpec(ServiceSpecCodec.encode(c.spec()));
                 c.idempotencyKey()
                         .ifPresent(key -> put.setKey(key.key()).setBodyHash(key.bodyHash()));
@@ -129,6 +167,8 @@ final class ServiceCodec {
             case ServiceCommand.ScaleService c ->
                     record.setBy(c.by()).getScaleBuilder().setMin(c.min()).setMax(c.max());
             case ServiceCommand.RollbackService c -> record.setBy(c.by()).setRollback(c.revision());
+            case ServiceCommand.RestartService c -> record.setBy(c.by()).setRestart(true);
+            case ServiceCommand.SetCanary c -> record.setBy(c.by()).setCanary(c.percent());
             case ServiceCommand.DeleteService c -> record.setBy(c.by()).setDelete(true);
             case ServiceCommand.SetDesiredReplicas c ->
                     record.getSetDesiredBuilder()
@@ -148,6 +188,7 @@ final class ServiceCodec {
                                 .setStatus(encode(c.status()))
                                 .setAdditions(c.additions().count())
                                 .addAllAvoidNodes(c.additions().avoidNodes())
+                                .setAddsStable(c.additions().stable())
                                 .setSummary(c.summary());
                 c.stops()
                         .forEach(stop ->
@@ -174,12 +215,15 @@ final class ServiceCodec {
                                 ? Optional.empty()
                                 : Optional.of(
                                         new Command.IdempotencyKey(
-                                                put.getKey(), put.getBodyHash())));
+                                                put.getKey(), put.getBodyHash())),
+                        put.getTakesHeldNames());
             }
             case SCALE ->
                     new ServiceCommand.ScaleService(
                             at, name, record.getScale().getMin(), record.getScale().getMax(), by);
             case ROLLBACK -> new ServiceCommand.RollbackService(at, name, record.getRollback(), by);
+            case RESTART -> new ServiceCommand.RestartService(at, name, by);
+            case CANARY -> new ServiceCommand.SetCanary(at, name, record.getCanary(), by);
             case DELETE -> new ServiceCommand.DeleteService(at, name, by);
             case SET_DESIRED -> {
                 var set = record.getSetDesired();
@@ -198,7 +242,9 @@ final class ServiceCodec {
                         update.getVersion(),
                         decode(update.getStatus()),
                         new ServiceCommand.Additions(
-                                update.getAdditions(), update.getAvoidNodesList()),
+                                update.getAdditions(),
+                                update.getAvoidNodesList(),
+                                update.getAddsStable()),
                         update.getStopsList().stream()
                                 .map(stop ->
                                         new ServiceCommand.Stop(
@@ -220,6 +266,17 @@ final class ServiceCodec {
                 bin.getBinMillis(),
                 bin.getBin(),
                 bin.getLoad());
+    }
+
+    static HeldNameRecord.Builder encode(HeldName held) {
+        return HeldNameRecord.newBuilder()
+                .setName(held.name())
+                .setUser(held.user())
+                .setUntilAt(held.untilAt());
+    }
+
+    static HeldName decode(HeldNameRecord record) {
+        return new HeldName(record.getName(), record.getUser(), record.getUntilAt());
     }
 
     static LoadHistoryRecord.Builder encode(LoadHistory history) {

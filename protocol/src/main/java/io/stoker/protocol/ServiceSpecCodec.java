@@ -30,34 +30,19 @@ final class ServiceSpecCodec {
                 .setIdleMillis(scaling.idleMillis())
                 .setForecast(scaling.forecast())
                 .setSeasonMillis(scaling.seasonMillis());
-        RouteRules route = spec.route();
-        record.getRouteBuilder()
-                .setBalance(route.balance().name())
-                .setRetries(route.retries())
-                .setRateLimit(route.rateLimit())
-                .setTokenRateLimit(route.tokenRateLimit())
-                .setMaxConcurrency(route.maxConcurrency())
-                .setQueueSize(route.queueSize())
-                .setQueueTimeoutMillis(route.queueTimeoutMillis())
-                .setFirstByteTimeoutMillis(route.firstByteTimeoutMillis())
-                .setIdleTimeoutMillis(route.idleTimeoutMillis())
-                .setMaxBodyBytes(route.maxBodyBytes())
-                .addAllModels(route.models());
-        if (!route.options().equals(RouteOptions.DEFAULT)) {
-            record.getRouteBuilder().setOptions(encode(route.options()));
-        }
+        record.setRoute(encode(spec.route()));
         ServiceSpec.Rollout rollout = spec.rollout();
         record.getRolloutBuilder()
                 .setSurge(rollout.surge())
                 .setUnavailable(rollout.unavailable())
                 .setMinReadyMillis(rollout.minReadyMillis())
-                .setTimeoutMillis(rollout.timeoutMillis());
+                .setTimeoutMillis(rollout.timeoutMillis())
+                .setCanaryPercent(rollout.canaryPercent());
         return record;
     }
 
     static ServiceSpec decode(ServiceSpecRecord record) throws MalformedException {
         var scaling = record.getScaling();
-        var route = record.getRoute();
         var rollout = record.getRollout();
         return new ServiceSpec(
                 record.getName(),
@@ -73,25 +58,50 @@ final class ServiceSpecCodec {
                         scaling.getIdleMillis(),
                         scaling.getForecast(),
                         scaling.getSeasonMillis()),
-                new RouteRules(
-                        RouteRules.Balance.valueOf(route.getBalance()),
-                        route.getRetries(),
-                        route.getRateLimit(),
-                        route.getTokenRateLimit(),
-                        route.getMaxConcurrency(),
-                        route.getQueueSize(),
-                        route.getQueueTimeoutMillis(),
-                        route.getFirstByteTimeoutMillis(),
-                        route.getIdleTimeoutMillis(),
-                        route.getMaxBodyBytes(),
-                        route.getModelsList(),
-                        route.hasOptions() ? decode(route.getOptions()) : RouteOptions.DEFAULT),
+                decode(record.getRoute()),
                 new ServiceSpec.Rollout(
                         rollout.getSurge(),
                         rollout.getUnavailable(),
                         rollout.getMinReadyMillis(),
-                        rollout.getTimeoutMillis()),
+                        rollout.getTimeoutMillis(),
+                        rollout.getCanaryPercent()),
                 record.getSpread());
+    }
+
+    static ServiceSpecRecord.Route.Builder encode(RouteRules route) {
+        var record =
+                ServiceSpecRecord.Route.newBuilder()
+                        .setBalance(route.balance().name())
+                        .setRetries(route.retries())
+                        .setRateLimit(route.rateLimit())
+                        .setTokenRateLimit(route.tokenRateLimit())
+                        .setMaxConcurrency(route.maxConcurrency())
+                        .setQueueSize(route.queueSize())
+                        .setQueueTimeoutMillis(route.queueTimeoutMillis())
+                        .setFirstByteTimeoutMillis(route.firstByteTimeoutMillis())
+                        .setIdleTimeoutMillis(route.idleTimeoutMillis())
+                        .setMaxBodyBytes(route.maxBodyBytes())
+                        .addAllModels(route.models());
+        if (!route.options().equals(RouteOptions.DEFAULT)) {
+            record.setOptions(encode(route.options()));
+        }
+        return record;
+    }
+
+    static RouteRules decode(ServiceSpecRecord.Route route) {
+        return new RouteRules(
+                RouteRules.Balance.valueOf(route.getBalance()),
+                route.getRetries(),
+                route.getRateLimit(),
+                route.getTokenRateLimit(),
+                route.getMaxConcurrency(),
+                route.getQueueSize(),
+                route.getQueueTimeoutMillis(),
+                route.getFirstByteTimeoutMillis(),
+                route.getIdleTimeoutMillis(),
+                route.getMaxBodyBytes(),
+                route.getModelsList(),
+                route.hasOptions() ? decode(route.getOptions()) : RouteOptions.DEFAULT);
     }
 
     static ServiceSpecRecord.Template.Builder encode(ReplicaTemplate template) {

@@ -10,6 +10,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.ForeignUse;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.GpuTime;
+import io.stoker.model.HeldName;
 import io.stoker.model.IssuerUser;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
@@ -154,6 +155,7 @@ public final class SnapshotCodec {
             case Pool pool -> PieceRecord.newBuilder().setPool(PoolCodec.encode(pool));
             case Service service ->
                     PieceRecord.newBuilder().setService(ServiceCodec.encode(service));
+            case HeldName held -> PieceRecord.newBuilder().setHeldName(ServiceCodec.encode(held));
             case LoadHistory history ->
                     PieceRecord.newBuilder().setLoadHistory(ServiceCodec.encode(history));
             case NodeLease lease -> PieceRecord.newBuilder().setNodeLease(LeaseCodec.encode(lease));
@@ -418,6 +420,7 @@ public final class SnapshotCodec {
                 case RATE -> resources.add(new RateImage(CostCodec.decode(piece.getRate())));
                 case POOL -> resources.add(PoolCodec.decode(piece.getPool()));
                 case SERVICE -> resources.add(ServiceCodec.decode(piece.getService()));
+                case HELD_NAME -> resources.add(ServiceCodec.decode(piece.getHeldName()));
                 case LOAD_HISTORY -> resources.add(ServiceCodec.decode(piece.getLoadHistory()));
                 case NODE_LEASE -> resources.add(LeaseCodec.decode(piece.getNodeLease()));
                 case ACCESS_TOKEN -> tokens.add(AccessCodec.decode(piece.getAccessToken()));

@@ -94,7 +94,9 @@ final class RandomStates extends RandomCluster {
                                                 ? (draws.happens(0.5)
                                                         ? (draws.happens(0.5)
                                                                 ? ServiceExamples.service(job())
-                                                                : ServiceExamples.HISTORY)
+                                                                : draws.happens(0.5)
+                                                                        ? ServiceExamples.HISTORY
+                                                                        : ServiceExamples.HELD)
                                                         : PoolExamples.RESOURCES.get(
                                                                 draws.below(3)))
                                                 : draws.happens(0.5)

@@ -1,6 +1,7 @@
 package io.stoker.protocol;
 
 import io.stoker.model.Command;
+import io.stoker.model.HeldName;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LoadHistory;
 import io.stoker.model.ReplicaTemplate;
@@ -20,6 +21,7 @@ final class ServiceExamples {
     private static final LoadHistory.Bin BIN =
             new LoadHistory.Bin(ScalingRules.Metric.RATE, 300_000, 5_890_000, 12.5);
     static final LoadHistory HISTORY = LoadHistory.of("chat", BIN);
+    static final HeldName HELD = new HeldName("org/Model", "ada", 7);
 
     private ServiceExamples() {}
 
@@ -50,6 +52,32 @@ final class ServiceExamples {
                         List.of(new ServiceCommand.Stop(12, true, "dead")),
                         "two more"));
         all.put("RecordLoad", new ServiceCommand.RecordLoad(at, "chat", BIN));
+        all.put("RestartService", new ServiceCommand.RestartService(at, "chat", "ada"));
+        all.put("SetCanary", new ServiceCommand.SetCanary(at, "chat", 25, "ada"));
+        all.put(
+                "PutService.canary",
+                new ServiceCommand.PutService(
+                        at,
+                        spec(JobSpec.named("chat"))
+                                .withRollout(new ServiceSpec.Rollout(2, 1, 3, 4, 5)),
+                        "ada",
+                        Optional.empty(),
+                        true));
+        all.put(
+                "UpdateReplicas.canary",
+                new ServiceCommand.UpdateReplicas(
+                        at,
+                        "chat",
+                        9,
+                        status().withCanary(
+                                        new ServiceStatus.Canary(
+                                                10,
+                                                1,
+                                                new ServiceStatus.Answers(20, 2),
+                                                new ServiceStatus.Answers(180, 3))),
+                        new ServiceCommand.Additions(1, List.of(), true),
+                        List.of(),
+                        ""));
         return all;
     }
 
@@ -59,11 +87,16 @@ final class ServiceExamples {
                 spec,
                 9,
                 List.of(
-                        new Service.Revision(2, 5, ReplicaTemplate.of(job)),
+                        new Service.Revision(
+                                2,
+                                5,
+                                ReplicaTemplate.of(job),
+                                Optional.of(new Service.Settings(spec.route(), 8))),
                         new Service.Revision(3, 6, spec.template())),
                 4,
                 List.of(new Service.ScaleDecision(7, 1, 4, Service.Trigger.REACTIVE, "busy")),
-                status());
+                status(),
+                "ben");
     }
 
     private static ServiceSpec spec(JobSpec job) {

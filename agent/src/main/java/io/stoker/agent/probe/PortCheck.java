@@ -54,7 +54,7 @@ final class PortCheck {
                     "nothing listens on %s:%d; the program must use $PORT, on $STOKER_HOST or on all addresses"
                             .formatted(host, port));
         } catch (SocketTimeoutException late) {
-            return Optional.of("no answer within %d ms".formatted(probe.timeoutMillis()));
+            return Optional.of("%s %d ms".formatted(Probe.TIMED_OUT, probe.timeoutMillis()));
         } catch (IOException failed) {
             return Optional.of("the connection failed: " + failed.getMessage());
         }

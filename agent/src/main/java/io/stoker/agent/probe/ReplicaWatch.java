@@ -86,15 +86,14 @@ final class ReplicaWatch {
 
     private void watchLiveness(Probe probe) {
         int failures = 0;
-        while (death.isEmpty() && sleep(probe.periodMillis())) {
+        // The controller may spare an overloaded replica, which can then recover.
+        while (sleep(probe.periodMillis())) {
             Optional<String> failure =
                     note.wasReady()
                             ? PortCheck.failure(host, note.port(), probe, note.engineKey())
                             : Optional.empty();
             failures = failure.isEmpty() ? 0 : failures + 1;
-            if (failures >= probe.failures()) {
-                death = failure;
-            }
+            death = failures >= probe.failures() ? failure : Optional.empty();
         }
     }
 

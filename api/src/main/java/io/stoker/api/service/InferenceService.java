@@ -120,10 +120,21 @@ public record InferenceService(
             int surge,
             @Doc("null means one, and only when the cluster is full") @Nullable Integer unavailable,
             double minReadySeconds,
-            double timeoutSeconds) {}
+            double timeoutSeconds,
+            @Doc("percent of requests for a new revision until it is promoted") @Omitted
+                    @Nullable Integer canary) {
+        public Rollout(
+                int surge,
+                @Nullable Integer unavailable,
+                double minReadySeconds,
+                double timeoutSeconds) {
+            this(surge, unavailable, minReadySeconds, timeoutSeconds, null);
+        }
+    }
 
     public record Status(
-            @Values({"READY", "IDLE", "STARTING", "UPDATING", "DEGRADED", "FAILING"}) String state,
+            @Values({"READY", "IDLE", "STARTING", "UPDATING", "DEGRADED", "FAILING", "CANARY"})
+                    String state,
             @Doc("what keeps it from being ready; empty when nothing does") String message,
             int desired,
             int ready,
@@ -136,7 +147,54 @@ public record InferenceService(
             @Doc("newest first") List<Revision> revisions,
             @Doc("changes of the desired number, newest first") List<ScaleDecision> decisions,
             @Nullable SizeRecommendation recommendation,
-            @Doc("null while no gateway reports") @Nullable Autoscaling autoscaling) {}
+            @Doc("null while no gateway reports") @Nullable Autoscaling autoscaling,
+            @Omitted @Nullable Canary canary,
+            @Doc("who may change it, beside operators") @Nullable String owner,
+            @Doc("the names that reach it now") @Nullable List<String> models) {
+        public Status(
+                String state,
+                String message,
+                int desired,
+                int ready,
+                int revision,
+                @Nullable String rolloutError,
+                @Nullable String retryAt,
+                @Nullable Double startSeconds,
+                List<Replica> replicas,
+                List<Revision> revisions,
+                List<ScaleDecision> decisions,
+                @Nullable SizeRecommendation recommendation,
+                @Nullable Autoscaling autoscaling) {
+            this(
+                    state,
+                    message,
+                    desired,
+                    ready,
+                    revision,
+                    rolloutError,
+                    retryAt,
+                    startSeconds,
+                    replicas,
+                    revisions,
+                    decisions,
+                    recommendation,
+                    autoscaling,
+                    null,
+                    null,
+                    null);
+        }
+    }
+
+    @Doc(
+            "A new revision beside the stable one. The counts are of recent requests, and up to a minute old.")
+    public record Canary(
+            int revision,
+            int percent,
+            long requests,
+            long errors,
+            int stableRevision,
+            long stableRequests,
+            long stableErrors) {}
 
     public record Autoscaling(
             @Doc("over all gateways and the window, in the unit of the metric") double load,

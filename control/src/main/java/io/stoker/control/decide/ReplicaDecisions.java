@@ -36,7 +36,8 @@ final class ReplicaDecisions {
     }
 
     static Decision update(ClusterState state, Service service, ServiceCommand.UpdateReplicas c) {
-        Optional<Service.Revision> target = service.revision(c.status().target());
+        int revision = c.additions().stable() ? c.status().stable() : c.status().target();
+        Optional<Service.Revision> target = service.revision(revision);
         if (service.version() != c.version() || target.isEmpty()) {
             return Decision.nothing("service %s has changed since".formatted(c.name()));
         }
@@ -45,7 +46,7 @@ final class ReplicaDecisions {
         ServiceStatus status = c.status();
         JobSpec job =
                 JobAdmission.withDefaults(
-                        state, target.get().template().replica(service.name(), status.target()));
+                        state, target.get().template().replica(service.name(), revision));
         Optional<Rejection> refusal =
                 c.additions().count() == 0 ? Optional.empty() : refuses(state, job);
         if (refusal.isPresent()) {
@@ -66,7 +67,7 @@ final class ReplicaDecisions {
             for (int i = 0; i < count; i++) {
                 ids.add(state.nextJobId() + i);
                 events.add(JobDecisions.submitted(state, ids.getLast(), job, c.at()));
-                replicas.add(ServiceStatus.Replica.pending(ids.getLast(), status.target(), c.at()));
+                replicas.add(ServiceStatus.Replica.pending(ids.getLast(), revision, c.at()));
             }
             events.add(
                     new ServiceEvent.ReplicasAdded(
@@ -90,7 +91,7 @@ final class ReplicaDecisions {
         return Decision.done(events, 0);
     }
 
-    private static void stop(ClusterState state, ServiceCommand.Stop stop, List<Event> events) {
+    static void stop(ClusterState state, ServiceCommand.Stop stop, List<Event> events) {
         Job job = state.jobs().get(stop.jobId());
         if (job == null || job.state().terminal()) {
             return;

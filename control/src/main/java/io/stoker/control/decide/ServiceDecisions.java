@@ -2,6 +2,7 @@ package io.stoker.control.decide;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Event;
+import io.stoker.model.HeldName;
 import io.stoker.model.Rejection;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.RightSizeCommand;
@@ -18,7 +19,6 @@ import java.util.Optional;
 
 /// Decisions about what users and autoscalers ask of services.
 final class ServiceDecisions {
-    private static final int REVISIONS_KEPT = 5;
 
     private ServiceDecisions() {}
 
@@ -32,7 +32,12 @@ final class ServiceDecisions {
         return switch (command) {
             case ServiceCommand.PutService c -> put(state, c);
             case ServiceCommand.ScaleService c -> scale(service, c);
-            case ServiceCommand.RollbackService c -> rollback(state, service, c);
+            case ServiceCommand.RollbackService c ->
+                    new RevisionDecisions(state, service, c.at(), c.by()).rollback(c.revision());
+            case ServiceCommand.RestartService c ->
+                    new RevisionDecisions(state, service, c.at(), c.by()).restart();
+            case ServiceCommand.SetCanary c ->
+                    new RevisionDecisions(state, service, c.at(), c.by()).canary(c.percent());
             case ServiceCommand.DeleteService c -> ReplicaDecisions.delete(state, service, c.by());
             case ServiceCommand.UpdateReplicas c -> ReplicaDecisions.update(state, service, c);
             case ServiceCommand.RecordLoad c ->
@@ -74,7 +79,11 @@ final class ServiceDecisions {
                                 spec.scaling().min(),
                                 List.of(),
                                 ServiceStatus.NEW)
-                        : revised(before, spec, c.at(), c.by());
+                        : new RevisionDecisions(state, before, c.at(), c.by()).submitted(spec);
+        Optional<Rejection> held = held(state, spec, after.owner(), c.at());
+        if (held.isPresent() && !c.takesHeldNames()) {
+            return Decision.refused(held.get());
+        }
         String summary =
                 before == null
                         ? "created"
@@ -82,6 +91,9 @@ final class ServiceDecisions {
                                 ? "settings changed"
                                 : "rolls out revision " + after.status().target();
         var events = new ArrayList<Event>();
+        if (before != null) {
+            new RevisionDecisions(state, before, c.at(), c.by()).stopAbandonedCanary(after, events);
+        }
         events.add(new ServiceEvent.ServiceChanged(after, summary, c.by()));
         Keys.remember(state, c.at(), c.idempotencyKey(), 0, events);
         return Decision.done(events, before == null ? 0 : 1);
@@ -95,13 +107,13 @@ final class ServiceDecisions {
                         state,
                         spec.template().job().user(),
                         state.services().values(),
-                        one -> one.spec().template().job().user(),
+                        Service::owner,
                         Service.MAX_SERVICES,
                         "services");
     }
 
     /// A model name reaches one service only, or one tenant could take another's requests.
-    private static Optional<Rejection> conflict(ClusterState state, ServiceSpec spec) {
+    static Optional<Rejection> conflict(ClusterState state, ServiceSpec spec) {
         if (!state.services().containsKey(spec.name())
                 && state.services().size() >= Service.MAX_SERVICES) {
             return Optional.of(
@@ -111,7 +123,7 @@ final class ServiceDecisions {
         }
         return state.services().values().stream()
                 .filter(other -> !other.name().equals(spec.name()))
-                .flatMap(other -> other.spec().models().stream())
+                .flatMap(other -> other.claimedModels().stream())
                 .filter(spec.models()::contains)
                 .findFirst()
                 .map(model ->
@@ -120,43 +132,24 @@ final class ServiceDecisions {
                                         .formatted(model)));
     }
 
-    private static Service revised(Service before, ServiceSpec spec, long at, String by) {
-        var revisions = new ArrayList<>(before.revisions());
-        ServiceStatus status = before.status();
-        if (!revisions.getLast().template().equals(spec.template())) {
-            // A known template keeps its number, and so do the replicas that still run it.
-            int number =
-                    revisions.stream()
-                            .filter(one -> one.template().equals(spec.template()))
-                            .mapToInt(Service.Revision::number)
-                            .findFirst()
-                            .orElse(
-                                    1
-                                            + revisions.stream()
-                                                    .mapToInt(Service.Revision::number)
-                                                    .max()
-                                                    .orElse(0));
-            revisions.removeIf(one -> one.number() == number);
-            revisions.add(new Service.Revision(number, at, spec.template()));
+    static Optional<Rejection> held(ClusterState state, ServiceSpec spec, String owner, long at) {
+        for (String name : spec.models()) {
+            if (state.services().heldNames().get(name) instanceof HeldName held
+                    && held.untilAt() > at
+                    && !held.user().equals(owner)) {
+                return Optional.of(
+                        new Rejection.ServiceRefused(
+                                "%s: another user's service had the name %s, which stays reserved for %d h; choose another name, or ask an administrator to submit the file"
+                                        .formatted(
+                                                name.equals(spec.name()) ? "name" : "route.models",
+                                                name,
+                                                Math.ceilDiv(held.untilAt() - at, 3_600_000))));
+            }
         }
-        int target = revisions.getLast().number();
-        if (target != status.target() || !status.rolloutError().isEmpty()) {
-            status = status.rollingTo(target);
-        }
-        if (revisions.size() > REVISIONS_KEPT) {
-            revisions.remove(revisions.getFirst().number() == status.stable() ? 1 : 0);
-        }
-        return new Service(
-                        spec,
-                        before.version(),
-                        revisions,
-                        before.desired(),
-                        before.decisions(),
-                        status)
-                .scaled(at, before.desired(), Service.Trigger.MANUAL, bounds(spec.scaling(), by));
+        return Optional.empty();
     }
 
-    private static String bounds(ScalingRules rules, String by) {
+    static String bounds(ScalingRules rules, String by) {
         return "%s set replicas to %s"
                 .formatted(
                         by,
@@ -180,7 +173,8 @@ final class ServiceDecisions {
                                 service.revisions(),
                                 service.desired(),
                                 service.decisions(),
-                                service.status())
+                                service.status(),
+                                service.keptOwner())
                         .scaled(
                                 c.at(),
                                 service.desired(),
@@ -189,47 +183,11 @@ final class ServiceDecisions {
         return changed(after, bounds(rules, c.by()), c.by());
     }
 
-    private static Decision rollback(
-            ClusterState state, Service service, ServiceCommand.RollbackService c) {
-        List<Service.Revision> all = service.revisions();
-        int stable = service.status().stable();
-        // During or after a failed rollout, "back" is the revision that last worked.
-        int previous =
-                stable != 0 && stable != all.getLast().number()
-                        ? stable
-                        : all.size() > 1 ? all.get(all.size() - 2).number() : 0;
-        Optional<Service.Revision> wanted =
-                service.revision(c.revision() == 0 ? previous : c.revision());
-        if (wanted.isEmpty()) {
-            return Decision.refused(
-                    new Rejection.ServiceRefused(
-                            c.revision() == 0
-                                    ? "service %s has no earlier revision".formatted(c.name())
-                                    : "revision: expected one of %s, found %d"
-                                            .formatted(
-                                                    all.stream()
-                                                            .map(Service.Revision::number)
-                                                            .sorted()
-                                                            .toList(),
-                                                    c.revision())));
-        }
-        ReplicaTemplate template = wanted.get().template();
-        return ReplicaDecisions.refuses(state, template.job())
-                .map(Decision::refused)
-                .orElseGet(() ->
-                        changed(
-                                revised(
-                                        service,
-                                        service.spec().withTemplate(template),
-                                        c.at(),
-                                        c.by()),
-                                "rolls back to revision " + wanted.get().number(),
-                                c.by()));
-    }
-
     static Decision rightSize(ClusterState state, RightSizeCommand.RightSizeService c) {
         Service service = state.services().get(c.name());
-        if (service == null || service.revisions().getLast().number() != c.revision()) {
+        if (service == null
+                || service.status().canary().active()
+                || service.revisions().getLast().number() != c.revision()) {
             return Decision.nothing("service %s has changed since".formatted(c.name()));
         }
         ReplicaTemplate template = service.revisions().getLast().template();
@@ -240,8 +198,12 @@ final class ServiceDecisions {
                         .formatted(c.size().changesFrom(WorkerSize.of(template.job())), c.reason());
         return ReplicaDecisions.refuses(state, spec.template().job())
                 .map(Decision::refused)
-                .orElseGet(
-                        () -> changed(revised(service, spec, c.at(), "right-sizing"), summary, ""));
+                .orElseGet(() ->
+                        changed(
+                                new RevisionDecisions(state, service, c.at(), "right-sizing")
+                                        .revised(spec),
+                                summary,
+                                ""));
     }
 
     private static Decision changed(Service service, String summary, String by) {

@@ -12,6 +12,9 @@ public final class Gateways {
     /// Time in which gateways find a new leader.
     private static final long RECONNECT_MILLIS = 5_000;
 
+    /// Above the longest period and timeout of a probe that an overloaded replica can wait for.
+    private static final long BUSY_KEPT_MILLIS = 1_800_000;
+
     private record Heard(
             long at,
             long index,
@@ -21,11 +24,13 @@ public final class Gateways {
             Set<Long> failing) {}
 
     private final TreeMap<String, Heard> reports = new TreeMap<>();
+    private final TreeMap<Long, Long> busyAt = new TreeMap<>();
     private long completeAt;
 
     /// @param known whether gateways may be routing already
     void lead(long now, boolean known) {
         reports.clear();
+        busyAt.clear();
         completeAt = known ? now + RECONNECT_MILLIS : 0;
     }
 
@@ -45,6 +50,8 @@ public final class Gateways {
                         new TreeSet<>(report.ejected()),
                         new TreeSet<>(report.failing()));
         reports.put(report.gateway(), after);
+        busyAt.values().removeIf(at -> now - at > BUSY_KEPT_MILLIS);
+        report.draining().forEach(epoch -> busyAt.put(epoch, now));
         return !after.failing().isEmpty()
                 || !after.ejected().equals(before == null ? new TreeSet<Long>() : before.ejected());
     }
@@ -66,9 +73,27 @@ public final class Gateways {
     /// to restart a replica that answers another.
     boolean failing(long now, long epoch) {
         return live(now).stream().anyMatch(one -> one.failing().contains(epoch))
-                && reports.values().stream()
-                        .noneMatch(one ->
-                                one.healthy().contains(epoch) && !one.ejected().contains(epoch));
+                && answersNone(epoch);
+    }
+
+    /// {@return whether a gateway has ejected the replica, and no other gets answers from it}
+    boolean ejectedEverywhere(long now, long epoch) {
+        return ejected(now, epoch) && answersNone(epoch);
+    }
+
+    private boolean answersNone(long epoch) {
+        return reports.values().stream()
+                .noneMatch(one -> one.healthy().contains(epoch) && !one.ejected().contains(epoch));
+    }
+
+    /// {@return when a replica outside the endpoints last had open requests}
+    long busyAt(long epoch) {
+        return busyAt.getOrDefault(epoch, Long.MIN_VALUE);
+    }
+
+    /// {@return when all gateways have had time to find this leader}
+    long completeAt() {
+        return completeAt;
     }
 
     private Collection<Heard> live(long now) {

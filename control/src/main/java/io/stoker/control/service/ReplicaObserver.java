@@ -20,14 +20,16 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
 
     private static final long DRAIN_CHECK_MILLIS = 500;
 
+    private static final String EJECTED = "gateways have ejected it after failed requests";
+
     void observe(ServiceStep step) {
         step.service().status().replicas().forEach(replica -> observe(step, replica));
         List<Replica> active =
                 step.active().stream()
-                        .filter(one -> one.revision() == step.status().target())
+                        .filter(one -> step.status().wanted().contains(one.revision()))
                         .toList();
         if (step.status().failures() > 0
-                && active.size() >= step.service().desired()
+                && active.size() >= step.desired()
                 && active.stream()
                         .allMatch(one ->
                                 one.phase() == Phase.READY
@@ -55,7 +57,8 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
         String why = replica.message();
         if (replica.phase() != Phase.DRAINING && job != null) {
             why = job.state() == JobState.COMPLETED ? "it exited with code 0" : job.message();
-            if (job.state() == JobState.CANCELLED || job.state() == JobState.TIMED_OUT) {
+            if (job.state() == JobState.CANCELLED
+                    || job.state() == JobState.TIMED_OUT && replica.phase() != Phase.STARTING) {
                 step.note("replica %d ended: %s", job.id(), why);
             } else {
                 step.fail(replica, why);
@@ -94,11 +97,14 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
         ReplicaProbe probe = probes.get(replica.jobId());
         if (probe != null && probe.epoch() == live.epoch()) {
             if (probe.dead()) {
-                step.stop(replica, true, "liveness probe: " + probe.message());
+                dead(step, replica, ReplicaDeadlines.LIVENESS + probe.message());
                 return;
             }
             replica = probed(step, replica, probe);
             step.set(replica);
+        }
+        if (replica.phase() == Phase.READY) {
+            markEjected(step, replica);
         }
         // One at a time and behind the backoff, because the requests may be at fault.
         if (replica.phase() == Phase.READY
@@ -106,6 +112,31 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
                 && step.active().size() >= step.service().desired()
                 && step.active().stream().noneMatch(one -> one.phase() == Phase.STARTING)) {
             step.stop(replica, true, "it passes its probe, but its requests keep failing");
+        }
+    }
+
+    private void dead(ServiceStep step, Replica replica, String why) {
+        Replica unready = replica.in(Phase.UNREADY, step.now(), why);
+        if (!new ReplicaDeadlines(state, gateways, step).overloaded(unready)) {
+            step.stop(replica, true, why);
+        } else if (!unready.equals(replica)) {
+            step.set(unready);
+            step.note("replica %d is not ready: %s", replica.jobId(), why);
+        }
+    }
+
+    /// It stays an endpoint, because only a request can close its breaker.
+    private void markEjected(ServiceStep step, Replica replica) {
+        boolean ejected = gateways.ejectedEverywhere(step.now(), replica.epoch());
+        if (gateways.ejected(step.now(), replica.epoch())) {
+            step.reached(step.now() + GatewayReport.EXPIRY_MILLIS);
+        }
+        if (ejected && replica.answers()) {
+            step.set(replica.in(Phase.READY, step.now(), EJECTED));
+            step.note("replica %d: %s", replica.jobId(), EJECTED);
+        } else if (!ejected && !replica.answers() && step.reached(gateways.completeAt())) {
+            step.set(replica.in(Phase.READY, step.now(), ""));
+            step.note("replica %d is no longer ejected", replica.jobId());
         }
     }
 
@@ -122,6 +153,7 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
                 (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host)
                         + ":"
                         + probe.port();
+        String readyMessage = replica.phase() == Phase.READY ? replica.message() : "";
         Replica next =
                 new Replica(
                                 replica.jobId(),
@@ -132,7 +164,7 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
                                 address,
                                 replica.sinceAt(),
                                 "")
-                        .in(phase, step.now(), probe.ready() ? "" : probe.message());
+                        .in(phase, step.now(), probe.ready() ? readyMessage : probe.message());
         if (phase == Phase.READY && replica.phase() == Phase.STARTING) {
             step.started(step.now() - replica.sinceAt());
         }

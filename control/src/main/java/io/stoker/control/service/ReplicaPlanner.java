@@ -11,13 +11,15 @@ import io.stoker.model.ServiceSpec;
 import io.stoker.model.ServiceStatus;
 import io.stoker.model.ServiceStatus.Phase;
 import io.stoker.model.ServiceStatus.Replica;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Chooses which replicas to add and to stop. A replica is *outdated* when it runs another revision
-/// than the target, or stands on a drained node; both are replaced by the rules of a rollout.
+/// Chooses which replicas to add and to stop. A replica is *outdated* when its revision is no
+/// longer wanted, its node is drained or its time limit is near; all are replaced by the rules of a
+/// rollout.
 record ReplicaPlanner(ClusterState state, Gateways gateways, ServiceStep step) {
     private static final int FAILURES_THAT_STOP_A_ROLLOUT = 3;
 
@@ -31,17 +33,19 @@ record ReplicaPlanner(ClusterState state, Gateways gateways, ServiceStep step) {
         adoptFirstReady();
         stopBadRollout();
         int desired = step.service().desired();
-        List<Replica> current = current();
-        for (Replica surplus :
-                leastUseful(current).subList(0, Math.max(0, current.size() - desired))) {
-            step.stop(surplus, false, "the service scales down to " + desired);
+        stopOverdue();
+        // Beside a canary, a surplus replica may have to serve until the other side has grown.
+        if (!step.status().canary().active()) {
+            surplus()
+                    .forEach(one -> step.stop(one, false, "the service scales down to " + desired));
         }
         retire(desired);
-        add(desired);
+        add();
         ServiceStatus status = step.status();
         if (status.target() != status.stable()
+                && !status.canary().active()
                 && desired > 0
-                && available() >= desired
+                && serving().size() >= desired
                 && step.active().stream().allMatch(one -> one.revision() == status.target())) {
             step.rollout(status.target(), status.target(), "");
             step.note("revision %d is rolled out", status.target());
@@ -65,55 +69,64 @@ record ReplicaPlanner(ClusterState state, Gateways gateways, ServiceStep step) {
         if (status.target() == status.stable() || !status.rolloutError().isEmpty()) {
             return;
         }
-        long timeoutMillis = step.service().spec().rollout().timeoutMillis();
-        Optional<String> why =
-                status.failures() >= FAILURES_THAT_STOP_A_ROLLOUT
-                        ? Optional.of(status.lastError())
-                        : current().stream()
-                                .filter(one ->
-                                        one.phase() == Phase.STARTING
-                                                || one.phase() == Phase.UNREADY)
-                                .filter(one ->
-                                        timeoutMillis > 0
-                                                && step.reached(one.sinceAt() + timeoutMillis))
-                                .findFirst()
-                                .map(one ->
-                                        "replica %d was not ready after rollout.timeout, %d s: %s"
-                                                .formatted(
-                                                        one.jobId(),
-                                                        timeoutMillis / 1_000,
-                                                        one.message()));
-        if (why.isEmpty()) {
+        int failures = status.canary().active() ? status.canary().failures() : status.failures();
+        if (failures >= FAILURES_THAT_STOP_A_ROLLOUT) {
+            step.failRollout(status.lastError());
             return;
         }
-        String error = "revision %d failed: %s".formatted(status.target(), why.get());
-        if (status.stable() == 0) {
-            // There is nothing to go back to, so the service keeps trying.
-            step.rollout(status.target(), 0, error);
-            step.note("%s", error);
-        } else {
-            step.rollout(status.stable(), status.stable(), error);
-            step.clearFailures();
-            step.note("%s; revision %d is restored", error, status.stable());
+        current(status.target()).stream()
+                .filter(deadlines()::startExpired)
+                .findFirst()
+                .ifPresent(
+                        one -> step.failRollout("replica %d %s".formatted(one.jobId(), late(one))));
+    }
+
+    private String late(Replica replica) {
+        return "was not ready after rollout.timeout, %d s: %s"
+                .formatted(deadlines().timeoutMillis(replica) / 1_000, replica.message());
+    }
+
+    private void stopOverdue() {
+        ReplicaDeadlines deadlines = deadlines();
+        List<Replica> serving = serving();
+        for (Replica one : step.active()) {
+            if (deadlines.startExpired(one)) {
+                step.stop(one, true, "it " + late(one));
+            } else if (deadlines.stalled(one)
+                    && !deadlines.overloaded(one)
+                    && (of(one.revision(), serving).size() >= step.desired(one.revision())
+                            || deadlines.unreadyExpired(one))) {
+                step.stop(one, true, "it stayed unready: " + one.message());
+            }
         }
     }
 
+    private List<Replica> surplus() {
+        List<Replica> surplus = new ArrayList<>();
+        for (int revision : step.status().wanted()) {
+            List<Replica> current = leastUseful(current(revision));
+            surplus.addAll(
+                    current.subList(0, Math.max(0, current.size() - step.desired(revision))));
+        }
+        return surplus;
+    }
+
     private void retire(int desired) {
-        List<Replica> outdated =
-                leastUseful(step.active().stream().filter(this::outdated).toList());
-        long serving =
-                available() + outdated.stream().filter(one -> one.phase() == Phase.READY).count();
-        int floor = desired - unavailable(desired);
-        for (Replica replica : outdated) {
-            boolean ready = replica.phase() == Phase.READY;
-            if (!ready || serving > floor) {
-                serving -= ready ? 1 : 0;
-                step.stop(
-                        replica,
-                        false,
-                        replica.revision() == step.status().target()
-                                ? "its node is drained"
-                                : "revision %d replaces it".formatted(step.status().target()));
+        List<Replica> leaving =
+                new ArrayList<>(
+                        leastUseful(step.active().stream().filter(this::outdated).toList()));
+        leaving.sort(Comparator.comparingLong(deadlines()::endsAt));
+        leaving.addAll(surplus());
+        List<Replica> serving = new ArrayList<>(serving());
+        int unavailable = unavailable(desired);
+        for (Replica one : leaving) {
+            if (one.phase() != Phase.READY
+                    || serving.size() > desired - unavailable
+                            && (!step.status().canary().active()
+                                    || of(one.revision(), serving).size()
+                                            > step.desired(one.revision()) - unavailable)) {
+                serving.remove(one);
+                step.stop(one, false, whyOutdated(one).orElse("its revision needs fewer replicas"));
             }
         }
     }
@@ -135,8 +148,10 @@ record ReplicaPlanner(ClusterState state, Gateways gateways, ServiceStep step) {
                                                 && old.queue().equals(next.queue()))
                                 .isPresent();
         return desired > 1
-                        && sameSize
-                        && current().stream()
+                        && (sameSize && (!step.status().canary().active() || !surplus().isEmpty())
+                                || step.active().stream().anyMatch(deadlines()::expiring))
+                        && step.active().stream()
+                                .filter(one -> !outdated(one))
                                 .anyMatch(one ->
                                         one.phase() == Phase.PENDING
                                                 && step.reached(
@@ -145,57 +160,97 @@ record ReplicaPlanner(ClusterState state, Gateways gateways, ServiceStep step) {
                 : 0;
     }
 
-    private void add(int desired) {
-        List<Replica> current = current();
-        int room = desired + step.service().spec().rollout().surge() - step.active().size();
-        int missing = Math.min(desired - current.size(), room);
-        if (missing <= 0 || !step.reached(step.status().retryAt())) {
-            return;
+    /// Adds replicas of one revision; the next step adds those of the other.
+    private void add() {
+        int surge = step.service().spec().rollout().surge();
+        int urgent =
+                (int)
+                        step.active().stream()
+                                .filter(deadlines()::urgent)
+                                .limit(step.desired())
+                                .count();
+        int room =
+                step.desired() + (surge == 0 ? 0 : Math.max(surge, urgent)) - step.active().size();
+        for (int revision : step.status().wanted()) {
+            int missing = Math.min(step.desired(revision) - current(revision).size(), room);
+            if (missing > 0 && step.reached(step.status().retryAt())) {
+                add(revision, missing);
+                return;
+            }
         }
+    }
+
+    private void add(int revision, int missing) {
+        List<Replica> current = current(revision);
+        boolean stable = revision != step.status().target();
         if (!step.service().spec().spread()) {
-            step.add(new ServiceCommand.Additions(missing, List.of()));
+            step.add(new ServiceCommand.Additions(missing, List.of(), stable));
             return;
         }
         List<Replica> waiting =
                 current.stream().filter(one -> one.phase() == Phase.PENDING).toList();
         if (waiting.stream().allMatch(one -> step.reached(one.sinceAt() + PLACEMENT_MILLIS))) {
-            JobSpec job =
-                    step.service().revision(step.status().target()).orElseThrow().template().job();
+            JobSpec job = step.service().revision(revision).orElseThrow().template().job();
             Spread spread = new Spread(state, current, job);
             // Replicas that are submitted together avoid the same nodes, and may share one.
             int count =
                     waiting.isEmpty() && spread.hasRoom()
                             ? Math.clamp(current.size() / 16, 1, missing)
                             : missing;
-            step.add(new ServiceCommand.Additions(count, spread.avoidNodes()));
+            step.add(new ServiceCommand.Additions(count, spread.avoidNodes(), stable));
         }
     }
 
-    /// {@return how many current replicas may replace an outdated one}
-    private long available() {
+    /// {@return the ready replicas, without new ones that may not yet replace an outdated one}
+    private List<Replica> serving() {
         long minReadyMillis = step.service().spec().rollout().minReadyMillis();
-        return current().stream()
+        return step.active().stream()
+                .filter(one -> one.phase() == Phase.READY)
                 .filter(one ->
-                        one.phase() == Phase.READY && step.reached(one.sinceAt() + minReadyMillis))
-                .filter(one ->
-                        !gateways.ejected(step.now(), one.epoch())
-                                || step.reached(step.now() + GatewayReport.EXPIRY_MILLIS))
-                .count();
+                        outdated(one)
+                                || step.reached(one.sinceAt() + minReadyMillis)
+                                        && !gateways.ejected(step.now(), one.epoch()))
+                .toList();
     }
 
-    private List<Replica> current() {
-        return step.active().stream().filter(one -> !outdated(one)).toList();
+    /// {@return the replicas of a revision that need no successor}
+    private List<Replica> current(int revision) {
+        return of(revision, step.active()).stream()
+                .filter(one -> !outdated(one) && !deadlines().stalled(one))
+                .toList();
+    }
+
+    private static List<Replica> of(int revision, List<Replica> replicas) {
+        return replicas.stream().filter(one -> one.revision() == revision).toList();
+    }
+
+    private ReplicaDeadlines deadlines() {
+        return new ReplicaDeadlines(state, gateways, step);
     }
 
     private boolean outdated(Replica replica) {
-        return replica.revision() != step.status().target()
-                || state.jobs().get(replica.jobId()) instanceof Job job
-                        && job.liveAttempt() instanceof Attempt live
-                        && live.workers().stream()
-                                .anyMatch(worker ->
-                                        state.node(worker.allocation().nodeId())
-                                                        instanceof Node node
-                                                && node.drained());
+        return whyOutdated(replica).isPresent();
+    }
+
+    private Optional<String> whyOutdated(Replica replica) {
+        if (!step.status().wanted().contains(replica.revision())) {
+            return Optional.of("revision " + step.status().target() + " replaces it");
+        }
+        if (onDrainedNode(replica)) {
+            return Optional.of("its node is drained");
+        }
+        return deadlines().expiring(replica)
+                ? Optional.of("its time limit is near")
+                : Optional.empty();
+    }
+
+    private boolean onDrainedNode(Replica replica) {
+        return state.jobs().get(replica.jobId()) instanceof Job job
+                && job.liveAttempt() instanceof Attempt live
+                && live.workers().stream()
+                        .anyMatch(worker ->
+                                state.node(worker.allocation().nodeId()) instanceof Node node
+                                        && node.drained());
     }
 
     /// {@return in the order of removal: waiting, not ready, on a shared node, newest}

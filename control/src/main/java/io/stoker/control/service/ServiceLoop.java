@@ -28,6 +28,7 @@ public final class ServiceLoop implements Loop {
     private final TreeMap<Long, ReplicaProbe> probes = new TreeMap<>();
     private final TreeMap<String, Long> dueAt = new TreeMap<>();
     private final TreeSet<String> proposed = new TreeSet<>();
+    private final TreeMap<String, CanaryAnalysis> canaries = new TreeMap<>();
     private long earliest = Long.MAX_VALUE;
 
     public ServiceLoop(Gateways gateways) {
@@ -50,6 +51,7 @@ public final class ServiceLoop implements Loop {
     public void lead(long now, ClusterState state, Actions actions) {
         owners.clear();
         probes.clear();
+        canaries.clear();
         dueAt.clear();
         proposed.clear();
         for (Service service : state.services().values()) {
@@ -67,10 +69,16 @@ public final class ServiceLoop implements Loop {
                     if (e instanceof ServiceEvent.ReplicasAdded added) {
                         added.jobIds().forEach(id -> owners.put(id, name));
                     }
+                    if (canaries.get(name) instanceof CanaryAnalysis canary
+                            && (e instanceof ServiceEvent.ServiceDeleted
+                                    || !canary.concerns(e.service().status()))) {
+                        canaries.remove(name);
+                    }
                     proposed.remove(name);
                     due(name, at, actions);
                 });
         on.event(Event.GangPlaced.class, (at, e, _, actions) -> touched(e.jobId(), at, actions));
+        on.event(Event.JobStarted.class, (at, e, _, actions) -> touched(e.jobId(), at, actions));
         on.event(Event.AttemptEnded.class, (at, e, _, actions) -> touched(e.jobId(), at, actions));
         on.event(
                 Event.JobFinished.class,
@@ -103,6 +111,17 @@ public final class ServiceLoop implements Loop {
 
     /// Takes a gateway's report.
     public void reported(long now, GatewayReport report, ClusterState state, Actions actions) {
+        for (GatewayReport.Load load : report.loads()) {
+            if (!load.answers().isEmpty()
+                    && state.services().get(load.service()) instanceof Service service
+                    && service.status().canary().active()) {
+                CanaryAnalysis canary =
+                        canaries.computeIfAbsent(
+                                service.name(), _ -> new CanaryAnalysis(now, service.status()));
+                load.answers().forEach(answers -> canary.add(service.status(), answers));
+                due(service.name(), now, actions);
+            }
+        }
         if (gateways.heard(now, report)) {
             state.services().keySet().forEach(name -> due(name, now, actions));
         }
@@ -148,6 +167,9 @@ public final class ServiceLoop implements Loop {
     private void plan(long now, Service service, ClusterState state, Actions actions) {
         var step = new ServiceStep(now, service);
         new ReplicaObserver(state, probes, gateways).observe(step);
+        if (canaries.get(service.name()) instanceof CanaryAnalysis canary) {
+            canary.judge(step);
+        }
         new ReplicaPlanner(state, gateways, step).plan();
         Optional<Command> command = step.command();
         due(service.name(), command.isPresent() ? now + RETRY_MILLIS : step.recheckAt(), actions);

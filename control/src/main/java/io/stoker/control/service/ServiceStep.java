@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// The next status of one service, while it is being planned.
 final class ServiceStep {
@@ -23,7 +24,7 @@ final class ServiceStep {
     private ServiceStatus status;
     private ServiceCommand.Additions additions = ServiceCommand.Additions.NONE;
     private long recheckAt = Long.MAX_VALUE;
-    private boolean failed;
+    private final TreeSet<Integer> failedRevisions = new TreeSet<>();
 
     ServiceStep(long now, Service service) {
         this.now = now;
@@ -68,12 +69,15 @@ final class ServiceStep {
         }
     }
 
-    /// Replicas that fail together count once; those of another revision do not count.
+    /// Replicas that fail together count once; those of an outdated revision do not count.
     void fail(Replica replica, String why) {
         String error = "replica %d failed: %s".formatted(replica.jobId(), why);
-        if (!failed && replica.revision() == status.target()) {
-            failed = true;
+        if (status.wanted().contains(replica.revision())
+                && failedRevisions.add(replica.revision())) {
             status = status.failed(now, error);
+            if (replica.revision() == status.target()) {
+                canary(status.canary().withFailures(status.canary().failures() + 1));
+            }
         }
         notes.add(error);
     }
@@ -88,7 +92,8 @@ final class ServiceStep {
                         0,
                         0,
                         "",
-                        status.startMillis());
+                        status.startMillis(),
+                        status.canary().withFailures(0));
     }
 
     void started(long millis) {
@@ -102,7 +107,8 @@ final class ServiceStep {
                         status.failures(),
                         status.retryAt(),
                         status.lastError(),
-                        mean);
+                        mean,
+                        status.canary());
     }
 
     void rollout(int target, int stable, String error) {
@@ -116,6 +122,43 @@ final class ServiceStep {
                         status.retryAt(),
                         status.lastError(),
                         status.startMillis());
+    }
+
+    /// Stops the rollout, and returns to the stable revision if there is one.
+    void failRollout(String why) {
+        int target = status.target();
+        String error = "revision %d failed: %s".formatted(target, why);
+        if (status.stable() == 0) {
+            // There is nothing to go back to, so the service keeps trying.
+            rollout(target, 0, error);
+            note("%s", error);
+            return;
+        }
+        note("%s; revision %d is restored", error, status.stable());
+        // Without their weight, a canary's replicas would get a full share of the requests.
+        if (status.canary().active()
+                && active().stream()
+                        .anyMatch(one -> one.revision() != target && one.phase() == Phase.READY)) {
+            active().stream()
+                    .filter(one -> one.revision() == target)
+                    .forEach(one -> stop(one, false, "its canary is stopped"));
+        }
+        rollout(status.stable(), status.stable(), error);
+        clearFailures();
+    }
+
+    void canary(ServiceStatus.Canary value) {
+        status = status.withCanary(value);
+    }
+
+    /// {@return how many replicas a revision should have, by the status so far}
+    int desired(int revision) {
+        return service.withStatus(status).desired(revision);
+    }
+
+    /// {@return the same for all revisions together}
+    int desired() {
+        return status.wanted().stream().mapToInt(this::desired).sum();
     }
 
     void add(ServiceCommand.Additions value) {

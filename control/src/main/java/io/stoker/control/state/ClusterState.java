@@ -117,6 +117,7 @@ public final class ClusterState {
                     pools,
                     decommissions,
                     loadHistories,
+                    services.heldNames(),
                     faultHistories,
                     rates,
                     foreign,

@@ -1,14 +1,22 @@
 package io.stoker.control.state;
 
 import io.stoker.control.bounds.Invariant;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.LoadHistory;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
+import java.util.List;
 
 /// Services by name.
 public final class ServiceTable extends ResourceTable<String, Service> {
+    private final HeldNameTable heldNames = new HeldNameTable();
+
     ServiceTable() {
         super(Service.class, Service.KIND);
+    }
+
+    public HeldNameTable heldNames() {
+        return heldNames;
     }
 
     @Override
@@ -17,6 +25,14 @@ public final class ServiceTable extends ResourceTable<String, Service> {
     }
 
     void evolve(ClusterState state, ServiceEvent event) {
+        if (state.featureLevel >= FeatureLevel.SHARED_SERVING) {
+            heldNames.changed(
+                    state.lastAt,
+                    get(event.service().name()),
+                    event instanceof ServiceEvent.ServiceDeleted
+                            ? List.of()
+                            : event.service().claimedModels());
+        }
         switch (event) {
             case ServiceEvent.ServiceChanged e -> store(state, e.service());
             case ServiceEvent.ServiceDeleted e -> {

@@ -16,6 +16,7 @@ import io.stoker.model.RightSizeCommand;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.model.SecretCommand;
+import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.UserCommand;
 import io.stoker.model.key.TokenScope;
@@ -71,13 +72,7 @@ final class CommandRules {
                 }
             }
             case Command.DeleteSchedule c -> schedule(who, c.name());
-            case ServiceCommand.PutService c -> {
-                service(who, c.name());
-                submit(who, c.spec().template().job());
-            }
-            case ServiceCommand.ScaleService c -> service(who, c.name());
-            case ServiceCommand.DeleteService c -> service(who, c.name());
-            case ServiceCommand.RollbackService c -> rollback(who, c.name());
+            case ServiceCommand c -> service(who, c);
             case PoolCommand.PutPool _, PoolCommand.DeletePool _ -> {
                 require(
                         who,
@@ -110,13 +105,10 @@ final class CommandRules {
             case IssuerUserCommand.LinkIssuerUser _,
                     Command.StepClock _,
                     UserCommand.SetUserGroups _,
-                    ServiceCommand.SetDesiredReplicas _,
                     RightSizeCommand _,
                     RecoveryCommand _,
                     PoolCommand.UpdatePool _,
                     PoolCommand.ReportPoolCall _,
-                    ServiceCommand.RecordLoad _,
-                    ServiceCommand.UpdateReplicas _,
                     Command.EndPause _,
                     Command.ExpireAttempt _,
                     Command.MissDeadline _,
@@ -140,7 +132,7 @@ final class CommandRules {
                     Command.RecordUsage _,
                     Command.StartTimeline _,
                     Command.RaiseFeatureLevel _ ->
-                    throw new NotAllowedException("this command is internal to the cluster");
+                    throw internal();
         }
     }
 
@@ -268,19 +260,54 @@ final class CommandRules {
         }
     }
 
-    private void service(Identity who, String name) {
+    private static NotAllowedException internal() {
+        return new NotAllowedException("this command is internal to the cluster");
+    }
+
+    private void service(Identity who, ServiceCommand command) {
+        switch (command) {
+            case ServiceCommand.PutService c -> put(who, c);
+            case ServiceCommand.RollbackService c -> rollback(who, c);
+            case ServiceCommand.ScaleService _,
+                    ServiceCommand.DeleteService _,
+                    ServiceCommand.RestartService _,
+                    ServiceCommand.SetCanary _ ->
+                    service(who, command.name());
+            case ServiceCommand.SetDesiredReplicas _,
+                    ServiceCommand.RecordLoad _,
+                    ServiceCommand.UpdateReplicas _ ->
+                    throw internal();
+        }
+    }
+
+    private Optional<Service> service(Identity who, String name) {
         require(who, AccessRole.SUBMITTER, "change services");
-        views.service(name)
-                .ifPresent(known -> requireOwner(who, name, known.spec().template().job()));
+        Optional<Service> known = views.service(name);
+        known.ifPresent(
+                one -> requireOwner(who, name, one.spec().template().job().withUser(one.owner())));
+        return known;
+    }
+
+    /// An operator who keeps the template chooses nothing of what runs in its user's name.
+    private void put(Identity who, ServiceCommand.PutService c) {
+        boolean same =
+                service(who, c.name())
+                        .filter(known -> known.spec().template().equals(c.spec().template()))
+                        .isPresent();
+        if (!same || !who.role().includes(AccessRole.OPERATOR)) {
+            submit(who, c.spec().template().job());
+        }
+        if (c.takesHeldNames()) {
+            wholeCluster(who);
+        }
     }
 
     /// An earlier revision may run as another user or in another queue.
-    private void rollback(Identity who, String name) {
-        service(who, name);
-        views.service(name)
-                .ifPresent(known ->
-                        known.revisions()
-                                .forEach(one -> requireOwner(who, name, one.template().job())));
+    private void rollback(Identity who, ServiceCommand.RollbackService c) {
+        service(who, c.name()).stream()
+                .flatMap(known -> known.revisions().stream())
+                .filter(one -> c.revision() == 0 || one.number() == c.revision())
+                .forEach(one -> requireOwner(who, c.name(), one.template().job()));
     }
 
     private static void requireOwner(Identity who, String service, JobSpec job) {

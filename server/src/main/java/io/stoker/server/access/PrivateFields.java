@@ -163,7 +163,10 @@ final class PrivateFields {
                 service.revisions().stream()
                         .map(one ->
                                 new Service.Revision(
-                                        one.number(), one.createdAt(), hidden(one.template())))
+                                        one.number(),
+                                        one.createdAt(),
+                                        hidden(one.template()),
+                                        one.settings()))
                         .toList(),
                 service.desired(),
                 service.decisions(),
@@ -178,7 +181,9 @@ final class PrivateFields {
                         status.failures(),
                         status.retryAt(),
                         withoutDetail(status.lastError()),
-                        status.startMillis()));
+                        status.startMillis(),
+                        status.canary()),
+                service.keptOwner());
     }
 
     private static ReplicaTemplate hidden(ReplicaTemplate template) {

@@ -121,9 +121,9 @@ public final class Bodies {
     }
 
     /// {@return the service that the body describes}
-    public static ServiceSpec service(Tree body, Request request, long now, Views views) {
+    public static ServiceSpec service(Tree body, String user, long now, Views views) {
         List<FileProblem> problems = new ArrayList<>();
-        ServiceSpec spec = ServiceFile.parse(body, defaults(request, now, views), problems);
+        ServiceSpec spec = ServiceFile.parse(body, defaults(user, now, views), problems);
         if (!problems.isEmpty()) {
             throw new ProblemException(Problem.ofFields(problems));
         }

@@ -42,6 +42,9 @@ class ServiceAccessTest {
         assertThat(door.post(ben, PATH + "/chat/scale", "{\"replicas\":1}").status())
                 .isEqualTo(403);
         assertThat(door.post(ben, PATH + "/chat/rollback", "{}").status()).isEqualTo(403);
+        for (String action : List.of("restart", "promote", "abort")) {
+            assertThat(door.post(ben, PATH + "/chat/" + action, "{}").status()).isEqualTo(403);
+        }
         assertThat(door.send(ben, "DELETE", PATH + "/chat", "").status()).isEqualTo(403);
     }
 
@@ -53,6 +56,34 @@ class ServiceAccessTest {
         assertThat(door.get(tess, PATH + "/chat/endpoints").status()).isEqualTo(404);
         assertThat(door.post(tess, PATH, CHAT.formatted(",\"queue\":\"research\"")).status())
                 .isEqualTo(403);
+    }
+
+    @Test
+    void theOwnerStaysWhenAnAdministratorSubmitsTheFile() {
+        String tess = door.let("tess", AccessRole.ADMIN, "default");
+        String changed = CHAT.formatted(",\"drain\":\"9s\"");
+
+        assertThat(users(tess, CHAT.formatted(",\"spread\":false"))).containsExactly("ada", "ada");
+        assertThat(users(tess, changed))
+                .as("no program of hers gets ada's secrets")
+                .containsExactly("ada", "tess");
+        assertThat(door.post(ada, PATH + "/chat/rollback", "{}").status()).isEqualTo(200);
+        assertThat(door.post(ada, PATH + "/chat/rollback", "{}").status()).isEqualTo(403);
+        assertThat(users(root, changed)).containsExactly("ada", "ada");
+    }
+
+    /// {@return the owner and the replicas' user after a submission}
+    private List<String> users(String token, String file) {
+        var service = door.post(token, PATH, file).json();
+        return List.of(service.at("/status/owner").asText(), service.at("/spec/job/user").asText());
+    }
+
+    @Test
+    void onlyAnAdministratorGivesADeletedServicesNameToAnotherUser() {
+        door.send(ada, "DELETE", PATH + "/chat", "");
+
+        assertThat(door.post(ben, PATH, CHAT.formatted("")).body()).contains("stays reserved");
+        assertThat(users(root, CHAT.formatted(",\"user\":\"ben\""))).containsExactly("ben", "ben");
     }
 
     @Test

@@ -20,6 +20,10 @@ record ServiceTour(RecordedCluster api) {
                 POST /api/v1/services/chat/scale {'min':3}
                 GET /api/v1/services => /metadata /items/0/metadata
                 GET /api/v1/services/chat => /status/state
+                POST /api/v1/services/chat/restart {} => /status/revision
+                POST /api/v1/services/chat/canary {'percent':100}
+                POST /api/v1/services/chat/promote {}
+                POST /api/v1/services/chat/abort {}
                 GET /api/v1/services/chat/endpoints
                 GET /api/v1/routing/table => /services/0/rules /services/0/targets
                 POST /api/v1/routing/caller => /user /queues

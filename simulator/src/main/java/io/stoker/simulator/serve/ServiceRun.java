@@ -84,7 +84,10 @@ final class ServiceRun {
             SortedMap<Long, Integer> revisions = new TreeMap<>();
             ServiceLoop.endpoints(state, present)
                     .forEach(one -> revisions.put(one.epoch(), one.revision()));
-            traffic.endpoints(millis, new Targets(revisions, 0, 0, Targets.Growth.of(present)));
+            int percent = present.status().canary().percent();
+            int canary = percent == 0 ? 0 : present.status().target();
+            traffic.endpoints(
+                    millis, new Targets(revisions, canary, percent, Targets.Growth.of(present)));
         }
         changedAt = Long.MAX_VALUE;
         while (!stopped.isEmpty()) {

@@ -274,7 +274,15 @@ public final class ServiceFile {
                         ScalingRules.MAX_REPLICAS,
                         surge == 0 ? 1 : usual.unavailable()),
                 millis(fields, "minReady", usual.minReadyMillis()),
-                millis(fields, "timeout", usual.timeoutMillis()));
+                millis(fields, "timeout", usual.timeoutMillis()),
+                fields.parsed(
+                                "canary",
+                                "a whole percentage from 1 to 99, such as 10 or 10%; leave it out for no canary",
+                                text ->
+                                        Optional.of(text)
+                                                .filter(one -> one.matches("[1-9]\\d?%?"))
+                                                .map(one -> Integer.valueOf(one.replace("%", ""))))
+                        .orElse(0));
     }
 
     /// {@return requests a second}

@@ -118,6 +118,10 @@ public record JobRequest(
     static JobRequest ofFile(SubmittedFile file, Arguments arguments, Session session) {
         Map<String, Json> flags = flags(arguments, session);
 
+        arguments
+                .text("--canary")
+                .ifPresent(percent ->
+                        flags.put("rollout", new Json.Obj(Map.of("canary", Json.of(percent)))));
         if (flags.isEmpty()) {
             return new JobRequest(file.text(), file.name(), Optional.empty(), true);
         }

@@ -70,6 +70,8 @@ public final class SubmitVerb extends NamedVerb {
                 "[FILE]",
                 "A job file (YAML or JSON), or a script that begins with #!, with its arguments; - reads standard input.");
         JobRequest.declare(spec);
+        Options.text(
+                spec, "PERCENT", "Share of requests for a service's new revision.", "--canary");
         Options.flag(spec, "Wait until the job ends; exit with its code.", "-W", "--wait");
         Options.flag(spec, "Follow its logs until its end; exit with its code.", "-f", "--follow");
         Options.flag(spec, "Print only the job id.", "--parsable");

@@ -9,6 +9,7 @@ import io.stoker.cli.verb.Reconnect;
 import io.stoker.client.StokerClient;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -50,16 +51,18 @@ final class ServiceText {
         if (status.retryAt() != null) {
             out.printf("  backing off until %s%n", status.retryAt());
         }
+        printCanary(session, status);
         out.printf("Scaling    %s%n", scaling(service));
         printLoad(session, service);
         out.printf(
                 "Route      /s/%s/, or /v1/ with the model %s; %s%n",
                 service.metadata().name(),
-                String.join(", ", service.spec().route().models()),
+                String.join(
+                        ", ",
+                        Objects.requireNonNullElse(
+                                status.models(), service.spec().route().models())),
                 service.spec().route().balance());
-        out.printf(
-                "Queue      %s, user %s%n",
-                service.spec().job().queue(), service.spec().job().user());
+        out.printf("Queue      %s, user %s%n", service.spec().job().queue(), user(service));
         out.printf(
                 "Revisions  %s%n",
                 status.revisions().stream()
@@ -68,6 +71,11 @@ final class ServiceText {
         if (status.recommendation() != null) {
             out.printf("Request    %s%n", UseText.recommended(status.recommendation()));
         }
+        printReplicas(session, status);
+    }
+
+    private static void printReplicas(Session session, InferenceService.Status status) {
+        var out = session.out();
         if (!status.replicas().isEmpty()) {
             out.printf("%nReplicas%n");
         }
@@ -91,6 +99,29 @@ final class ServiceText {
                         out.printf(
                                 "  %s  %d -> %d  %s: %s%n",
                                 one.at(), one.from(), one.to(), one.trigger(), one.reason()));
+    }
+
+    private static String user(InferenceService service) {
+        String user = service.spec().job().user();
+        String owner = service.status().owner();
+        return owner == null || owner.equals(user)
+                ? user
+                : owner + "; the newest revision runs as " + user;
+    }
+
+    private static void printCanary(Session session, InferenceService.Status status) {
+        if (status.canary() instanceof InferenceService.Canary canary) {
+            session.out()
+                    .printf(
+                            "Canary     revision %d gets %d%%: %d errors in %d requests; revision %d: %d in %d%n",
+                            canary.revision(),
+                            canary.percent(),
+                            canary.errors(),
+                            canary.requests(),
+                            canary.stableRevision(),
+                            canary.stableErrors(),
+                            canary.stableRequests());
+        }
     }
 
     private static void printLoad(Session session, InferenceService service) {
@@ -137,7 +168,12 @@ final class ServiceText {
                 session.say(line);
                 shown = line;
             }
-            if (status.state().equals("READY") || status.state().equals("IDLE")) {
+            if (List.of("READY", "IDLE", "CANARY").contains(status.state())) {
+                if (status.canary() instanceof InferenceService.Canary canary) {
+                    session.say(
+                            "Revision %d gets %d%% of the requests. Next: stoker service promote %s, or abort"
+                                    .formatted(canary.revision(), canary.percent(), name));
+                }
                 return ExitCode.OK;
             }
             if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began) >= timeoutMillis) {

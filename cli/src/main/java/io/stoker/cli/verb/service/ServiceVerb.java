@@ -20,6 +20,7 @@ import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
 import io.stoker.client.Services;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -69,7 +70,7 @@ public final class ServiceVerb {
                         ServiceVerb::endpoints),
                 Verb.of(
                         "wait",
-                        "Wait until a service's rollout is complete; fail if it is stopped.",
+                        "Wait until a service's rollout is complete or its canary is ready; fail if it is stopped.",
                         List.of("stoker service wait chat --timeout 10m"),
                         spec -> {
                             Options.words(spec, NAME, "Service name.");
@@ -86,22 +87,11 @@ public final class ServiceVerb {
                                 "stoker service scale chat --min 0 --max 8"),
                         ServiceVerb::scaleOptions,
                         ServiceVerb::scale),
-                Verb.of(
-                        "rollback",
-                        "Roll an earlier revision out again.",
-                        List.of(
-                                "stoker service rollback chat",
-                                "stoker service rollback chat --to 2"),
-                        spec -> {
-                            Options.words(spec, NAME, "Service name.");
-                            Options.text(
-                                    spec,
-                                    "REVISION",
-                                    "Revision; default the previous one.",
-                                    "--to");
-                            Options.outputAndServer(spec);
-                        },
-                        ServiceVerb::rollback),
+                rollbackVerb(),
+                RolloutVerbs.restart(),
+                RolloutVerbs.canary(),
+                RolloutVerbs.promote(),
+                RolloutVerbs.abort(),
                 Verb.of(
                         "delete",
                         "Delete services; their replicas finish open requests first.",
@@ -113,7 +103,20 @@ public final class ServiceVerb {
                         ServiceVerb::delete));
     }
 
-    private static void oneService(CommandSpec spec) {
+    private static Verb rollbackVerb() {
+        return Verb.of(
+                "rollback",
+                "Roll an earlier revision out again.",
+                List.of("stoker service rollback chat", "stoker service rollback chat --to 2"),
+                spec -> {
+                    Options.words(spec, NAME, "Service name.");
+                    Options.text(spec, "REVISION", "Revision; default the previous one.", "--to");
+                    Options.outputAndServer(spec);
+                },
+                ServiceVerb::rollback);
+    }
+
+    static void oneService(CommandSpec spec) {
         Options.words(spec, NAME, "Service name.");
         Options.outputAndServer(spec);
     }
@@ -126,7 +129,7 @@ public final class ServiceVerb {
         Options.outputAndServer(spec);
     }
 
-    private static String name(Arguments arguments) {
+    static String name(Arguments arguments) {
         return arguments.only("service").replaceFirst("^service/", "");
     }
 
@@ -258,7 +261,7 @@ public final class ServiceVerb {
                 : ExitCode.OK;
     }
 
-    private static int print(
+    static int print(
             Arguments arguments,
             Session session,
             Reply<InferenceService> reply,
@@ -282,7 +285,13 @@ public final class ServiceVerb {
                                 left("SCALING", ServiceText::scaling),
                         right("REVISION", one -> one.status().revision()),
                                 left("QUEUE", one -> one.spec().job().queue()),
-                        left("USER", (InferenceService one) -> one.spec().job().user()).onlyWide(),
+                        left(
+                                                "USER",
+                                                (InferenceService one) ->
+                                                        Objects.requireNonNullElse(
+                                                                one.status().owner(),
+                                                                one.spec().job().user()))
+                                        .onlyWide(),
                                 left("MESSAGE", one -> one.status().message())));
     }
 }

@@ -79,7 +79,7 @@ final class KeyFields {
                         services.stream()
                                 .filter(one ->
                                         one.name().equals(name)
-                                                || one.spec().models().contains(name)))
+                                                || one.claimedModels().contains(name)))
                 .or(() ->
                         at < 1 || !UsageLabels.isName(name)
                                 ? Optional.empty()
@@ -92,8 +92,7 @@ final class KeyFields {
     }
 
     private static Optional<TokenScope.Grant> grant(String model, Stream<Service> serving) {
-        return serving.findFirst()
-                .map(one -> new TokenScope.Grant(model, one.spec().template().job().user()));
+        return serving.findFirst().map(one -> new TokenScope.Grant(model, one.owner()));
     }
 
     private static Optional<Amount> amount(String text) {

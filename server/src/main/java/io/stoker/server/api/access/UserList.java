@@ -35,7 +35,7 @@ final class UserList {
         views = controller.views();
         now = controller.now();
         views.jobs().forEach(this::count);
-        views.services().forEach(one -> use(one.spec().template().job().user()).services++);
+        views.services().forEach(one -> use(one.owner()).services++);
         views.schedules().forEach(one -> use(one.spec().job().user()).schedules++);
         views.access().users().keySet().forEach(this::use);
         views.resources(User.KIND, User.class).forEach(one -> use(one.name()));

@@ -142,11 +142,12 @@ public final class GatewayHub implements AutoCloseable {
     }
 
     private static RoutingTable.Entry entry(Views views, Service service) {
-        RouteRules rules = service.spec().route();
+        RouteRules rules = service.settings(service.routed().number()).route();
+        int percent = service.status().canary().percent();
         RouteOptions options = rules.options();
         return new RoutingTable.Entry(
                 service.name(),
-                service.spec().template().job().queue(),
+                service.routed().template().job().queue(),
                 service.revisions().getLast().createdAt(),
                 new RoutingTable.Rules(
                         rules.balance().name(),
@@ -159,7 +160,7 @@ public final class GatewayHub implements AutoCloseable {
                         rules.firstByteTimeoutMillis(),
                         rules.idleTimeoutMillis(),
                         rules.maxBodyBytes(),
-                        rules.models(),
+                        service.models(),
                         new RoutingOptions(
                                 options.burst(),
                                 options.paths(),
@@ -172,13 +173,13 @@ public final class GatewayHub implements AutoCloseable {
                                         one.epoch(),
                                         one.jobId(),
                                         one.address(),
-                                        null,
-                                        null,
+                                        one.revision(),
+                                        service.settings(one.revision()).route().models(),
                                         engineKey(views, one.jobId(), one.epoch())))
                         .toList(),
+                percent == 0 ? null : new RoutingTable.Traffic(service.status().target(), percent),
                 null,
-                null,
-                service.spec().template().job().user());
+                service.owner());
     }
 
     private static @Nullable String engineKey(Views views, long jobId, long epoch) {

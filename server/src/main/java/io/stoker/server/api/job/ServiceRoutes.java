@@ -1,5 +1,6 @@
 package io.stoker.server.api.job;
 
+import io.stoker.api.service.CanaryWeight;
 import io.stoker.api.service.EndpointChanges;
 import io.stoker.api.service.InferenceService;
 import io.stoker.api.service.ServiceEndpoint;
@@ -42,7 +43,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /// `/api/v1/services`.
 public record ServiceRoutes(Asking asking) implements ResourceApi {
@@ -52,6 +55,36 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
 
     @Override
     public List<Route> routes() {
+        return Stream.concat(basicRoutes().stream(), rolloutRoutes()).toList();
+    }
+
+    private Stream<Route> rolloutRoutes() {
+        return Stream.of(
+                        Route.post(
+                                ONE + "/restart",
+                                TAG,
+                                "Replaces all replicas by the rules of a rollout",
+                                this::restart),
+                        Route.post(
+                                        ONE + "/canary",
+                                        TAG,
+                                        "Sets the share of requests that the new revision gets",
+                                        request -> canary(request, ServiceRoutes::percent))
+                                .takes(CanaryWeight.class),
+                        Route.post(
+                                ONE + "/promote",
+                                TAG,
+                                "Rolls the canary's revision out to all replicas",
+                                request -> canary(request, _ -> ServiceCommand.SetCanary.PROMOTE)),
+                        Route.post(
+                                ONE + "/abort",
+                                TAG,
+                                "Ends a canary or rollout, and returns to the stable revision",
+                                request -> canary(request, _ -> ServiceCommand.SetCanary.ABORT)))
+                .map(route -> route.needs(AccessRole.SUBMITTER).replies(InferenceService.class));
+    }
+
+    private List<Route> basicRoutes() {
         return List.of(
                 Route.get(PATH, TAG, "Services, by name", this::list)
                         .needs(AccessRole.VIEWER)
@@ -136,7 +169,12 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
                                             e.jobIds().size() == 1
                                                     ? "replica " + e.jobIds().getFirst()
                                                     : e.jobIds().size() + " replicas",
-                                            service.status().target())
+                                            service.status().replicas().isEmpty()
+                                                    ? service.status().target()
+                                                    : service.status()
+                                                            .replicas()
+                                                            .getLast()
+                                                            .revision())
                                     .with("jobIds", e.jobIds());
                     case ServiceEvent.LoadRecorded _ ->
                             EventText.of("service %s: load was recorded", service.name());
@@ -207,8 +245,7 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
     }
 
     private Reply put(Request request) {
-        ServiceSpec spec =
-                Bodies.service(Bodies.tree(request), request, asking.controller().now(), views());
+        ServiceSpec spec = read(request, Bodies.tree(request));
         if (!spec.name().equals(request.pathValue("name"))) {
             throw new ProblemException(
                     Problem.of(
@@ -220,16 +257,29 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
     }
 
     Reply submit(Request request, Tree body) {
-        return submit(request, Bodies.service(body, request, asking.controller().now(), views()));
+        return submit(request, read(request, body));
     }
 
-    private Reply submit(Request request, ServiceSpec written) {
-        ServiceSpec spec = RightSizing.applied(views(), written);
+    private ServiceSpec read(Request request, Tree body) {
+        return new SubmittedService(request, views(), asking.controller().now()).read(body);
+    }
+
+    private Reply submit(Request request, ServiceSpec spec) {
+        if (spec.rollout().canaryPercent() > 0) {
+            asking.requireFeatureLevel(FeatureLevel.SHARED_SERVING, "canaries");
+        }
+        boolean takesHeldNames =
+                request.caller().unlimited()
+                        && views().featureLevel() >= FeatureLevel.SHARED_SERVING;
         asking.requireFeatureLevel(FeatureLevel.SERVICES, "services");
         LongFunction<Command> put =
                 at ->
                         new ServiceCommand.PutService(
-                                at, spec, Callers.by(request), IdempotencyKeys.of(request));
+                                at,
+                                spec,
+                                Callers.by(request),
+                                IdempotencyKeys.of(request),
+                                takesHeldNames);
         var admitted = AdmittedCommand.of(asking.controller(), put);
         if (request.query().flag("dryRun")) {
             asking.dryRun(admitted::at);
@@ -279,13 +329,39 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
 
     private Reply rollback(Request request) {
         String name = known(request).name();
+        int previous = known(name).previous();
         int revision =
                 Bodies.fields(
                         request,
-                        fields -> (int) fields.whole("revision", 1, Integer.MAX_VALUE).orElse(0));
+                        fields ->
+                                (int)
+                                        fields.whole("revision", 1, Integer.MAX_VALUE)
+                                                .orElse(previous));
         asking.ask(
                 at -> new ServiceCommand.RollbackService(at, name, revision, Callers.by(request)));
         return Reply.json(shape().of(known(request)));
+    }
+
+    private Reply restart(Request request) {
+        String name = known(request).name();
+        asking.requireFeatureLevel(FeatureLevel.SHARED_SERVING, "restarts of services");
+        asking.ask(at -> new ServiceCommand.RestartService(at, name, Callers.by(request)));
+        return Reply.json(shape().of(known(request)));
+    }
+
+    private Reply canary(Request request, Function<Fields, Integer> reader) {
+        String name = known(request).name();
+        int percent = Bodies.fields(request, reader);
+        asking.requireFeatureLevel(FeatureLevel.SHARED_SERVING, "canaries");
+        asking.ask(at -> new ServiceCommand.SetCanary(at, name, percent, Callers.by(request)));
+        return Reply.json(shape().of(known(request)));
+    }
+
+    private static int percent(Fields fields) {
+        if (!fields.has("percent")) {
+            fields.missing("percent", "expected the canary's share of requests, from 1 to 99");
+        }
+        return (int) fields.whole("percent", 1, 99).orElse(1);
     }
 
     private Reply delete(Request request) {

@@ -22,6 +22,7 @@ import io.stoker.server.http.StoredText;
 import io.stoker.server.view.Views;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A service as the API shows it.
@@ -92,7 +93,8 @@ record ServiceShape(Views views, long now) {
                         rollout.surge(),
                         rollout.unavailable() < 0 ? null : rollout.unavailable(),
                         seconds(rollout.minReadyMillis()),
-                        seconds(rollout.timeoutMillis())),
+                        seconds(rollout.timeoutMillis()),
+                        rollout.canaryPercent() == 0 ? null : rollout.canaryPercent()),
                 seconds(template.drainMillis()),
                 spec.spread(),
                 JobSpecShape.of(template.job()));
@@ -108,7 +110,7 @@ record ServiceShape(Views views, long now) {
 
     private InferenceService.Status status(Service service) {
         ServiceStatus status = service.status();
-        int ready = views.endpoints(service).size();
+        int ready = (int) views.endpoints(service).stream().filter(Replica::answers).count();
         List<InferenceService.Replica> replicas =
                 status.replicas().stream().map(this::replica).toList();
         return new InferenceService.Status(
@@ -141,7 +143,31 @@ record ServiceShape(Views views, long now) {
                 views.scaling(service)
                         .filter(one -> one.fresh(now))
                         .map(ServiceShape::autoscaling)
-                        .orElse(null));
+                        .orElse(null),
+                status.canary().active() ? canary(status) : null,
+                service.owner(),
+                Stream.concat(Stream.of(service.name()), service.models().stream())
+                        .distinct()
+                        .toList());
+    }
+
+    private static InferenceService.Canary canary(ServiceStatus status) {
+        ServiceStatus.Canary canary = status.canary();
+        return new InferenceService.Canary(
+                status.target(),
+                canary.percent(),
+                canary.answers().requests(),
+                canary.answers().errors(),
+                status.stable(),
+                canary.stableAnswers().requests(),
+                canary.stableAnswers().errors());
+    }
+
+    private static boolean complete(Service service, int revision) {
+        return service.status().replicas().stream()
+                        .filter(one -> one.revision() == revision && one.answers())
+                        .count()
+                >= service.desired(revision);
     }
 
     private static InferenceService.Autoscaling autoscaling(ScalingStatus status) {
@@ -158,12 +184,18 @@ record ServiceShape(Views views, long now) {
         boolean troubled =
                 status.failures() > 0
                         || !status.rolloutError().isEmpty()
-                        || status.count(Phase.UNREADY) > 0;
+                        || status.count(Phase.UNREADY) > 0
+                        || status.replicas().stream()
+                                .anyMatch(one -> one.phase() == Phase.READY && !one.answers());
         if (service.desired() == 0) {
             return "IDLE";
         }
         if (ready == 0) {
             return troubled ? "FAILING" : "STARTING";
+        }
+        if (status.canary().active()
+                && status.wanted().stream().allMatch(one -> complete(service, one))) {
+            return "CANARY";
         }
         if (status.target() != status.stable()
                 || status.replicas().stream()
@@ -193,7 +225,9 @@ record ServiceShape(Views views, long now) {
                         "replica %d is %s: %s%s"
                                 .formatted(
                                         one.job(),
-                                        one.phase().toLowerCase(Locale.ROOT),
+                                        one.phase().equals("READY")
+                                                ? "failing"
+                                                : one.phase().toLowerCase(Locale.ROOT),
                                         one.message(),
                                         blocked && one.phase().equals("PENDING")
                                                 ? "; with `rollout: {unavailable: 1}` an old replica stops first"

@@ -1,0 +1,113 @@
+package io.stoker.cli.verb.service;
+
+import io.stoker.api.service.InferenceService;
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
+import io.stoker.cli.verb.Servers;
+import io.stoker.client.Reply;
+import io.stoker.client.Services;
+import java.util.List;
+import java.util.function.BiFunction;
+
+/// The verbs of `stoker service` that restart a service and steer its canary.
+final class RolloutVerbs {
+    private RolloutVerbs() {}
+
+    static Verb restart() {
+        return action(
+                "restart",
+                "Replace all replicas one after the other, as for new weights or a changed secret.",
+                "restarts as",
+                Services::restart);
+    }
+
+    static Verb promote() {
+        return action(
+                "promote",
+                "Roll the canary's revision out to all replicas.",
+                "rolls out",
+                Services::promote);
+    }
+
+    static Verb abort() {
+        return action(
+                "abort",
+                "End a canary or rollout, and return to the stable revision.",
+                "returns to",
+                Services::abort);
+    }
+
+    static Verb canary() {
+        return Verb.of(
+                "canary",
+                "Set the share of requests that the new revision gets.",
+                List.of(
+                        "stoker submit chat.yaml --canary 5   # starts a canary",
+                        "stoker service canary chat 25"),
+                spec -> {
+                    Options.words(spec, "SERVICE PERCENT", "Service name, and 1 to 99.");
+                    Options.outputAndServer(spec);
+                },
+                RolloutVerbs::setWeight);
+    }
+
+    private static int setWeight(Arguments arguments, Session session) {
+        List<String> words = arguments.positionals();
+        if (words.size() != 2 || !words.getLast().matches("[1-9]\\d?%?")) {
+            throw CliFailure.usage(
+                    "expected a service and 1 to 99 percent, such as `chat 25`, found `%s`; `promote` and `abort` end a canary"
+                            .formatted(String.join(" ", words)));
+        }
+        int percent = Integer.parseInt(words.getLast().replace("%", ""));
+        String name = words.getFirst().replaceFirst("^service/", "");
+        return print(
+                arguments,
+                session,
+                "sends " + percent + "% of its requests to",
+                Servers.client(arguments, session).services().canary(name, percent));
+    }
+
+    private static Verb action(
+            String name,
+            String summary,
+            String result,
+            BiFunction<Services, String, Reply<InferenceService>> call) {
+        return Verb.of(
+                name,
+                summary,
+                List.of("stoker service " + name + " chat"),
+                spec -> {
+                    ServiceVerb.oneService(spec);
+                    Options.flag(spec, "Wait until the rollout is complete.", "-W", "--wait");
+                },
+                (arguments, session) -> {
+                    var client = Servers.client(arguments, session);
+                    String service = ServiceVerb.name(arguments);
+                    print(arguments, session, result, call.apply(client.services(), service));
+                    session.out().flush();
+                    return arguments.has("-W")
+                            ? ServiceText.await(client, service, Long.MAX_VALUE, session)
+                            : ExitCode.OK;
+                });
+    }
+
+    private static int print(
+            Arguments arguments, Session session, String result, Reply<InferenceService> reply) {
+        InferenceService service = reply.value();
+        return ServiceVerb.print(
+                arguments,
+                session,
+                reply,
+                () ->
+                        session.out()
+                                .printf(
+                                        "service %s %s revision %d%n",
+                                        service.metadata().name(),
+                                        result,
+                                        service.status().revision()));
+    }
+}

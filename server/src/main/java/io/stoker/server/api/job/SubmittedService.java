@@ -1,0 +1,42 @@
+package io.stoker.server.api.job;
+
+import io.stoker.model.AccessRole;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Service;
+import io.stoker.model.ServiceSpec;
+import io.stoker.server.access.Identity;
+import io.stoker.server.http.Bodies;
+import io.stoker.server.http.Callers;
+import io.stoker.server.http.Request;
+import io.stoker.server.view.Views;
+import io.stoker.spec.document.Tree;
+import java.util.TreeMap;
+
+/// Reads a submitted service file so that an administrator's submission keeps the replicas' user.
+/// Only who may submit as that user can also change what runs under that name.
+record SubmittedService(Request request, Views views, long now) {
+    ServiceSpec read(Tree body) {
+        ServiceSpec written = read(body, Callers.submitter(request));
+        Service known = views.service(written.name()).orElse(null);
+        if (known == null
+                || known.owner().equals(written.template().job().user())
+                || !request.caller().role().includes(AccessRole.OPERATOR)) {
+            return written;
+        }
+        ServiceSpec asOwner = read(body, known.owner());
+        JobSpec job = asOwner.template().job();
+        String bound = known.spec().template().job().labels().get(Identity.BOUND);
+        if (bound != null && job.user().equals(known.owner())) {
+            var labels = new TreeMap<>(job.labels());
+            labels.put(Identity.BOUND, bound);
+            asOwner = asOwner.withTemplate(asOwner.template().withJob(job.withLabels(labels)));
+        }
+        return request.caller().unlimited() || asOwner.template().equals(known.spec().template())
+                ? asOwner
+                : written;
+    }
+
+    private ServiceSpec read(Tree body, String user) {
+        return RightSizing.applied(views, Bodies.service(body, user, now, views));
+    }
+}
