@@ -25,6 +25,7 @@ public interface Check {
                 new StarvationCheck(),
                 new PreemptionCheck(),
                 new QuietCheck(),
+                new ServiceCheck(),
                 new TokenUsageCheck(),
                 new RestartCheck());
     }

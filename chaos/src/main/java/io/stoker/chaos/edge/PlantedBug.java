@@ -205,6 +205,42 @@ public enum PlantedBug {
             "an unanswered order is repeated without a pause",
             "retry-without-backoff",
             gives("control.loop.DispatchLoop", "wake", "repeatOrderMillis", 50L)),
+    START_WITHOUT_DEADLINE(
+            "a start that hangs is ended only in a rollout",
+            "start-never-ends",
+            gives("control.service.ReplicaPlanner", "stopOverdue", "startExpired", 0)),
+    UNREADY_REPLICA_KEPT(
+            "a replica that stays unready is not replaced",
+            "unready-replica-stays",
+            gives("control.service.ReplicaDeadlines", "unreadyFor", "lasted", 0)),
+    TIME_LIMIT_NOT_FORESEEN(
+            "a replica gets its successor only after its time limit",
+            "limit-without-successor",
+            gives("control.service.ReplicaDeadlines", "expiring", "endsWithin", 0)),
+    REPLICAS_WITHOUT_BACKOFF(
+            "a failed replica is always replaced at once",
+            "retry-without-backoff",
+            gives("control.service.ReplicaPlanner", "add", "retryAt", 0L)),
+    ROUTE_NOT_KEPT(
+            "old replicas get the model names of the new revision",
+            "model-name-lost",
+            skips("control.decide.RevisionDecisions", "revised", "replaceAll")),
+    EJECTION_IGNORED(
+            "a replica that gateways have ejected counts as ready",
+            "ejected-replica-counts",
+            skips("control.service.ReplicaObserver", "running", "markEjected")),
+    SUBMITTER_TAKES_SERVICE(
+            "a service goes to whoever submits its file",
+            "name-changes-owner",
+            gives("control.decide.RevisionDecisions", "owner", "equals", 0)),
+    NAME_NOT_HELD(
+            "another user can take a model name as soon as it is given up",
+            "name-changes-owner",
+            skips("control.state.ServiceTable", "evolve", "changed")),
+    CANARY_NOT_JUDGED(
+            "a canary stays whatever its errors",
+            "bad-canary-stays",
+            gives("control.service.CanaryAnalysis", "judge", "isWorse", 0)),
     UNCHANGED_POOL_WRITTEN(
             "a pool's status is journalled every minute, changed or not",
             "idle-cluster-writes",

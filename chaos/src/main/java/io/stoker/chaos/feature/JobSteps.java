@@ -238,8 +238,14 @@ final class JobSteps {
                                         .spec()
                                         .workload());
             }
-            ServiceSpec next = service.spec().withTemplate(first.withJob(job));
-            client.send(at -> new ServiceCommand.PutService(at, next, BY, Optional.empty()));
+            ServiceSpec next =
+                    service.spec()
+                            .withTemplate(first.withJob(job))
+                            .withRoute(
+                                    service.settings(service.revisions().getFirst().number())
+                                            .route());
+            client.send(at ->
+                    new ServiceCommand.PutService(at, next, first.job().user(), Optional.empty()));
         }
     }
 }

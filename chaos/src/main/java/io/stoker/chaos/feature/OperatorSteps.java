@@ -87,6 +87,8 @@ final class OperatorSteps {
                                     new Rate.Period(
                                             at, Optional.of(Curve.constant(step.number(1)))),
                                     BY));
+            case String verb when ServiceSteps.VERBS.contains(verb) ->
+                    ServiceSteps.run(client, step);
             case String verb when SetUpSteps.VERBS.contains(verb) -> {}
             default -> temporary(step);
         }

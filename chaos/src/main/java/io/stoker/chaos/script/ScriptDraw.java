@@ -30,6 +30,7 @@ public final class ScriptDraw {
         script.risk();
         script.teams();
         script.replacements();
+        script.revisions();
         script.steps.stream()
                 .sorted(Comparator.comparingLong(Step::seconds))
                 .map(Step::line)
@@ -147,6 +148,46 @@ public final class ScriptDraw {
                                                 + draw.oneOf(FaultKind.values())
                                                 + " 200")));
             }
+        }
+    }
+
+    /// Also drawn last: new revisions of the service, and what happens to their replicas.
+    private void revisions() {
+        if (!draw.uses(Feature.SERVICES, 0.8)) {
+            return;
+        }
+        for (int start : List.of(200, 900, 2_500)) {
+            int at = start + draw.below(200);
+            steps.add(
+                    new Step(
+                            at,
+                            "upgrade chat %d %d %s"
+                                    .formatted(
+                                            draw.oneOf(0, 10, 50),
+                                            draw.oneOf(0, 8),
+                                            draw.oneOf("u1", "u2"))));
+            add(
+                    at + 1 + draw.below(200),
+                    Feature.SERVICES,
+                    0.7,
+                    "errors chat 30 30",
+                    "canary chat 80",
+                    "failover");
+            add(
+                    at + 210 + draw.below(200),
+                    Feature.SERVICES,
+                    0.8,
+                    "errors chat 100 0",
+                    "canary chat 100",
+                    "canary chat 0");
+            for (String verb : List.of("restart", "unready", "eject", "claim-names")) {
+                add(at + draw.below(700), Feature.SERVICES, 0.4, verb + " chat");
+            }
+        }
+        if (draw.chance(0.5)) {
+            int at = draw.oneOf(1, 800, 2_400);
+            steps.add(new Step(at, "start-timeout chat 3"));
+            steps.add(new Step(at + 400, "start-timeout chat 1800"));
         }
     }
 
