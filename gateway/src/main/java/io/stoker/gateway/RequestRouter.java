@@ -1,6 +1,7 @@
 package io.stoker.gateway;
 
 import io.stoker.api.service.RoutingTable;
+import io.stoker.gateway.http.Headers;
 import io.stoker.gateway.openai.ApiPaths;
 import io.stoker.gateway.openai.RequestFields;
 import io.stoker.gateway.openai.ResponseIds;
@@ -118,7 +119,10 @@ final class RequestRouter {
     private static RequestFields fields(Call call, byte[] body) {
         RequestFields fields =
                 RequestFields.read(
-                        call.request().getHeader("Content-Type"), call.request().uri(), body);
+                        call.request().getHeader("Content-Type"),
+                        call.request().uri(),
+                        // A handshake is passed on without a body.
+                        Headers.opensWebSocket(call.request()) ? new byte[0] : body);
         if (fields.ambiguous()) {
             throw new GatewayError(
                     400, "bad_request", "model: expected it once, found two different values");

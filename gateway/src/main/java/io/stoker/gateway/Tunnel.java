@@ -4,6 +4,7 @@ import io.stoker.server.listener.Connection;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -57,6 +58,8 @@ final class Tunnel {
     /// What the replica has sent still reaches the caller.
     void close() {
         connection.writeStarted(true);
-        caller.write(Buffer.buffer(0)).onComplete(_ -> caller.close());
+        // The socket's own `close` would leave it to the shutdown handler.
+        caller.write(Buffer.buffer(0))
+                .onComplete(_ -> ((ConnectionBase) caller).channelHandlerContext().close());
     }
 }

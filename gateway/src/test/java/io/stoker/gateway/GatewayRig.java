@@ -7,7 +7,9 @@ import io.stoker.api.service.GatewayCaller;
 import io.stoker.api.service.GatewayUpdate;
 import io.stoker.api.service.GatewayUsage;
 import io.stoker.api.service.KeyBudgets;
+import io.stoker.api.service.RoutingOptions;
 import io.stoker.api.service.RoutingTable;
+import io.stoker.gateway.http.TrustedProxies;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.http.pipeline.HttpConfig;
@@ -31,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// A real gateway whose routing table the test writes. `GatewayIT` in `dist` has the real
@@ -51,6 +54,8 @@ final class GatewayRig implements ControlPlane, AutoCloseable {
         long idleMillis = 60_000;
         long maxBodyBytes = 2 << 20;
         List<String> models = List.of();
+        RoutingOptions options = new RoutingOptions(0, List.of(), List.of(), "", false);
+        UnaryOperator<RoutingTable.Target> target = one -> one;
     }
 
     final BlockingQueue<GatewayUpdate> reports = new LinkedBlockingQueue<>();
@@ -77,7 +82,13 @@ final class GatewayRig implements ControlPlane, AutoCloseable {
                         callerTimeout);
         gateway =
                 Gateway.start(
-                        new GatewayConfig(port, "127.0.0.1", false, limits, MEMORY_BYTES),
+                        new GatewayConfig(
+                                port,
+                                "127.0.0.1",
+                                false,
+                                limits,
+                                MEMORY_BYTES,
+                                TrustedProxies.parse("::1, 127.0.1.0/24")),
                         this,
                         new PrometheusRegistry());
         assertThat(gateway.awaitConnected(Duration.ofSeconds(30))).isEmpty();
@@ -127,11 +138,13 @@ final class GatewayRig implements ControlPlane, AutoCloseable {
                                 rules.firstByteMillis,
                                 rules.idleMillis,
                                 rules.maxBodyBytes,
-                                rules.models),
+                                rules.models,
+                                rules.options),
                         Stream.of(ready)
                                 .map(one ->
                                         new RoutingTable.Target(
                                                 epoch(one), epoch(one), one.address()))
+                                .map(rules.target)
                                 .toList());
         return change(() -> services.put(name, entry));
     }
@@ -209,7 +222,8 @@ final class GatewayRig implements ControlPlane, AutoCloseable {
                 tokens.values().stream()
                         .map(GatewayCaller::tokenId)
                         .filter(id -> !id.isEmpty())
-                        .toList());
+                        .toList(),
+                "key of responses");
     }
 
     @Override

@@ -1,0 +1,184 @@
+package io.stoker.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.api.service.RoutingOptions;
+import io.stoker.api.service.RoutingTable;
+import io.stoker.server.http.Json;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class ModelRoutingTest {
+    private static final String CHAT = "/v1/chat/completions";
+
+    @AutoClose private final GatewayRig rig;
+
+    ModelRoutingTest() throws IOException {
+        rig = GatewayRig.open();
+    }
+
+    /// Like vLLM, it refuses names that it does not list. All but the first are adapters.
+    private static ScriptedReplica.Script engine(String base, String... adapters) {
+        return request -> {
+            if (request.head().startsWith("GET /v1/models")) {
+                ObjectNode list = Json.object();
+                ArrayNode data = list.putArray("data");
+                data.addObject().put("id", base).putNull("parent");
+                Stream.of(adapters)
+                        .forEach(id -> data.addObject().put("id", id).put("parent", base));
+                request.answer(200, list.toString());
+            } else {
+                boolean known =
+                        Stream.concat(Stream.of(base), Stream.of(adapters))
+                                .anyMatch(request.body()::contains);
+                request.answer(known ? 200 : 404, request.body());
+            }
+        };
+    }
+
+    private void serve(String name, List<String> models, ScriptedReplica... ready)
+            throws InterruptedException {
+        rig.serve(
+                name,
+                rules -> {
+                    rules.models = models;
+                    rules.options = new RoutingOptions(0, List.of(), List.of(), "", true);
+                },
+                ready);
+    }
+
+    private HttpResponse<String> chat(String model) {
+        return rig.call(CHAT, "{\"model\": \"" + model + "\"}");
+    }
+
+    private void awaitList(String... names) throws IOException {
+        List<String> listed;
+        do {
+            listed =
+                    new ObjectMapper()
+                            .readTree(rig.call("/v1/models", "").body())
+                            .findValuesAsText("id");
+        } while (!listed.equals(List.of(names)));
+    }
+
+    @Test
+    void everyListedNameCanBeCalledAtTheReplicasThatHaveIt() throws Exception {
+        ScriptedReplica second = rig.replica(engine("org/big"));
+        serve("chat", List.of("alias"), rig.replica(engine("org/big")), second);
+        awaitList("alias", "chat", "org/big");
+        second.script = engine("org/big", "sql");
+        awaitList("alias", "chat", "org/big", "sql");
+
+        for (String name : List.of("alias", "chat", "org/big", "sql", "sql", "sql")) {
+            assertThat(chat(name).statusCode()).as(name).isEqualTo(200);
+        }
+        assertThat(chat("ch\\u0061t").body()).isEqualTo("{\"model\": \"org/big\"}");
+        assertThat(rig.call("/tokenize", "{\"model\":\"chat\"}").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void anEnginesListTakesNoNameOfAnotherService() throws Exception {
+        serve("a", List.of(), rig.replica(engine("one", "b", "owned", "both")));
+        serve("b", List.of("owned"), rig.answering(200, "from b"));
+        serve("c", List.of(), rig.replica(engine("two", "b", "owned", "both")));
+        awaitList("a", "b", "c", "one", "owned", "two");
+
+        assertThat(List.of(chat("b").body(), chat("owned").body())).containsOnly("from b");
+        assertThat(chat("both").body()).contains("several services", "a, c");
+    }
+
+    @Test
+    void theBaseModelDoesNotAnswerForAnUnloadedAdapter() throws Exception {
+        ScriptedReplica replica = rig.replica(engine("big", "sql"));
+        serve("chat", List.of("sql"), replica);
+        awaitList("big", "chat", "sql");
+        replica.script = engine("big");
+        awaitList("big", "chat");
+
+        assertThat(chat("sql").statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void aListedNameWaitsForTheFirstReplica() throws Exception {
+        serve("chat", List.of(), rig.replica(engine("big", "sql")));
+        awaitList("big", "chat", "sql");
+        serve("chat", List.of());
+        var kept = rig.send(CHAT, "{\"model\":\"big\"}");
+        var gone = rig.send(CHAT, "{\"model\":\"sql\"}");
+        rig.awaitWaiting(2);
+        serve("chat", List.of(), rig.replica(engine("big")));
+
+        assertThat(kept.join().statusCode()).isEqualTo(200);
+        assertThat(gone.join().body()).contains("model_not_found");
+    }
+
+    @Test
+    void aNameGoesOnlyToItsRevision() throws Exception {
+        rig.serve(
+                "chat",
+                rules -> {
+                    rules.models = List.of("v2");
+                    rules.target =
+                            one ->
+                                    new RoutingTable.Target(
+                                            one.epoch(),
+                                            one.job(),
+                                            one.address(),
+                                            (int) one.epoch(),
+                                            List.of("v" + one.epoch()));
+                },
+                rig.answering(200, "v1"),
+                rig.answering(200, "v2"));
+
+        for (String name : List.of("v1", "v1", "v2", "v2")) {
+            assertThat(chat(name).body()).isEqualTo(name);
+        }
+    }
+
+    @Test
+    void aFormNamesItsModelBeforeOrAfterItsFile() throws Exception {
+        serve("speech", List.of(), rig.replica(engine("whisper")));
+        awaitList("speech", "whisper");
+        String model =
+                "--a b\r\nContent-Type: text/plain\r\ncontent-disposition: form-data; name=model\r\n\r\nspeech\r\n";
+        String file =
+                "--a b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"model\"\r\n\r\nname=\"model\"\r\n\r\n--a\r\n";
+        UnaryOperator<String> post =
+                form ->
+                        rig.call(
+                                        "/v1/audio/transcriptions",
+                                        form,
+                                        "Content-Type",
+                                        "Multipart/Form-Data; boundary=\"a b\"")
+                                .body();
+
+        for (String form :
+                List.of(model + file + "--a b--", "preamble\r\n" + file + model + "--a b--\r\n")) {
+            assertThat(post.apply(form)).isEqualTo(form.replace("speech", "whisper"));
+        }
+        assertThat(post.apply(file + "--a b--")).contains("missing_model");
+        assertThat(post.apply(model + file)).contains("malformed_form");
+    }
+
+    @Test
+    void whatIsNotServedSaysSo() {
+        assertThat(
+                        List.of(
+                                rig.call("/v1/batches", "{}"),
+                                rig.call("/v1/files/f/content", ""),
+                                rig.call("/a.B/C", "x", "Content-Type", "application/grpc")))
+                .allSatisfy(answer -> assertThat(answer.body()).contains("not_supported"));
+        assertThat(rig.call(CHAT, "{\"model\":\"a\",\"model\":\"b\"}").body())
+                .contains("expected it once");
+    }
+}

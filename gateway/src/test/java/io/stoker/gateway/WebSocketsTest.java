@@ -1,0 +1,108 @@
+package io.stoker.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.api.service.GatewayCaller;
+import java.io.IOException;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(120)
+class WebSocketsTest {
+    private static final String SWITCH =
+            "HTTP/1.1 101 X\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Accept: yes\r\n\r\n";
+
+    @AutoClose private final GatewayRig rig;
+
+    WebSocketsTest() throws IOException {
+        rig = new GatewayRig(false, Duration.ofMinutes(1));
+        rig.tokens.put("secret", new GatewayCaller("ada", List.of(), "1", 0, 0));
+    }
+
+    private Socket open(String target) throws IOException {
+        return rig.raw(
+                "GET "
+                        + target
+                        + " HTTP/1.1\r\nHost: localhost\r\nConnection: keep-alive, Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Protocol: realtime, openai-insecure-api-key.secret\r\n\r\n");
+    }
+
+    private static String read(Socket socket, String end) throws IOException {
+        return ScriptedReplica.readUntil(socket.getInputStream(), end);
+    }
+
+    @Test
+    void itIsAnOpenRequestThatDrains() throws Exception {
+        ScriptedReplica replica =
+                rig.replica(request -> {
+                    request.write(SWITCH + "hello");
+                    request.socket()
+                            .getInputStream()
+                            .transferTo(request.socket().getOutputStream());
+                });
+        rig.serve("voice", rules -> rules.models = List.of("org/voice"), replica);
+
+        try (Socket socket = open("/v1/realtime?model=org%2Fvoice")) {
+            assertThat(read(socket, "\r\n\r\nhello"))
+                    .contains(" 101 ", "Accept: yes", "Upgrade: websocket")
+                    .doesNotContainIgnoringCase("content-length", "chunked");
+            assertThat(rig.serve("voice").draining()).containsExactly(rig.epoch(replica));
+            socket.getOutputStream().write('x');
+            assertThat(read(socket, "x")).isEqualTo("x");
+        }
+        ScriptedReplica.Seen seen = replica.seen.take();
+        assertThat(seen.head())
+                .contains("Protocol: realtime\r\n")
+                .doesNotContain("secret", "chunked");
+        seen.closed().get();
+        rig.report(one -> one.draining().isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 16 << 20})
+    void allBytesArriveBeforeTheEnd(int bytes) throws Exception {
+        rig.serve(
+                "voice",
+                rig.replica(request -> {
+                    request.write(SWITCH + "x".repeat(bytes));
+                    request.socket().close();
+                }));
+
+        try (Socket socket = open("/s/voice/ws")) {
+            read(socket, "\r\n\r\n");
+            assertThat(socket.getInputStream().readAllBytes().length).isEqualTo(bytes);
+        }
+    }
+
+    /// Without backpressure the bytes would flow for ever, and it would never be idle.
+    @Test
+    void aCallerWhoDoesNotReadStopsTheReplica() throws Exception {
+        ScriptedReplica replica =
+                rig.replica(request -> {
+                    request.write(SWITCH);
+                    while (true) {
+                        request.write("x".repeat(1 << 16));
+                    }
+                });
+        rig.serve("voice", rules -> rules.idleMillis = 200, replica);
+
+        try (Socket _ = open("/s/voice/ws")) {
+            replica.seen.take().closed().get();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 403, 503})
+    void aRefusedHandshakeIsAnOrdinaryAnswer(int status) throws Exception {
+        rig.serve("voice", rig.answering(status, "refused"));
+
+        try (Socket socket = open("/s/voice/ws")) {
+            assertThat(read(socket, "refused")).startsWith("HTTP/1.1 " + status);
+        }
+    }
+}
