@@ -8,6 +8,7 @@ import io.stoker.gateway.http.Headers;
 import io.stoker.gateway.http.Locations;
 import io.stoker.gateway.http.TrustedProxies;
 import io.stoker.gateway.openai.IdRewriter;
+import io.stoker.gateway.usage.WebSocketMeter;
 import io.stoker.model.RouteRules;
 import io.stoker.server.access.Identity;
 import io.stoker.server.listener.Connection;
@@ -254,7 +255,9 @@ final class Call {
                 .onComplete(
                         caller -> {
                             tunnel = new Tunnel(connection, caller, replica);
-                            tunnel.start(_ -> {}, this::callerLeft);
+                            tunnel.start(
+                                    usage == null ? _ -> {} : new WebSocketMeter(usage::add)::pass,
+                                    this::callerLeft);
                         },
                         _ -> connection.abort());
     }

@@ -1,5 +1,6 @@
 package io.stoker.gateway;
 
+import io.stoker.gateway.http.Headers;
 import io.stoker.gateway.usage.AnswerMeter;
 import io.stoker.gateway.usage.InferenceBody;
 import io.stoker.gateway.usage.InferencePath;
@@ -57,7 +58,7 @@ final class CallUsage {
     /// @throws GatewayError if a key may not send the request
     static @Nullable CallUsage admit(Call call, OpenCalls calls, Identity who, Upstream service) {
         InferencePath path = InferencePath.of(call.request().method().name(), call.replicaUri());
-        return path.counted() || who.scope().isKey()
+        return path.counted() || Headers.opensWebSocket(call.request()) || who.scope().isKey()
                 ? new CallUsage(call, calls, who, service, path)
                 : null;
     }
@@ -114,8 +115,12 @@ final class CallUsage {
                     meter == null
                             ? new TokenCount(0, 1, promptEstimate, 0, 1)
                             : meter.finish(path, whole, promptEstimate);
-            calls.keys.ledger.add(labels, scope, count, System.currentTimeMillis());
-            calls.metrics.counted(labels.service(), count);
+            add(count);
         }
+    }
+
+    void add(TokenCount count) {
+        calls.keys.ledger.add(labels, scope, count, System.currentTimeMillis());
+        calls.metrics.counted(labels.service(), count);
     }
 }

@@ -52,7 +52,7 @@ final class KeyAccess {
             throw new GatewayError(
                     403,
                     "not_counted",
-                    "the tokens of WebSockets and background responses are not counted; use a key without a token budget");
+                    "a token budget cannot stop a WebSocket or a background response; use a key without a token budget");
         }
         if (allows(who, service, service.name())) {
             return;

@@ -41,8 +41,22 @@ class GatewayIT {
             name: web
             gpus: 0
             workdir: %s
-            run: /usr/bin/python3 -m http.server $PORT --bind 127.0.0.1 & while [ -e web.yaml ]; do sleep 0.2; done; kill $!
+            run: /usr/bin/python3 web.py & while [ -e web.yaml ]; do sleep 0.2; done; kill $!
             readiness: {http: /, period: 200ms}
+            route: {engineKey: WEB_KEY}
+            """;
+
+    /// Refuses probes and requests without its key.
+    private static final String PROGRAM =
+            """
+            import http.server, os
+            class Files(http.server.SimpleHTTPRequestHandler):
+                def do_GET(self):
+                    if self.headers["Authorization"] == "Bearer " + os.environ["WEB_KEY"]:
+                        super().do_GET()
+                    else:
+                        self.send_error(403)
+            http.server.ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Files).serve_forever()
             """;
 
     private final HttpClient http = HttpClient.newHttpClient();
@@ -87,6 +101,7 @@ class GatewayIT {
     void bothKindsOfGatewayHonourTokensAndTheSeparateOneOutlivesTheController() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/python3")), "skipped: no python3");
         Files.writeString(folder.resolve("web.yaml"), FILE.formatted(folder));
+        Files.writeString(folder.resolve("web.py"), PROGRAM);
         String builtIn = FreePorts.nextAddress();
         String separate = FreePorts.nextAddress();
         try (LiveProcess up = LiveProcess.start("up", folder, "--gateway", builtIn)) {
