@@ -49,7 +49,10 @@ final class CallUsage {
                         who.user(),
                         scope.isKey() ? who.tokenId() : "");
         this.promptEstimate = body.estimatedTokens();
-        this.asksForUsage = path == InferencePath.COMPLETION && body.omitsUsage();
+        this.asksForUsage =
+                path == InferencePath.COMPLETION
+                        && body.omitsUsage()
+                        && service.rules().options().streamUsage();
         this.use = scope.isKey() ? calls.keys.admit(who.tokenId(), scope, path.counted()) : null;
     }
 

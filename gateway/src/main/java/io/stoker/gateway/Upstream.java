@@ -86,8 +86,9 @@ final class Upstream implements ServiceRouter.Listener<Call> {
                                 more.paths(),
                                 more.origins(),
                                 more.sessionHeader(),
-                                more.discoverModels())
-                        : new RouteOptions(0, List.of(), List.of(), "", false));
+                                more.discoverModels(),
+                                more.streamUsage())
+                        : new RouteOptions(0, List.of(), List.of(), "", false, false));
     }
 
     String name() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.api.service.GatewayCaller;
 import io.stoker.api.service.KeyBudgets;
+import io.stoker.api.service.RoutingOptions;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpResponse;
@@ -144,5 +145,18 @@ final class KeysTest {
         replica.script = request -> request.answer(200, "{}");
         assertThat(call(CHAT, BODY).body()).contains("has used 107 of");
         assertThat(call("/s/chat/tokenize", BODY).statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void aServiceCanKeepItsRequestsUnchanged() throws Exception {
+        key("chat", "", 0, 0, 0);
+        rig.serve(
+                "chat",
+                rules ->
+                        rules.options =
+                                new RoutingOptions(0, List.of(), List.of(), "", false, false),
+                replica);
+        call("/s/chat" + CHAT, "{\"stream\":true}");
+        assertThat(replica.seen.take().body()).doesNotContain("stream_options");
     }
 }

@@ -128,7 +128,8 @@ final class ServiceSpecCodec {
                 .addAllPaths(options.paths())
                 .addAllOrigins(options.origins())
                 .setSessionHeader(options.sessionHeader())
-                .setDiscoverModels(options.discoverModels());
+                .setDiscoverModels(options.discoverModels())
+                .setNoStreamUsage(!options.streamUsage());
     }
 
     private static RouteOptions decode(ServiceSpecRecord.RouteOptions record) {
@@ -137,7 +138,8 @@ final class ServiceSpecCodec {
                 record.getPathsList(),
                 record.getOriginsList(),
                 record.getSessionHeader(),
-                record.getDiscoverModels());
+                record.getDiscoverModels(),
+                !record.getNoStreamUsage());
     }
 
     private static ServiceSpecRecord.Probe.Builder encode(ReplicaTemplate.Probe probe) {

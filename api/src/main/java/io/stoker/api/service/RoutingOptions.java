@@ -9,4 +9,14 @@ public record RoutingOptions(
         @Doc("empty for all") List<String> paths,
         List<String> origins,
         String sessionHeader,
-        boolean discoverModels) {}
+        boolean discoverModels,
+        boolean streamUsage) {
+    public RoutingOptions(
+            int burst,
+            List<String> paths,
+            List<String> origins,
+            String sessionHeader,
+            boolean discoverModels) {
+        this(burst, paths, origins, sessionHeader, discoverModels, true);
+    }
+}

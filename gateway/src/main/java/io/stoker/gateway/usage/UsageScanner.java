@@ -32,6 +32,9 @@ final class UsageScanner {
     private boolean hasChoice;
     private long eventsSinceCount;
     private boolean finalCount;
+    private boolean hasTimings;
+    private long earlierPrompt;
+    private long earlierCompletion;
 
     void scan(byte[] bytes, int from, int to) {
         int at = from;
@@ -77,6 +80,7 @@ final class UsageScanner {
             case '{', '[' -> {
                 hasJson |= next == '{';
                 hasChoice |= depth == 2 && names[1].equals("choices");
+                hasTimings |= depth == 1 && names[1].equals("timings");
                 depth++;
                 name("");
             }
@@ -134,6 +138,14 @@ final class UsageScanner {
         boolean onlyUsage = hasUsage && !hasChoice;
         eventsSinceCount += hasJson && !hasUsage ? 1 : 0;
         finalCount &= !hasChoice || hasUsage;
+        // llama.cpp, known by its `timings`, reports each choice by itself.
+        if (hasTimings && hasUsage && finalCount && prompt >= 0) {
+            earlierPrompt += prompt;
+            earlierCompletion += completion;
+            prompt = 0;
+            completion = 0;
+        }
+        hasTimings = false;
         hasJson = false;
         hasUsage = false;
         hasChoice = false;
@@ -147,13 +159,13 @@ final class UsageScanner {
     /// @param promptEstimate used if the engine gave no count
     /// @param completionEstimate likewise, beside one token for each event
     TokenCount count(boolean whole, long promptEstimate, long completionEstimate) {
-        long generated = Math.max(0, completion);
+        long generated = earlierCompletion + Math.max(0, completion);
         boolean known = prompt >= 0 || total >= 0;
         // Only the Messages API leaves cached tokens out of its input.
         long read =
                 prompt < 0
                         ? Math.max(0, total - generated)
-                        : prompt + (cacheApart ? cacheRead + cacheWritten : 0);
+                        : earlierPrompt + prompt + (cacheApart ? cacheRead + cacheWritten : 0);
         if (known && (whole || finalCount)) {
             return new TokenCount(0, 1, read, generated, 0);
         }

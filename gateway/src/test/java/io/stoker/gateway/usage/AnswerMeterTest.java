@@ -42,6 +42,7 @@ final class AnswerMeterTest {
                 "{'choices':[{'text':'\\'}],\\'usage\\':{\\'prompt_tokens\\':99}\\\\'}],'usage':{'prompt_tokens':12,'completion_tokens':34}}",
                 "{\n\n 'usage' : {'completion_tokens': 34, 'details': {'prompt_tokens': 99}, 'prompt_tokens': 12.0 }, 'data': [[1e9]]}",
                 "{'metadata':{'usage':{'input_tokens':99}},'usage':{'input_tokens':12,'output_tokens':34}}",
+                "data: {'usage':{'prompt_tokens':6,'completion_tokens':30},'timings':{}}\n\ndata: {'usage':{'prompt_tokens':6,'completion_tokens':4},'timings':{}}\n\n",
                 "{'tokens_predicted':34,'tokens_evaluated':12}",
                 "event: response.completed\ndata: {'response':{'usage':{'input_tokens':12,'output_tokens':34}}}\n\n",
                 "event: a\ndata: {'message':{'usage':{'input_tokens':2,'cache_read_input_tokens':10,'output_tokens':1}}}\n\ndata: {'usage':{'output_tokens':34}}\n\n"

@@ -253,7 +253,8 @@ public final class ServiceFile {
                 fields.text("sessionHeader")
                         .map(name -> name.equals("none") ? "" : name)
                         .orElse(usual.sessionHeader()),
-                fields.truth("discoverModels").orElse(usual.discoverModels()));
+                fields.truth("discoverModels").orElse(usual.discoverModels()),
+                fields.truth("streamUsage").orElse(usual.streamUsage()));
     }
 
     private static Optional<String> engineKey(Fields fields) {

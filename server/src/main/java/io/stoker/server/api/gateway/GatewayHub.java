@@ -166,7 +166,8 @@ public final class GatewayHub implements AutoCloseable {
                                 options.paths(),
                                 options.origins(),
                                 options.sessionHeader(),
-                                options.discoverModels())),
+                                options.discoverModels(),
+                                options.streamUsage())),
                 views.endpoints(service).stream()
                         .map(one ->
                                 new RoutingTable.Target(

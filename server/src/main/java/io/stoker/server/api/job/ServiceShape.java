@@ -88,7 +88,8 @@ record ServiceShape(Views views, long now) {
                                 options.paths(),
                                 options.origins(),
                                 options.sessionHeader(),
-                                options.discoverModels())),
+                                options.discoverModels(),
+                                options.streamUsage())),
                 new InferenceService.Rollout(
                         rollout.surge(),
                         rollout.unavailable() < 0 ? null : rollout.unavailable(),
