@@ -51,7 +51,7 @@ final class ApiTour {
             errors();
             deadline();
             cluster();
-            new ServiceTour(cluster).run();
+            new ServiceTour(cluster).run(random::add);
             new PoolTour(cluster).run();
             new HealthTour(cluster).run();
             history();

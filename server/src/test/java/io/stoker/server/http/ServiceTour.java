@@ -1,11 +1,14 @@
 package io.stoker.server.http;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
+import java.util.function.Consumer;
 
 /// The part of [ApiTour] about services.
 record ServiceTour(RecordedCluster api) {
-    void run() {
+    /// @param random takes the texts that differ between runs
+    void run(Consumer<String> random) {
         api.cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
         api.run(
                 """
@@ -20,7 +23,7 @@ record ServiceTour(RecordedCluster api) {
                 POST /api/v1/services/chat/scale {'min':3}
                 GET /api/v1/services => /metadata /items/0/metadata
                 GET /api/v1/services/chat => /status/state
-                POST /api/v1/services/chat/restart {} => /status/revision
+                POST /api/v1/services/chat/restart => /status/revision
                 POST /api/v1/services/chat/canary {'percent':100}
                 POST /api/v1/services/chat/promote {}
                 POST /api/v1/services/chat/abort {}
@@ -32,8 +35,35 @@ record ServiceTour(RecordedCluster api) {
                   'loads':[{'service':'other','millis':1000,'concurrency':2.5E-4,'requests':0,'queued':0,'waiting':0}]}
                 PUT /api/v1/gateways/g1 {'url':'g1','draining':['x'],'loads':[{'queued':-1}]}
                 GET /api/v1/gateways => /items
+                """);
+        keys(random);
+        api.run(
+                """
                 DELETE /api/v1/services/chat => /metadata
                 GET /api/v1/services/chat
                 """);
+    }
+
+    private void keys(Consumer<String> random) {
+        JsonNode key =
+                api.call(
+                        api.admin,
+                        "POST /api/v1/keys {'models':['chat'],'rate':'90/m','maxOpen':4,'tokens':'5M/day','expires':'never'}");
+        random.accept(key.get("secret").asText());
+        random.accept(key.get("id").asText());
+        api.run(
+                """
+                POST /api/v1/keys {'models':['other'],'rate':'1/week','tokens':'0'}
+                POST /api/v1/gateways/g1/usage {'sequence':1,'rows':[{'service':'chat','queue':'default',
+                  'owner':'root','model':'chat','user':'root','key':'ID','at':9000000000000,
+                  'requests':2,'prompt':30,'completion':12,'estimated':1}]}
+                GET /api/v1/usage/tokens?by=key,user,model,service,queue,day,month
+                GET /api/v1/usage/tokens?by=hour
+                HEAD /metrics/tokens
+                GET /api/v1/keys => /items/0/usedTokens
+                GET /api/v1/keys/ID
+                DELETE /api/v1/keys/ID => /id
+                """
+                        .replace("ID", key.get("id").asText()));
     }
 }

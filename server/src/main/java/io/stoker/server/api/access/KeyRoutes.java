@@ -119,10 +119,10 @@ public final class KeyRoutes implements ResourceApi {
     private record Wanted(String user, TokenScope scope, String note, long expiresAt) {}
 
     private Reply create(Request request) {
-        asking.requireFeatureLevel(FeatureLevel.SHARED_SERVING, "keys");
         Identity who = request.caller();
         long now = asking.controller().now();
         Wanted wanted = Bodies.fields(request, fields -> read(fields, who, now));
+        asking.requireFeatureLevel(FeatureLevel.SHARED_SERVING, "keys");
         TokenText text = TokenText.made(random);
         AccessToken key;
         try {

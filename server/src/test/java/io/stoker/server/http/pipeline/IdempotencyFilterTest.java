@@ -57,7 +57,11 @@ class IdempotencyFilterTest {
     void repliesWithSecretsAreNotCachedAndSubmissionsUseTheJournal() {
         assertThat(posts(Route.Idempotency.NONE))
                 .containsExactlyInAnyOrder(
-                        "/api/v1/tokens", "/api/v1/sessions", "/api/v1/routing/caller");
+                        "/api/v1/tokens",
+                        "/api/v1/sessions",
+                        "/api/v1/routing/caller",
+                        "/api/v1/keys",
+                        "/api/v1/gateways/{name}/usage");
         assertThat(posts(Route.Idempotency.BY_HANDLER))
                 .containsExactlyInAnyOrder(
                         "/api/v1/jobs",
