@@ -56,7 +56,11 @@ final class Destination {
         long maker = followUp.stored().epoch();
         return new Demand.Only(
                 named + "\n" + maker,
-                epoch -> service.isReady(maker) && serves(maker) ? epoch == maker : serves(epoch));
+                epoch -> serves(epoch) && (epoch == maker || !mayServe(maker)));
+    }
+
+    private boolean mayServe(long epoch) {
+        return service.isReady(epoch) && (serves(epoch) || service.catalog().isUnread(epoch));
     }
 
     /// A request whose model has gone leaves the queue, and fails in [#requireModel].

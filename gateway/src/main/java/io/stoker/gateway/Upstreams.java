@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -37,6 +38,7 @@ final class Upstreams {
     /// A name has several services when none declares it and the engines of each list it.
     private final Map<String, List<Upstream>> models = new HashMap<>();
 
+    private Map<String, String> nameOwners = Map.of();
     private boolean indexed;
     private @Nullable Future<Void> nextRefresh;
     private long refreshAt = EventLoop.now();
@@ -59,6 +61,7 @@ final class Upstreams {
         if (!table.changed()) {
             return;
         }
+        nameOwners = Objects.requireNonNullElse(table.nameOwners(), Map.of());
         Set<String> gone = new HashSet<>(services.keySet());
         indexed = false;
         for (RoutingTable.Entry entry : table.services()) {
@@ -117,10 +120,11 @@ final class Upstreams {
             models.clear();
             List<Upstream> live = services.values().stream().filter(one -> !one.deleted()).toList();
             for (Upstream service : live) {
-                service.catalog()
-                        .discovered()
-                        .forEach(name ->
-                                models.computeIfAbsent(name, _ -> new ArrayList<>()).add(service));
+                for (String name : service.catalog().discovered()) {
+                    if (nameOwners.getOrDefault(name, service.owner()).equals(service.owner())) {
+                        models.computeIfAbsent(name, _ -> new ArrayList<>()).add(service);
+                    }
+                }
             }
             for (Upstream service : live) {
                 service.catalog().declared().forEach(name -> models.put(name, List.of(service)));

@@ -223,7 +223,8 @@ final class GatewayRig implements ControlPlane, AutoCloseable {
                         .map(GatewayCaller::tokenId)
                         .filter(id -> !id.isEmpty())
                         .toList(),
-                "key of responses");
+                "key of responses",
+                Map.of("held", "former"));
     }
 
     @Override

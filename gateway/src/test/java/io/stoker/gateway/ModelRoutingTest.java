@@ -88,7 +88,7 @@ class ModelRoutingTest {
 
     @Test
     void anEnginesListTakesNoNameOfAnotherService() throws Exception {
-        serve("a", List.of(), rig.replica(engine("one", "b", "owned", "both")));
+        serve("a", List.of(), rig.replica(engine("one", "b", "owned", "both", "held")));
         serve("b", List.of("owned"), rig.answering(200, "from b"));
         serve("c", List.of(), rig.replica(engine("two", "b", "owned", "both")));
         awaitList("a", "b", "c", "one", "owned", "two");

@@ -2,6 +2,7 @@ package io.stoker.api.service;
 
 import io.stoker.api.schema.Doc;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 @Doc("What a gateway routes by.")
@@ -12,7 +13,9 @@ public record RoutingTable(
         @Doc("whether the cluster asks for no tokens") boolean open,
         List<Entry> services,
         @Doc("ids of the tokens that are not revoked") List<String> tokenIds,
-        @Doc("encrypts the ids of responses") @Nullable String responseKey) {
+        @Doc("encrypts the ids of responses") @Nullable String responseKey,
+        @Doc("the user who has or last had each model name")
+                @Nullable Map<String, String> nameOwners) {
     public RoutingTable(
             String version,
             long index,
@@ -20,7 +23,7 @@ public record RoutingTable(
             boolean open,
             List<Entry> services,
             List<String> tokenIds) {
-        this(version, index, changed, open, services, tokenIds, null);
+        this(version, index, changed, open, services, tokenIds, null, null);
     }
 
     public record Entry(

@@ -194,6 +194,11 @@ public final class ModelCatalog {
                         && (discovered.contains(model) || !adapters.contains(model));
     }
 
+    /// {@return whether a replica is ready, and its list has not been read yet}
+    public boolean isUnread(long epoch) {
+        return replicas.get(epoch) instanceof Replica replica && !replica.asked;
+    }
+
     public boolean serves(long epoch, String model) {
         return replicas.get(epoch) instanceof Replica replica
                 && replica.asked

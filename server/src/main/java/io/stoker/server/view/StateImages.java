@@ -6,6 +6,7 @@ import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.GeneratorSpec;
+import io.stoker.model.HeldName;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
 import io.stoker.model.PolicySpec;
@@ -13,6 +14,7 @@ import io.stoker.model.PowerBudget;
 import io.stoker.model.PriceEvent;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Resource;
+import io.stoker.model.Service;
 import io.stoker.model.StateImage;
 import io.stoker.model.Subject;
 import io.stoker.model.SuspendedNode;
@@ -145,12 +147,23 @@ final class StateImages {
         showJobs(state);
         showNodes(state);
         showFaults(state);
+        showHeldNames(state);
         for (Subject subject : touchedResources) {
             ofKind(subject.kind())
                     .compute(subject.id(), (_, _) -> state.resource(subject).orElse(null));
         }
         touchedResources.clear();
         index = state.appliedIndex();
+    }
+
+    /// No event names them: they change with services.
+    private void showHeldNames(ClusterState state) {
+        if (!touchedResources.isEmpty()
+                && touchedResources.stream().anyMatch(one -> one.kind().equals(Service.KIND))) {
+            Map<String, Resource> held = new ConcurrentSkipListMap<>();
+            state.services().heldNames().values().forEach(one -> held.put(one.name(), one));
+            resources.put(HeldName.KIND, held);
+        }
     }
 
     private void showSettings(ClusterState state) {

@@ -89,6 +89,11 @@ class ServiceFileTest {
                     name: a, route: {rateLimit: 5/week}          | a rate above 0
                     name: a, route: {balance: random}            | round-robin, least-load, prefix
                     name: a, rollout: {surge: 0, unavailable: 0} | surge or unavailable above 0
+                    name: a, route: {paths: [v1/*]}                | such as /v1/embeddings
+                    name: a, route: {paths: []}                    | at least one path
+                    name: a, route: {origins: ['https://a/']}      | without a path
+                    name: a, route: {sessionHeader: a b}           | name of at most 64
+                    name: a, route: {engineKey: sk-1}              | name of the variable
                     name: a, array: 0-3                          | leave it out
                     name: a, drain: 2h                           | from 0 to 1h
                     name: ../a                                   | lower-case letters

@@ -10,6 +10,7 @@ import io.stoker.api.service.RoutingTable;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.model.AccessToken;
 import io.stoker.model.Event;
+import io.stoker.model.HeldName;
 import io.stoker.model.Realm;
 import io.stoker.model.RouteRules;
 import io.stoker.model.Service;
@@ -130,15 +131,29 @@ public final class GatewayHub implements AutoCloseable {
                         .map(AccessToken::id)
                         .sorted()
                         .toList();
+        Map<String, String> owners = nameOwners(views);
         Optional<String> responseKey = views.access().responseKey();
         return new RoutingTable(
-                digest(List.of(services, tokenIds, responseKey.isPresent())),
+                digest(List.of(services, tokenIds, responseKey.isPresent(), owners)),
                 index,
                 true,
                 open,
                 services,
                 tokenIds,
-                responseKey.orElse(null));
+                responseKey.orElse(null),
+                owners);
+    }
+
+    private Map<String, String> nameOwners(Views views) {
+        Map<String, String> owners = new TreeMap<>();
+        views.services()
+                .forEach(one -> one.claimedModels().forEach(name -> owners.put(name, one.owner())));
+        for (HeldName held : views.resources(HeldName.KIND, HeldName.class)) {
+            if (held.untilAt() > controller.now()) {
+                owners.putIfAbsent(held.name(), held.user());
+            }
+        }
+        return owners;
     }
 
     private static RoutingTable.Entry entry(Views views, Service service) {
