@@ -1,5 +1,6 @@
 #!/bin/bash
 # Stoker as the scheduler of a real Kubernetes control plane, with fake GPU nodes and with one real kubelet.
+# tier: system nightly
 # needs: python3 python3
 # needs: openssl openssl
 # needs: ip iproute2
@@ -18,7 +19,11 @@ system/kubernetes/control-plane "$plane" up &&
   STOKER_TEST_KUBECONFIG=$plane/admin.conf mvn -B -q -Dfast -pl kubernetes -am test -Dtest=ApiContractTest \
     -Dsurefire.failIfNoSpecifiedTests=false &&
   system/kubernetes/control-plane "$plane" down || exit 1
-"$STOKER_LAUNCHER" bench kubernetes --set "stoker=$STOKER_LAUNCHER" --set pods=0 --set gangs=40 --set kills=2 || exit 1
+if [[ -v STOKER_SHORT ]]; then
+  echo "skipped: competing gangs while controllers are killed: needs ./verify --nightly"
+else
+  "$STOKER_LAUNCHER" bench kubernetes --set "stoker=$STOKER_LAUNCHER" --set pods=0 --set gangs=40 --set kills=2 || exit 1
+fi
 
 system/test-host --check || exit 0
 if ! command -v containerd >/dev/null || [[ ! -x /usr/lib/cni/bridge ]]; then

@@ -1,6 +1,7 @@
 """Works as two people who share a cluster. usage: check.py ARCHIVE"""
 
 import json
+import os
 import re
 import resource
 import subprocess
@@ -274,7 +275,10 @@ def main() -> None:
         lab.queues_bind_inside_jobs,
         lab.packaged_policies_apply,
     )
-    together(*researcher.CHECKS)
+    if "STOKER_SHORT" in os.environ:
+        print("skipped: the pages of docs/jobs: needs ./verify --nightly")
+    else:
+        together(*researcher.CHECKS)
     job, port = start_private_job()
     together(
         partial(other_job_gets_nothing, job),

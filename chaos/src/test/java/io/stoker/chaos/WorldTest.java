@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class WorldTest {
 
-    private static final long SEEDS = Boolean.getBoolean("stoker.nightly") ? 10_000 : 50;
+    private static final long SEEDS = Boolean.getBoolean("stoker.nightly") ? 10_000 : 20;
 
     @Test
     void keepsItsPromisesWhateverGoesWrong() {

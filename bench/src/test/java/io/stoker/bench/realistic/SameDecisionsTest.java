@@ -20,6 +20,7 @@ import io.stoker.simulator.workload.Arrivals;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
@@ -65,6 +66,8 @@ class SameDecisionsTest {
     @ParameterizedTest
     @CsvFileSource(resources = "/same-decisions.txt", delimiter = ' ')
     void jobsStartAsRecorded(int seed, String backfill, String preemption, Mix mix, String digest) {
+        Assumptions.assumeTrue(
+                seed % 5 < 2 || Boolean.getBoolean("stoker.nightly"), "needs ./verify --nightly");
         boolean easy = !backfill.equals("conservative");
         Draws draws = Draws.stream(seed, "scenario");
         PolicySpec policy =

@@ -17,6 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// A small part of the FGD paper's table; `stoker bench fgd` runs all of it.
 class FgdBenchmarkTest {
@@ -32,6 +33,10 @@ class FgdBenchmarkTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(
+            named = "stoker.nightly",
+            matches = "true",
+            disabledReason = "needs ./verify --nightly")
     void fgdAndBestFitGiveThePublishedValuesInThePublishedOrder() {
         FgdBenchmark benchmark = new FgdBenchmark();
 
@@ -54,6 +59,10 @@ class FgdBenchmarkTest {
 
     /// Mix learned from what has come: no knowledge that a live cluster lacks.
     @Test
+    @EnabledIfSystemProperty(
+            named = "stoker.nightly",
+            matches = "true",
+            disabledReason = "needs ./verify --nightly")
     void stokersOwnPlacementLeavesFewerGpusIdleThanFgd() {
         FgdBenchmark benchmark = new FgdBenchmark();
 

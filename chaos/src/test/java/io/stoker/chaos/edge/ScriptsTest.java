@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,6 +74,10 @@ class ScriptsTest {
 
     @ParameterizedTest
     @MethodSource("featureBugs")
+    @EnabledIfSystemProperty(
+            named = "stoker.nightly",
+            matches = "true",
+            disabledReason = "needs ./verify --nightly")
     void eachCheckFindsItsPlantedBug(PlantedBug bug) {
         assertThat(
                         BugBank.run(List.of(bug), BugBank.MOST_SEEDS, 1, () -> false)
