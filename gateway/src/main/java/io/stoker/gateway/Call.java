@@ -3,6 +3,7 @@ package io.stoker.gateway;
 import io.stoker.control.route.Demand;
 import io.stoker.control.route.Result;
 import io.stoker.control.route.Ticket;
+import io.stoker.gateway.MemoryBudget.Payer;
 import io.stoker.gateway.http.Cors;
 import io.stoker.gateway.http.Headers;
 import io.stoker.gateway.http.Locations;
@@ -46,7 +47,7 @@ final class Call {
     private final TrustedProxies proxies;
     private final long startNanos = System.nanoTime();
     private Buffer body = Buffer.buffer(0);
-    private Object payer = "";
+    private Payer payer = new Payer("", "", "");
     private long heldBytes;
     private String service = "";
     private String token = "";
@@ -120,7 +121,7 @@ final class Call {
     void read(Identity who, long maxBytes, Consumer<byte[]> then) {
         String length = request.getHeader("Content-Length");
         requireSize(length == null ? 0 : Long.parseLong(length), maxBytes);
-        payer = who;
+        payer = new Payer("", who.user(), who.tokenId());
         hold(OVERHEAD_BYTES);
         request.handler(chunk ->
                 guarded(() -> {
@@ -177,7 +178,7 @@ final class Call {
         belongsTo(target);
         requireSize(body.length(), target.rules().maxBodyBytes());
         release(heldBytes);
-        payer = target;
+        payer = new Payer(target.name(), who.user(), who.tokenId());
         hold(OVERHEAD_BYTES + body.length());
         token = callerToken;
         prefix = pathPrefix;

@@ -9,12 +9,12 @@ import io.stoker.control.route.Result;
 import io.stoker.control.route.ServiceRouter;
 import io.stoker.control.route.Targets;
 import io.stoker.control.route.Ticket;
+import io.stoker.control.service.GatewayReport;
 import io.stoker.gateway.engine.EngineClient;
+import io.stoker.gateway.engine.EngineGauge;
 import io.stoker.gateway.engine.ModelCatalog;
 import io.stoker.model.RouteRules;
 import io.stoker.model.route.RouteOptions;
-import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.SocketAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +33,7 @@ final class Upstream implements ServiceRouter.Listener<Call> {
     private RoutingTable.Entry entry;
     private RouteRules rules;
     private final ModelCatalog catalog;
+    private final EngineGauge gauge = new EngineGauge();
     private final Map<Long, EngineClient> engines = new HashMap<>();
     private boolean deleted;
     private boolean reported;
@@ -169,14 +170,6 @@ final class Upstream implements ServiceRouter.Listener<Call> {
                         : Targets.Growth.NONE);
     }
 
-    /// {@return the body of the gateway's own request to a ready replica}
-    Future<Buffer> get(long epoch, String path, int maxBytes) {
-        EngineClient engine = engines.get(epoch);
-        return engine == null
-                ? Future.failedFuture("the replica is not ready")
-                : engine.get(path, maxBytes);
-    }
-
     void delete() {
         deleted = true;
         router.delete(EventLoop.now());
@@ -248,6 +241,12 @@ final class Upstream implements ServiceRouter.Listener<Call> {
     /// {@return its numbers at the time of a report}
     GatewayMetrics.Gauges gauges() {
         reported = false;
+        router.measured(
+                entry.scaling() instanceof RoutingTable.Scaling scaling
+                                && !scaling.metric().isEmpty()
+                        ? gauge.sum(
+                                EventLoop.now(), engines, scaling.metric(), scaling.metricPath())
+                        : GatewayReport.Load.NO_METRIC);
         Map<Long, Long> jobs = new HashMap<>();
         entry.targets().forEach(target -> jobs.put(target.epoch(), target.job()));
         Map<Long, BreakerState> breakers = new HashMap<>();

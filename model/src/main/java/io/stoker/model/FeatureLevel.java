@@ -158,6 +158,8 @@ public final class FeatureLevel {
                     SHARED_SERVING;
             case ServiceCommand.UpdateReplicas c when c.status().canary().active() ->
                     SHARED_SERVING;
+            case ServiceCommand.PutService c when c.spec().scaling().engine().isPresent() ->
+                    SHARED_SERVING;
             case ServiceCommand.PutService _,
                     DecommissionCommand.DecommissionNode _,
                     DecommissionCommand.CancelDecommission _,

@@ -1,5 +1,8 @@
 package io.stoker.model;
 
+import java.util.Optional;
+import java.util.regex.Pattern;
+
 /// How many replicas a service has.
 ///
 /// @param target the value of `metric` that one replica should carry
@@ -9,6 +12,7 @@ package io.stoker.model;
 /// @param idleMillis time without a request before the last replica is removed, if `min` is 0
 /// @param forecast whether a forecast may raise the number
 /// @param seasonMillis the period with which load is expected to repeat
+/// @param engine present exactly for [Metric#ENGINE]
 public record ScalingRules(
         int min,
         int max,
@@ -19,7 +23,8 @@ public record ScalingRules(
         long cooldownMillis,
         long idleMillis,
         boolean forecast,
-        long seasonMillis) {
+        long seasonMillis,
+        Optional<EngineMetric> engine) {
     /// Maximum replicas of one service.
     public static final int MAX_REPLICAS = 1_000;
 
@@ -30,10 +35,65 @@ public record ScalingRules(
         /// Requests that wait in a gateway.
         QUEUE,
         /// Requests a second.
-        RATE
+        RATE,
+        /// A gauge of the replicas' engine, summed over them.
+        ENGINE
+    }
+
+    /// A gauge on a replica's page in the text format of Prometheus.
+    ///
+    /// @param selector its name, and optionally labels that a series must have: `name{a="b"}`
+    public record EngineMetric(String selector, String path) {
+        private static final int MAX_LENGTH = 300;
+        private static final String LABEL = "\\w+=\"[^\"\\\\,\\p{Cntrl}]*\"";
+        private static final Pattern SELECTOR =
+                Pattern.compile("[a-zA-Z_:][\\w:]*(\\{%s(, ?%1$s)*})?".formatted(LABEL));
+
+        public EngineMetric {
+            if (selector.length() > MAX_LENGTH || !SELECTOR.matcher(selector).matches()) {
+                throw new IllegalArgumentException(
+                        "metric: expected a name such as vllm:num_requests_waiting, optionally with {label=\"value\"}, of at most %d characters, found %s"
+                                .formatted(MAX_LENGTH, selector));
+            }
+            if (!path.matches("/[!-~]{0,200}")) {
+                throw new IllegalArgumentException(
+                        "path: expected a path such as /metrics, of at most 200 ASCII characters without spaces, found "
+                                + path);
+            }
+        }
+    }
+
+    public ScalingRules(
+            int min,
+            int max,
+            Metric metric,
+            double target,
+            double tolerance,
+            long windowMillis,
+            long cooldownMillis,
+            long idleMillis,
+            boolean forecast,
+            long seasonMillis) {
+        this(
+                min,
+                max,
+                metric,
+                target,
+                tolerance,
+                windowMillis,
+                cooldownMillis,
+                idleMillis,
+                forecast,
+                seasonMillis,
+                Optional.empty());
     }
 
     public ScalingRules {
+        if (engine.isPresent() != (metric == Metric.ENGINE)) {
+            throw new IllegalArgumentException(
+                    "replicas: expected an engine's metric exactly with ENGINE, found %s with %s"
+                            .formatted(engine, metric));
+        }
         if (min < 0 || min > max || max > MAX_REPLICAS) {
             throw new IllegalArgumentException(
                     "replicas: expected 0 <= min <= max <= %d, found min %d and max %d"
@@ -80,7 +140,26 @@ public record ScalingRules(
                 cooldownMillis,
                 idleMillis,
                 forecast,
-                seasonMillis);
+                seasonMillis,
+                engine);
+    }
+
+    /// Part of the state's digest, so it names `engine` only when that is set.
+    @Override
+    public String toString() {
+        return "ScalingRules[min=%s, max=%s, metric=%s, target=%s, tolerance=%s, windowMillis=%s, cooldownMillis=%s, idleMillis=%s, forecast=%s, seasonMillis=%s%s]"
+                .formatted(
+                        min,
+                        max,
+                        metric,
+                        target,
+                        tolerance,
+                        windowMillis,
+                        cooldownMillis,
+                        idleMillis,
+                        forecast,
+                        seasonMillis,
+                        engine.map(one -> ", engine=" + one).orElse(""));
     }
 
     /// {@return the nearest number that the bounds allow}

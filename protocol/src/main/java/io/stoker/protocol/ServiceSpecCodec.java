@@ -31,6 +31,12 @@ final class ServiceSpecCodec {
                 .setForecast(scaling.forecast())
                 .setSeasonMillis(scaling.seasonMillis());
         record.setRoute(encode(spec.route()));
+        scaling.engine()
+                .ifPresent(one ->
+                        record.getScalingBuilder()
+                                .setEngineMetric(one.selector())
+                                .setEnginePath(one.path()));
+
         ServiceSpec.Rollout rollout = spec.rollout();
         record.getRolloutBuilder()
                 .setSurge(rollout.surge())
@@ -57,7 +63,12 @@ final class ServiceSpecCodec {
                         scaling.getCooldownMillis(),
                         scaling.getIdleMillis(),
                         scaling.getForecast(),
-                        scaling.getSeasonMillis()),
+                        scaling.getSeasonMillis(),
+                        Optional.of(scaling.getEngineMetric())
+                                .filter(name -> !name.isEmpty())
+                                .map(name ->
+                                        new ScalingRules.EngineMetric(
+                                                name, scaling.getEnginePath()))),
                 decode(record.getRoute()),
                 new ServiceSpec.Rollout(
                         rollout.getSurge(),

@@ -60,14 +60,42 @@ public record InferenceService(
     public record Scaling(
             int min,
             int max,
-            @Values({"concurrency", "queue", "rate"}) String metric,
+            @Values({"concurrency", "queue", "rate", "engine"}) String metric,
             @Doc("for each replica") double target,
             double tolerance,
             double windowSeconds,
             double cooldownSeconds,
             double idleSeconds,
             boolean forecast,
-            double seasonSeconds) {}
+            double seasonSeconds,
+            @Nullable String engineMetric,
+            @Nullable String engineMetricPath) {
+        public Scaling(
+                int min,
+                int max,
+                String metric,
+                double target,
+                double tolerance,
+                double windowSeconds,
+                double cooldownSeconds,
+                double idleSeconds,
+                boolean forecast,
+                double seasonSeconds) {
+            this(
+                    min,
+                    max,
+                    metric,
+                    target,
+                    tolerance,
+                    windowSeconds,
+                    cooldownSeconds,
+                    idleSeconds,
+                    forecast,
+                    seasonSeconds,
+                    null,
+                    null);
+        }
+    }
 
     public record Probe(
             @Doc("null when a connection is enough") @Nullable String http,

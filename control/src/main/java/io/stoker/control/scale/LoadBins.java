@@ -48,7 +48,7 @@ final class LoadBins {
             long untilAt = Math.min(now, (number + 1) * binMillis);
             coveredMillis += Math.max(0, untilAt - Math.max(at, coveredUntilAt));
             coveredUntilAt = Math.max(coveredUntilAt, untilAt);
-            loadMillis += MeasuredLoad.level(rules.metric(), load) * (untilAt - at);
+            loadMillis += MeasuredLoad.level(rules, load) * (untilAt - at);
             requests += (double) load.requests() * (untilAt - at) / Math.max(1, load.millis());
             backlog |= pressure > BACKLOG_FACTOR;
             at = untilAt;

@@ -37,11 +37,15 @@ final class MeasuredLoad {
     }
 
     /// {@return the mean of the metric over the time that a report covers}
-    static double level(ScalingRules.Metric metric, GatewayReport.Load load) {
+    static double level(ScalingRules rules, GatewayReport.Load load) {
         double level =
-                switch (metric) {
+                switch (rules.metric()) {
                     case CONCURRENCY -> load.concurrency();
                     case QUEUE -> load.queued();
+                    // The engine does not see what waits in a gateway. A target below 1 is a ratio.
+                    case ENGINE ->
+                            Math.max(0, load.engineMetric())
+                                    + load.queued() * (rules.target() < 1 ? rules.target() / 4 : 1);
                     case RATE -> load.requests() * 1_000.0 / Math.max(1, load.millis());
                 };
         return Double.isFinite(level) ? Math.max(0, level) : 0;
@@ -53,7 +57,7 @@ final class MeasuredLoad {
 
     void add(long now, String gateway, GatewayReport.Load load) {
         heardAt = Math.max(heardAt, now);
-        double level = level(rules.metric(), load);
+        double level = level(rules, load);
         long fromAt = Math.max(sinceAt, heardAt - Math.max(1, load.millis()));
         window.add(fromAt, heardAt, level);
         recent.add(fromAt, heardAt, level);

@@ -40,6 +40,9 @@ final class PredictiveRule {
             return Optional.of(
                     "the length of a queue does not measure demand; use concurrency or rate as the target");
         }
+        if (rules.engine().isPresent()) {
+            return Optional.of("an engine's metric has no forecast");
+        }
         return rules.forecast() ? Optional.empty() : Optional.of("replicas.forecast is false");
     }
 
@@ -89,7 +92,7 @@ final class PredictiveRule {
         return "the %s forecast expects %s within %s, the time that a replica needs; planned for %s, the %s quantile of past errors, at a target of %s for each replica"
                 .formatted(
                         verdict.model(),
-                        Words.load(rules.metric(), floor.load()),
+                        Words.load(rules, floor.load()),
                         Words.duration(leadMillis),
                         Words.number(floor.load() * floor.factor()),
                         Words.percent(verdict.quantile()),

@@ -67,7 +67,7 @@ final class ReactiveRule {
                                     replicas(rules, level),
                                     "%s over the last %s"
                                             .formatted(
-                                                    Words.load(rules.metric(), level),
+                                                    Words.load(rules, level),
                                                     Words.duration(millis))));
         }
         if (rules.min() == 0 && unreported == 0 && floor == 0 && !used && idle(now, service)) {
@@ -100,7 +100,8 @@ final class ReactiveRule {
         int desired = service.desired();
         double capacity = desired * rules.target();
         // An empty queue does not tell how many replicas are spare.
-        boolean oneByOne = rules.metric() == ScalingRules.Metric.QUEUE;
+        boolean oneByOne =
+                rules.metric() == ScalingRules.Metric.QUEUE || rules.engine().isPresent();
         int needed =
                 rules.clamp(
                         Math.max(oneByOne ? Math.max(1, desired - 1) : 1, replicas(rules, peak)));
@@ -118,7 +119,7 @@ final class ReactiveRule {
                         (kept > needed ? "the forecast keeps %d; ".formatted(kept) : "")
                                 + "at most %s in the last %s"
                                         .formatted(
-                                                Words.load(rules.metric(), peak),
+                                                Words.load(rules, peak),
                                                 Words.duration(
                                                         Math.max(
                                                                 rules.cooldownMillis(),

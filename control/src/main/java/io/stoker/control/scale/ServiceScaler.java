@@ -23,6 +23,7 @@ final class ServiceScaler {
     private final LoadBins bins;
     private final PredictiveRule predictive;
     private final boolean forecasts;
+    private final EngineReadings readings = new EngineReadings();
     private MeasuredLoad measured;
     private ReactiveRule reactive;
     private long decidedAt;
@@ -65,7 +66,7 @@ final class ServiceScaler {
             measured = new MeasuredLoad(rules, fromAt);
             reactive = new ReactiveRule(rules, measured);
         }
-        measured.add(now, gateway, load);
+        measured.add(now, gateway, readings.counted(now, gateway, load));
         if (forecasts) {
             double readyLoad = service.status().count(ServiceStatus.Phase.READY) * rules.target();
             for (LoadHistory.Bin bin : bins.add(fromAt, now, load, measured.recent() / readyLoad)) {
@@ -103,6 +104,10 @@ final class ServiceScaler {
 
     private Optional<Change> decide(long now, Service service, boolean used) {
         Optional<Change> change = reactive.decide(now, service, used, predictive.kept(now));
+        if (rules.engine().isPresent() && readings.missing(now)) {
+            // A missing metric is not low load. Idle time is measured in requests.
+            return change.filter(one -> one.replicas() == 0 || one.replicas() > service.desired());
+        }
         if (change.isPresent() || reactive.changedWithinCooldown(now, service, -1)) {
             return change;
         }
@@ -149,6 +154,12 @@ final class ServiceScaler {
                 totalMillis == 0 ? 1 : efficientMillis / totalMillis,
                 floor.isPresent(),
                 floor.map(Forecaster.Floor::replicas).orElse(0),
-                PredictiveRule.excluded(rules).orElseGet(predictive::explanation));
+                rules.engine()
+                        .filter(_ -> readings.missing(measured.heardAt()))
+                        .map(one ->
+                                "no ready replica shows %s at %s, so none is removed for low load"
+                                        .formatted(one.selector(), one.path()))
+                        .or(() -> PredictiveRule.excluded(rules))
+                        .orElseGet(predictive::explanation));
     }
 }

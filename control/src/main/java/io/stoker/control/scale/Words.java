@@ -15,12 +15,13 @@ final class Words {
                 .toPlainString();
     }
 
-    static String load(ScalingRules.Metric metric, double value) {
+    static String load(ScalingRules rules, double value) {
         return number(value)
-                + switch (metric) {
+                + switch (rules.metric()) {
                     case CONCURRENCY -> " concurrent requests";
                     case QUEUE -> " queued requests";
                     case RATE -> " requests/s";
+                    case ENGINE -> " " + rules.engine().orElseThrow().selector();
                 };
     }
 

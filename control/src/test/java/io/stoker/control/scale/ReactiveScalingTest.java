@@ -30,7 +30,18 @@ class ReactiveScalingTest {
     private void create(int min, Metric metric) {
         var rules =
                 new ScalingRules(
-                        min, 50, metric, 4, 0.1, 30_000, 300_000, 60_000, false, 86_400_000);
+                        min,
+                        50,
+                        metric,
+                        4,
+                        0.1,
+                        30_000,
+                        300_000,
+                        60_000,
+                        false,
+                        86_400_000,
+                        Optional.of(new ScalingRules.EngineMetric("waiting", "/metrics"))
+                                .filter(_ -> metric == Metric.ENGINE));
         cluster.ask(
                 new ServiceCommand.PutService(
                         cluster.now,
@@ -103,6 +114,28 @@ class ReactiveScalingTest {
         assertThat(service().desired()).isEqualTo(6);
         load(45, 8);
         assertThat(service().desired()).isEqualTo(2);
+    }
+
+    @Test
+    void anEnginesMetricCountsOnceAndItsAbsenceRemovesNothing() {
+        create(1, Metric.ENGINE);
+        engineShows(60, 20);
+        assertThat(service().desired()).isEqualTo(5);
+        assertThat(service().decisions().getLast().reason()).contains("waiting over the last");
+
+        engineShows(900, GatewayReport.Load.NO_METRIC);
+        assertThat(service().desired()).isEqualTo(5);
+        engineShows(200, 0);
+        assertThat(service().desired()).isEqualTo(4);
+    }
+
+    private void engineShows(int seconds, double value) {
+        var load = new GatewayReport.Load("chat", 1_000, 1, 1, 0, 0, List.of(), value);
+        for (int second = 0; second < seconds; second++) {
+            cluster.pass(1_000);
+            report("g0", load);
+            report("g1", load);
+        }
     }
 
     @Test

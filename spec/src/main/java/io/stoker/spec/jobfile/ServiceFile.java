@@ -47,6 +47,9 @@ public final class ServiceFile {
                     "faultTolerance",
                     "elastic");
 
+    private record Target(
+            ScalingRules.Metric metric, double value, Optional<ScalingRules.EngineMetric> engine) {}
+
     private ServiceFile() {}
 
     /// {@return whether the file describes a service; `kind: service` is a plain job}
@@ -148,18 +151,18 @@ public final class ServiceFile {
             fields.missing("max", "expected the maximum number of replicas");
         }
         int max = count(fields, "max", ScalingRules.MAX_REPLICAS, ScalingRules.MAX_REPLICAS);
-        Map.Entry<ScalingRules.Metric, Double> target =
+        Target target =
                 section(
                         fields,
                         "target",
-                        Map.entry(usual.metric(), usual.target()),
+                        new Target(usual.metric(), usual.target(), usual.engine()),
                         ServiceFile::target);
         long cooldownMillis = millis(fields, "cooldown", usual.cooldownMillis());
         return new ScalingRules(
                 count(fields, "min", ScalingRules.MAX_REPLICAS, Math.min(1, max)),
                 max,
-                target.getKey(),
-                target.getValue(),
+                target.metric(),
+                target.value(),
                 fields.thousandths("tolerance", 0, 900).stream()
                         .mapToDouble(milli -> milli / 1_000.0)
                         .findFirst()
@@ -168,29 +171,44 @@ public final class ServiceFile {
                 cooldownMillis,
                 millis(fields, "idle", cooldownMillis),
                 fields.truth("forecast").orElse(usual.forecast()),
-                millis(fields, "season", usual.seasonMillis()));
+                millis(fields, "season", usual.seasonMillis()),
+                target.engine());
     }
 
-    private static Map.Entry<ScalingRules.Metric, Double> target(Fields fields) {
-        List<Map.Entry<ScalingRules.Metric, Double>> given = new ArrayList<>();
+    private static Target target(Fields fields) {
+        List<Target> given = new ArrayList<>();
         for (ScalingRules.Metric metric : ScalingRules.Metric.values()) {
             String key = metric.name().toLowerCase(Locale.ROOT);
-            if (fields.has(key)) {
-                given.add(
-                        Map.entry(
-                                metric,
-                                metric == ScalingRules.Metric.RATE
-                                        ? rate(fields, key).orElse(1.0)
-                                        : fields.thousandths(key, 1, 1_000_000_000).orElse(1)
-                                                / 1_000.0));
+            if (metric != ScalingRules.Metric.ENGINE && fields.has(key)) {
+                double value =
+                        metric == ScalingRules.Metric.RATE
+                                ? rate(fields, key).orElse(1.0)
+                                : amount(fields, key);
+                given.add(new Target(metric, value, Optional.empty()));
             }
         }
+        fields.text("metric")
+                .ifPresent(name -> {
+                    if (!fields.has("value")) {
+                        fields.missing(
+                                "value", "expected the metric's value for each replica, such as 4");
+                    }
+                    double value = amount(fields, "value");
+                    var engine =
+                            new ScalingRules.EngineMetric(
+                                    name, fields.text("path").orElse("/metrics"));
+                    given.add(new Target(ScalingRules.Metric.ENGINE, value, Optional.of(engine)));
+                });
         if (given.size() != 1) {
             throw new IllegalArgumentException(
-                    "target: expected one of concurrency, queue and rate, such as {concurrency: 4}, found "
+                    "target: expected one of concurrency, queue, rate and metric, such as {concurrency: 4}, found "
                             + given.size());
         }
         return given.getFirst();
+    }
+
+    private static double amount(Fields fields, String name) {
+        return fields.thousandths(name, 1, 1_000_000_000).orElse(1) / 1_000.0;
     }
 
     private static Optional<Probe> probe(Fields fields, String name, Probe usual) {

@@ -82,7 +82,9 @@ class ServiceFileTest {
                     name: a, replicas: {min: 3, max: 2}          | found min 3 and max 2
                     name: a, replicas: {min: 3}                  | the maximum number of replicas
                     name: a, replicas: 1001                      | from 0 to 1000
-                    name: a, replicas: {max: 2, target: {cpu: 1}} | one of concurrency, queue and rate
+                    name: a, replicas: {max: 2, target: {cpu: 1}} | one of concurrency, queue, rate and metric
+                    name: a, replicas: {max: 2, target: {metric: a}} | value for each replica
+                    name: a, replicas: {max: 2, target: {metric: sum(a), value: 1}} | found sum(a)
                     name: a, replicas: {max: 2, window: 0s}      | a window of 1s to 1h
                     name: a, readiness: {http: 'http://b/'}      | a path such as /health
                     name: a, readiness: {htp: /}                 | did you mean http

@@ -29,7 +29,7 @@ final class ServiceText {
                         .formatted(
                                 rules.min(),
                                 rules.max(),
-                                rules.metric(),
+                                Objects.requireNonNullElse(rules.engineMetric(), rules.metric()),
                                 BigDecimal.valueOf(Math.round(rules.target() * 1_000), 3)
                                         .stripTrailingZeros()
                                         .toPlainString());

@@ -7,12 +7,14 @@ import io.stoker.api.service.KeyBudgets;
 import io.stoker.api.service.LiveGateway;
 import io.stoker.api.service.RoutingOptions;
 import io.stoker.api.service.RoutingTable;
+import io.stoker.control.route.Targets;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.model.AccessToken;
 import io.stoker.model.Event;
 import io.stoker.model.HeldName;
 import io.stoker.model.Realm;
 import io.stoker.model.RouteRules;
+import io.stoker.model.ScalingRules;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.UserEvent;
@@ -194,8 +196,19 @@ public final class GatewayHub implements AutoCloseable {
                                         engineKey(views, one.jobId(), one.epoch())))
                         .toList(),
                 percent == 0 ? null : new RoutingTable.Traffic(service.status().target(), percent),
-                null,
+                scaling(service),
                 service.owner());
+    }
+
+    private static RoutingTable.Scaling scaling(Service service) {
+        Targets.Growth growth = Targets.Growth.of(service);
+        Optional<ScalingRules.EngineMetric> engine = service.spec().scaling().engine();
+        return new RoutingTable.Scaling(
+                growth.starting(),
+                growth.max(),
+                growth.concurrency(),
+                engine.map(ScalingRules.EngineMetric::selector).orElse(""),
+                engine.map(ScalingRules.EngineMetric::path).orElse(""));
     }
 
     private static @Nullable String engineKey(Views views, long jobId, long epoch) {

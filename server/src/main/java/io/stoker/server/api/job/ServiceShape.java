@@ -68,7 +68,9 @@ record ServiceShape(Views views, long now) {
                         seconds(scaling.cooldownMillis()),
                         seconds(scaling.idleMillis()),
                         scaling.forecast(),
-                        seconds(scaling.seasonMillis())),
+                        seconds(scaling.seasonMillis()),
+                        scaling.engine().map(ScalingRules.EngineMetric::selector).orElse(null),
+                        scaling.engine().map(ScalingRules.EngineMetric::path).orElse(null)),
                 probe(template.readiness()),
                 template.liveness().map(ServiceShape::probe).orElse(null),
                 new InferenceService.Routing(

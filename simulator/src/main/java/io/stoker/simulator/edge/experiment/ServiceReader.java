@@ -102,6 +102,12 @@ record ServiceReader(TraceFolder traces, Path folder, List<String> notices) {
                         OWN_KEYS);
         ServiceSpec spec = spec(name, map);
         ScalingRules rules = spec.scaling();
+        if (rules.engine().isPresent()) {
+            throw new ExperimentException(
+                    map.mark(),
+                    "services.%s.replicas.target: expected concurrency, queue or rate, found metric; a simulated replica has no engine"
+                            .formatted(name));
+        }
         boolean forecast =
                 own.oneOf("autoscale", List.of("reactive", "predictive"))
                         .map("predictive"::equals)
@@ -162,7 +168,7 @@ record ServiceReader(TraceFolder traces, Path folder, List<String> notices) {
         return model.withSlots(
                 switch (spec.scaling().metric()) {
                     case CONCURRENCY -> capacity.orElse(limit > 0 ? limit : usual);
-                    case QUEUE -> capacity.orElse(limit > 0 ? limit : QUEUE_SLOTS);
+                    case QUEUE, ENGINE -> capacity.orElse(limit > 0 ? limit : QUEUE_SLOTS);
                     case RATE -> capacity.orElse(usual) * model.meanMillis(load) / 1_000;
                 });
     }
