@@ -1,6 +1,7 @@
 #!/bin/bash
 # llama-server from conda-forge behind the gateway, with TLS and tokens, called by OpenAI's client with its retries off.
 # STOKER_SERVING_ENV names an environment to use instead of target/serving-env; STOKER_LAUNCHER another launcher.
+# tier: system nightly
 # needs: jq jq
 # needs: curl curl
 set -euo pipefail
@@ -60,7 +61,7 @@ export OPENAI_API_KEY OPENAI_BASE_URL=https://$gateway/v1 SSL_CERT_FILE=$cluster
 step() { echo "-- $1 (at $SECONDS s)"; }
 call() { "$conda/bin/python" "$programs/caller.py" "$@"; }
 
-# serve REPLICAS BALANCE [VERSION]
+# serve REPLICAS "BALANCE[, KEY_OF_ROUTE: VALUE]..." [VERSION]
 serve() {
   cat >"$work/chat.yaml" <<YAML
 kind: Service
@@ -70,7 +71,8 @@ env: {OMP_NUM_THREADS: "1", MKL_NUM_THREADS: "1", VERSION: "${3:-1}"}
 run: >-
   echo \$\$ >$work/replica-\$STOKER_JOB_ID.pid;
   exec $conda/bin/llama-server -m $work/tiny.gguf -a tiny --host 127.0.0.1 --port \$PORT --offline
-  -t 1 --poll 0 --threads-http 8 -c 8192 -np 2 --cache-ram 0
+  -t 1 --poll 0 --threads-http 8 -c ${context:-8192} -np 2 --cache-ram 0 --metrics
+${rollout:+rollout: $rollout}
 replicas: $1
 readiness: {http: /health}
 route: {balance: $2, models: [tiny]}
@@ -79,13 +81,23 @@ YAML
 }
 
 api() { curl -fsS --cacert "$SSL_CERT_FILE" -H "Authorization: Bearer $OPENAI_API_KEY" "https://127.0.0.1:$http/$1"; }
-endpoints() { api api/v1/services/chat/endpoints | jq -r ".items[].$1"; }
+endpoints() { cli service endpoints chat -o json | jq -r ".items[].$1"; }
 processes_are() {
   local file count=0
   for file in "$work"/replica-*.pid; do
     if grep -qsF "$work" "/proc/$(cat "$file")/cmdline"; then count=$((count + 1)); fi
   done
   ((count == $1))
+}
+
+start_gateway() {
+  local token
+  token=$(cli token create gateway --role gateway 2>/dev/null | grep -o "stoker_[[:alnum:]_-]*" | sed -n 1p)
+  next_port && OPENAI_BASE_URL=https://127.0.0.1:$port/v1
+  : >"$cluster/gateway.out"
+  "${environment[@]}" "STOKER_TOKEN=$token" "$stoker" gateway --gateway "127.0.0.1:$port" >"$cluster/gateway.out" 2>&1 &
+  pids[gateway]=$!
+  await "the gateway" grep -q 'gateway is up' "$cluster/gateway.out"
 }
 
 streams_ended() { (($(wc -l <"$work/ended") >= $1)); }
@@ -107,64 +119,21 @@ step "streams, models and errors"
 serve 2 round-robin
 call basics || fail "basics"
 
-step "prefix cache"
-# Each conversation alternates between two replicas, which keep two of the three.
-in_turn=$(call cache_hits)
-serve 3 prefix
-by_prefix=$(call cache_hits)
-echo "cached prompt tokens: $in_turn % by round robin, $by_prefix % by prefix"
-((by_prefix >= 70 && by_prefix >= 2 * in_turn)) || fail "expected twice the hits by prefix"
+if [[ -v STOKER_SHORT ]]; then
+  echo "skipped: rollouts and faults under load, and node pools: needs ./verify --nightly"
+else
+  # shellcheck source=system/serving/changes.sh
+  . system/serving/changes.sh
+fi
+# shellcheck source=system/serving/sharing.sh
+. system/serving/sharing.sh
 
-step "rolling update under load"
-serve 3 least-load
-start_load
-before=$(endpoints job | sort -n | tail -n 1)
-serve 3 least-load 2
-await "the old replicas to end" processes_are 3
-(($(endpoints job | sort -n | head -n 1) > before)) || fail "an old replica is still there"
-
-step "scale-down under load"
-cli service scale chat 2 >/dev/null
-await "two replicas" processes_are 2
-
-step "node drain under load"
-node=$(endpoints node | sed -n 1p)
-cli drain "$node" >/dev/null
-moved() { [[ $(endpoints node) != *"$node"* ]] && processes_are 2; }
-await "the replicas to leave $node" moved
-stop_load '^0 failed, 0 cut'
-
-step "a killed replica cuts only its own streams"
-start_load
-kill -KILL "$(cat "$work/replica-$(endpoints job | sed -n 1p).pid")"
-await "more streams" streams_ended $(($(wc -l <"$work/ended") + 4))
-await "its replacement" processes_are 2
-stop_load '^0 failed, [012] cut'
-
-step "from zero"
-serve '{min: 0, max: 1, target: {concurrency: 4}, cooldown: 3s, window: 2s, idle: 3s}' least-load 2
-await "no replica" processes_are 0
-call once || fail "the request that starts a replica"
-
-step "a separate gateway without a controller"
-serve 1 least-load 2
-next_port && OPENAI_BASE_URL=https://127.0.0.1:$port/v1
-"${environment[@]}" "$stoker" gateway --gateway "127.0.0.1:$port" >"$cluster/gateway.out" 2>&1 &
-pids[gateway]=$!
-await "the gateway" grep -q 'gateway is up' "$cluster/gateway.out"
-start_load
-stop controller
-await "streams without a controller" streams_ended $(($(wc -l <"$work/ended") + 6))
-start_controller
-reported() { [[ $(api api/v1/gateways) = *"127.0.0.1:$port"* ]]; }
-await "its report" reported
-stop_load '^0 failed, 0 cut'
 cli service delete chat >/dev/null
 await "the end of the replicas" processes_are 0
 stop gateway
-stop_cluster
+for name in "${!pids[@]}"; do stop "$name"; done
 
-if [[ -f $programs/pool.sh ]]; then
+if [[ ! -v STOKER_SHORT ]]; then
   step "node pools"
   bash "$programs/pool.sh"
 fi
