@@ -2,8 +2,7 @@ package io.stoker.server.api.gateway;
 
 import static io.stoker.api.ApiVersion.V1;
 
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.stoker.api.service.TokenUsage;
 import io.stoker.model.AccessRole;
@@ -34,7 +33,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -254,40 +252,29 @@ public record TokenUsageRoutes(Controller whole) implements ResourceApi {
     }
 
     private Reply scrape(Request request) {
-        Map<Labels, TokenCount> sums = new LinkedHashMap<>();
-        accounts().stream()
-                .filter(one -> sees(request.caller(), one.labels()))
-                .sorted(Comparator.comparingLong(one -> -one.days().getLast().at()))
-                .forEach(one -> {
-                    UsageLabels of = one.labels();
-                    Labels labels =
-                            Labels.of("key", of.key(), "user", of.user(), "model", of.model());
-                    one.days().forEach(day -> sums.merge(labels, day, TokenCount::plus));
-                });
-        var counter =
-                CounterSnapshot.builder()
-                        .name("stoker_model_tokens")
-                        .help("Prompt and completion tokens by key, user and model");
-        sums.entrySet().stream()
-                .limit(MAX_SERIES)
-                .forEach(one ->
-                        counter.dataPoint(point(one.getKey(), "prompt", one.getValue().prompt()))
-                                .dataPoint(
-                                        point(
-                                                one.getKey(),
-                                                "completion",
-                                                one.getValue().completion())));
+        Counter counter =
+                Counter.builder()
+                        .name("stoker_model_tokens_total")
+                        .help("Prompt and completion tokens by key, user and model")
+                        .labelNames("key", "user", "model", "type")
+                        .withoutExemplars()
+                        .build();
+        List<UsageEntry.Account> newest =
+                accounts().stream()
+                        .filter(one -> sees(request.caller(), one.labels()))
+                        .sorted(Comparator.comparingLong(one -> -one.days().getLast().at()))
+                        .limit(MAX_SERIES)
+                        .toList();
+        for (UsageEntry.Account account : newest) {
+            UsageLabels of = account.labels();
+            TokenCount sum = account.days().stream().reduce(TokenCount.ZERO, TokenCount::plus);
+            counter.labelValues(of.key(), of.user(), of.model(), "prompt").inc(sum.prompt());
+            counter.labelValues(of.key(), of.user(), of.model(), "completion")
+                    .inc(sum.completion());
+        }
         Metrics.Page page =
                 Metrics.page(
-                        request.header("accept").orElse(""), MetricSnapshots.of(counter.build()));
+                        request.header("accept").orElse(""), MetricSnapshots.of(counter.collect()));
         return new Reply.Full(200, page.contentType(), page.body(), Map.of());
-    }
-
-    private static CounterSnapshot.CounterDataPointSnapshot point(
-            Labels labels, String type, long tokens) {
-        return CounterSnapshot.CounterDataPointSnapshot.builder()
-                .labels(labels.add("type", type))
-                .value(tokens)
-                .build();
     }
 }
