@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -90,13 +91,15 @@ final class Sync implements AutoCloseable {
                     }
                     away = false;
                     Thread.sleep(whole ? 0 : REPORT_MILLIS);
+                } catch (RejectedExecutionException loopClosed) {
+                    return;
                 } catch (IOException | RuntimeException failure) {
                     failed(failure, away);
                     away = true;
                     Thread.sleep(RETRY_MILLIS);
                 }
             }
-        } catch (InterruptedException stopping) {
+        } catch (InterruptedException | RejectedExecutionException stopping) {
             LOG.debug("stopped polling");
         }
     }
