@@ -95,6 +95,14 @@ final class KeyAccessTest {
     }
 
     @Test
+    void gatewaysLearnWhoHoldsTheNameOfADeletedService() {
+        assertThat(door.send(owner, "DELETE", "/api/v1/services/chat", "").status()).isEqualTo(200);
+
+        assertThat(door.get(gateway, "/api/v1/routing/table").body())
+                .contains("\"services\":[]", "\"nameOwners\":{\"chat\":\"bo\"}");
+    }
+
+    @Test
     void aKeyGivesNoMoreThanItsMakerHas() {
         assertThat(door.post(ada, KEYS, CHAT + ",\"user\":\"bo\"}").status()).isEqualTo(403);
         assertThat(door.post(ada, KEYS, CHAT + ",\"expires\":\"never\"}").body())
