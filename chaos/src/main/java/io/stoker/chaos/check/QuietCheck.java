@@ -90,8 +90,9 @@ final class QuietCheck implements Check {
             case ServiceEvent.ReplicasAdded e ->
                     count(
                             inWindow,
-                            "a new replica of " + e.service().name(),
-                            2 * MAX_RESTARTS,
+                            "a new one of %d replicas of %s"
+                                    .formatted(e.service().desired(), e.service().name()),
+                            2 * MAX_RESTARTS * e.service().desired(),
                             "retry-without-backoff");
             case Event.NodeJoined e -> joined(e.spec(), state);
             case Event.NodeReturned e -> joined(e.spec(), state);

@@ -120,6 +120,9 @@ public final class ServiceCheck implements Check {
     public void event(long now, Event event, ClusterState state) {
         if (event instanceof ServiceEvent changed) {
             Service service = changed.service();
+            if (event instanceof ServiceEvent.ReplicasAdded && now < service.status().retryAt()) {
+                throw new Violation("retry-without-backoff: a new replica of " + service.name());
+            }
             if (!service.status().canary().active()) {
                 badCanaries.remove(service.name());
             }
