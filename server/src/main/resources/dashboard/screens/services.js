@@ -17,14 +17,15 @@ import '../parts/token-usage.js';
  * @property {{name: string}} metadata
  * @property {{replicas: Scaling, route: {balance: string, models: string[]}, job: {queue: string, user: string, realm: string}}} spec
  * @property {{state: string, message: string, desired: number, ready: number, revision: number, startSeconds: ?number,
- *   replicas: Replica[], revisions: {number: number}[], decisions: Decision[],
+ *   replicas: Replica[], revisions: {number: number}[], decisions: Decision[], owner: string, models: string[],
+ *   canary?: {revision: number, percent: number, requests: number, errors: number, stableRevision: number, stableRequests: number, stableErrors: number},
  *   autoscaling: ?{load: number, forecast: boolean, forecastReason: string}}} status
  */
 
 /** @type {Record<string, [string, string]>} tone and shape of each state and phase */
 const LOOKS = {
   READY: ['good', 'dot'], IDLE: ['idle', 'ring'], PENDING: ['idle', 'ring'], STARTING: ['changing', 'half'], UPDATING: ['changing', 'half'],
-  DRAINING: ['idle', 'half'], DEGRADED: ['warn', 'square'], UNREADY: ['warn', 'square'], FAILING: ['danger', 'cross'],
+  DRAINING: ['idle', 'half'], DEGRADED: ['warn', 'square'], UNREADY: ['warn', 'square'], FAILING: ['danger', 'cross'], CANARY: ['good', 'half'],
 };
 
 /** @param {string} state */
@@ -83,16 +84,18 @@ class ServicesScreen extends Part {
   details(service) {
     const { metadata, spec, status } = service;
     return html`<section class="panel"><header><h2>${metadata.name}</h2><span class="grow"></span>
-          ${mayChange(spec.job) ? html`<button class="small" ?disabled=${status.revisions.length < 2} @click=${() => this.rollBack(service)}>Roll back</button>
+          ${mayChange({ ...spec.job, user: status.owner }) ? html`<button class="small" ?disabled=${status.revisions.length < 2} @click=${() => this.rollBack(service)}>Roll back</button>
           <button class="small" @click=${() => this.removeService(service)}>Delete</button>` : nothing}</header>
         <div class="body"><dl class="facts">
-          <div><dt>Path</dt><dd class="mono">/s/${metadata.name}/</dd></div><div><dt>Models</dt><dd>${spec.route.models.join(', ')}</dd></div>
-          <div><dt>Balance</dt><dd>${spec.route.balance}</dd></div><div><dt>User</dt><dd>${spec.job.user}</dd></div>
+          <div><dt>Path</dt><dd class="mono">/s/${metadata.name}/</dd></div><div><dt>Models</dt><dd>${status.models.join(', ')}</dd></div>
+          <div><dt>Balance</dt><dd>${spec.route.balance}</dd></div><div><dt>User</dt><dd>${status.owner}</dd></div>
           <div><dt>Cold start</dt><dd>${duration(status.startSeconds)}</dd></div>
           ${status.autoscaling ? html`<div><dt>Load</dt><dd>${load(spec.replicas.metric, status.autoscaling.load)}${spec.job.realm === 'simulated' ? ' (simulated)' : ''}</dd></div>
             <div class="whole"><dt>Forecast</dt><dd>${status.autoscaling.forecast ? 'on' : 'off'}: ${status.autoscaling.forecastReason}</dd></div>` : nothing}
+          ${status.canary ? html`<div class="whole"><dt>Canary</dt><dd>revision ${status.canary.revision} gets ${status.canary.percent}%: ${status.canary.errors} errors in
+            ${status.canary.requests} requests; revision ${status.canary.stableRevision}: ${status.canary.stableErrors} in ${status.canary.stableRequests}</dd></div>` : nothing}
           ${status.message ? html`<div class="whole"><dt>Message</dt><dd>${status.message}</dd></div>` : nothing}</dl></div>
-        ${mayChange(spec.job) ? html`<form class="pager" @submit=${(/** @type {SubmitEvent} */ event) => this.scale(event, service)}>
+        ${mayChange({ ...spec.job, user: status.owner }) ? html`<form class="pager" @submit=${(/** @type {SubmitEvent} */ event) => this.scale(event, service)}>
           <label>Minimum <input name="min" type="number" min="0" max="1000" required .value=${String(spec.replicas.min)}></label>
           <label>Maximum <input name="max" type="number" min="0" max="1000" required .value=${String(spec.replicas.max)}></label>
           <button class="small">Scale</button></form>` : nothing}</section>

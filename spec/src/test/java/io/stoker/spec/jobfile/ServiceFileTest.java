@@ -9,11 +9,15 @@ import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.document.MalformedException;
 import io.stoker.spec.document.Trees;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServiceFileTest {
     private final List<FileProblem> problems = new ArrayList<>();
@@ -21,6 +25,24 @@ class ServiceFileTest {
     private ServiceSpec read(String text) throws MalformedException {
         return ServiceFile.parse(
                 Trees.read(text, Format.YAML), new JobFile.Defaults(0, "ada"), problems);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"vllm", "sglang", "triton"})
+    void readsTheExampleOfAnEngine(String engine) throws IOException, MalformedException {
+        ServiceSpec spec = read(Files.readString(Path.of("../examples/service", engine + ".yaml")));
+
+        assertThat(problems).isEmpty();
+        assertThat(spec.route().options().allowsPath("POST", "/update_weights")).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 10", "99%, 99", "0, 0", "100, 0", "0.1, 0"})
+    void aCanaryIsAWholePercentage(String text, int percent) throws MalformedException {
+        ServiceSpec spec = read("name: a\nrun: x\nrollout:\n  canary: " + text);
+
+        assertThat(spec.rollout().canaryPercent()).isEqualTo(percent);
+        assertThat(problems).hasSize(percent == 0 ? 1 : 0);
     }
 
     @Test
