@@ -185,9 +185,12 @@ public final class ScriptDraw {
             }
         }
         if (draw.chance(0.5)) {
-            int at = draw.oneOf(1, 800, 2_400);
+            // Early in most trials, while the cluster has room for replicas.
+            int at = draw.oneOf(1, 1, 800);
             steps.add(new Step(at, "start-timeout chat 3"));
-            steps.add(new Step(at + 400, "start-timeout chat 1800"));
+            steps.add(new Step(at + 40, "start-timeout chat 1800"));
+            steps.add(new Step(at + 41, "upgrade chat 0 3 u1"));
+            steps.add(new Step(at + 130, "eject chat"));
         }
     }
 
