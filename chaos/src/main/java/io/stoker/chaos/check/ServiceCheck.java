@@ -84,7 +84,11 @@ public final class ServiceCheck implements Check {
                 && now - one.sinceAt() >= timeoutMillis) {
             return Optional.of("start-never-ends");
         }
-        if (one.phase() == Phase.UNREADY && now - one.sinceAt() > 5 * MINUTE) {
+        boolean alone =
+                service.status().replicas().size() <= service.desired()
+                        && now > service.status().retryAt();
+        if (one.phase() == Phase.UNREADY
+                && now - one.sinceAt() > (alone ? MINUTE / 2 : 5 * MINUTE)) {
             return Optional.of("unready-replica-stays");
         }
         if (!one.answers()) {

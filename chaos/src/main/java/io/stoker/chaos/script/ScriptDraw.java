@@ -191,6 +191,7 @@ public final class ScriptDraw {
             steps.add(new Step(at + 40, "start-timeout chat 1800"));
             steps.add(new Step(at + 41, "upgrade chat 0 3 u1"));
             steps.add(new Step(at + 130, "eject chat"));
+            steps.add(new Step(at + 500, "unready chat"));
         }
     }
 

@@ -70,6 +70,8 @@ class ServiceAccessTest {
         assertThat(door.post(ada, PATH + "/chat/rollback", "{}").status()).isEqualTo(200);
         assertThat(door.post(ada, PATH + "/chat/rollback", "{}").status()).isEqualTo(403);
         assertThat(users(root, changed)).containsExactly("ada", "ada");
+        String upload = CHAT.formatted(",\"upload\":\"sha256:" + "0".repeat(64) + "\"");
+        assertThat(users(root, upload)).containsExactly("ada", "root");
     }
 
     /// {@return the owner and the replicas' user after a submission}

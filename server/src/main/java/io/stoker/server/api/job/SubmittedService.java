@@ -4,6 +4,7 @@ import io.stoker.model.AccessRole;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceSpec;
+import io.stoker.model.files.JobFiles;
 import io.stoker.server.access.Identity;
 import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Callers;
@@ -31,7 +32,17 @@ record SubmittedService(Request request, Views views, long now) {
             labels.put(Identity.BOUND, bound);
             asOwner = asOwner.withTemplate(asOwner.template().withJob(job.withLabels(labels)));
         }
-        return request.caller().unlimited() || asOwner.template().equals(known.spec().template())
+        // An uploaded folder is stored for the user who sent it.
+        boolean hasFiles =
+                JobFiles.upload(job).isEmpty()
+                        || known.revisions().stream()
+                                .map(one -> one.template().job())
+                                .anyMatch(old ->
+                                        old.user().equals(job.user())
+                                                && JobFiles.upload(old)
+                                                        .equals(JobFiles.upload(job)));
+        return request.caller().unlimited() && hasFiles
+                        || asOwner.template().equals(known.spec().template())
                 ? asOwner
                 : written;
     }
