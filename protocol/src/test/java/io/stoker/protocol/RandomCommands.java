@@ -126,7 +126,10 @@ final class RandomCommands extends RandomCluster {
             case 24 -> new Command.DeleteSchedule(at, text(0, 20), text(0, 9));
             case 25 -> new Command.RunSchedule(at, text(0, 20), number(), number());
             case 43 -> new Command.CreateToken(at, accessToken(), text(0, 9));
-            case 44 -> new Command.RevokeToken(at, text(0, 20), text(0, 9));
+            case 44 ->
+                    draws.happens(0.5)
+                            ? Examples.commands().get("RecordUsage")
+                            : new Command.RevokeToken(at, text(0, 20), text(0, 9));
             case 45 -> new Command.SetSigningKey(at, signingKey());
             case 46 -> new Command.RaiseFeatureLevel(at, whole());
             case 59 -> new Command.StartTimeline(at, number(), number());
