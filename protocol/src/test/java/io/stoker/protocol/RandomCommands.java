@@ -141,7 +141,9 @@ final class RandomCommands extends RandomCluster {
             case 51 ->
                     new IssuerUserCommand.LinkIssuerUser(
                             at, new IssuerUser("ada", "https://a", "" + number()));
-            case 53 -> List.copyOf(ServiceExamples.commands(at).values()).get(draws.below(7));
+            case 53 ->
+                    List.copyOf(ServiceExamples.commands(at).values())
+                            .get(draws.below(ServiceExamples.commands(at).size()));
             case 54 -> {
                 var examples = List.copyOf(PoolExamples.commands(at).values());
                 yield examples.get(draws.below(examples.size()));

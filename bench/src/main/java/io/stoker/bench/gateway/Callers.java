@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /// The load on a proxy.
@@ -77,11 +78,13 @@ final class Callers {
     }
 
     /// @param peak streams that flowed at the same time
-    record Streams(long whole, int peak) {}
+    /// @param failure the end of one answer that was not whole; empty for none
+    record Streams(long whole, int peak, String failure) {}
 
     static Streams stream(Target target, int count) throws IOException, InterruptedException {
         AtomicInteger flowing = new AtomicInteger();
         AtomicInteger peak = new AtomicInteger();
+        AtomicReference<String> failure = new AtomicReference<>("");
         List<Callable<Boolean>> callers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             long delayMillis = 2_000L * i / count;
@@ -95,7 +98,13 @@ final class Callers {
                                     socket.getInputStream().readAllBytes(),
                                     StandardCharsets.US_ASCII);
                     flowing.decrementAndGet();
-                    return isWhole(text);
+                    boolean ok = isWhole(text);
+                    if (!ok) {
+                        failure.set(
+                                text.substring(Math.max(0, text.length() - 200))
+                                        .replaceAll("\\s+", " "));
+                    }
+                    return ok;
                 }
             });
         }
@@ -103,7 +112,7 @@ final class Callers {
                 all(Executors.newVirtualThreadPerTaskExecutor(), callers).stream()
                         .filter(ok -> ok)
                         .count();
-        return new Streams(whole, peak.get());
+        return new Streams(whole, peak.get(), String.valueOf(failure.get()));
     }
 
     /// Chunks may end anywhere within a token. Every second line is the size of one.

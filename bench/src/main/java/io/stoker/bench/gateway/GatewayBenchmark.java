@@ -91,6 +91,9 @@ public final class GatewayBenchmark implements Benchmark {
                             parameters.whole("streams"));
             rows.add(row("streams", "atOnce", streams.peak()));
             rows.add(row("streams", "whole", streams.whole()));
+            if (!streams.failure().isEmpty()) {
+                rows.add(row("streams", "failure", streams.failure()));
+            }
             rows.add(
                     row(
                             "streams",
