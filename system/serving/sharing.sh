@@ -5,7 +5,7 @@ share() { "$conda/bin/python" "$programs/sharing.py" "$@"; }
 
 join_controller() {
   local words flag
-  read -r -a words <<<"$(cli certs join --controller --name "$1" --address "127.0.0.1:$agents" 2>/dev/null)"
+  read -r -a words <<<"$(cli certs join --controller --name "$1" --address "127.0.0.1:$agents")"
   for flag in agents raft http; do next_port && words+=("--$flag" "127.0.0.1:$port"); done
   servers+=,https://127.0.0.1:$port
   "${environment[@]}" "$stoker" "${words[@]:1}" --data-dir "$cluster/$1" >"$cluster/$1.out" 2>&1 &

@@ -218,12 +218,15 @@ final class PortGuard implements AutoCloseable {
                         + advertised(settings, http);
         // An API on loopback serves the nodes of this machine; others need the proxy.
         boolean reached = !http.loopback() || agents.loopback();
+        // With `tls: on`, controllers on one machine need a join token too.
+        boolean oneMachine = agents.loopback() && guards(settings, Setting.AGENTS);
         new Faces(
                         guards(settings, Setting.AGENTS)
                                 ? advertised(settings, agents).toString()
                                 : "",
                         reached ? api : settings.publicUrl().map(URI::toString).orElse(""),
-                        !http.loopback() && !settings.address(Setting.RAFT).loopback())
+                        oneMachine
+                                || !http.loopback() && !settings.address(Setting.RAFT).loopback())
                 .write(Doorkeeper.authorityIn(data));
     }
 
