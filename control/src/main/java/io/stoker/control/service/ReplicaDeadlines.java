@@ -20,6 +20,9 @@ record ReplicaDeadlines(ClusterState state, Gateways gateways, ServiceStep step)
     /// Time for gateways to report the open requests of a replica that has left the endpoints.
     private static final long REPORT_MILLIS = 3_000;
 
+    /// Time for an engine to work off the probes that queued behind its last request.
+    private static final long RECOVERY_MILLIS = 20_000;
+
     private static final long SUCCESSOR_MARGIN_MILLIS = 30_000;
 
     long timeoutMillis(Replica replica) {
@@ -65,7 +68,7 @@ record ReplicaDeadlines(ClusterState state, Gateways gateways, ServiceStep step)
                         .template();
         ReplicaTemplate.Probe probe =
                 template.liveness().filter(_ -> dead).orElse(template.readiness());
-        long nextResultMillis = probe.periodMillis() + probe.timeoutMillis() + REPORT_MILLIS;
+        long nextResultMillis = probe.periodMillis() + probe.timeoutMillis() + RECOVERY_MILLIS;
         return !lasted(replica, REPORT_MILLIS)
                 || !step.reached(gateways.busyAt(replica.epoch()) + nextResultMillis);
     }
