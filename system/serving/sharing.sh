@@ -10,7 +10,8 @@ join_controller() {
   servers+=,https://127.0.0.1:$port
   "${environment[@]}" "$stoker" "${words[@]:1}" --data-dir "$cluster/$1" >"$cluster/$1.out" 2>&1 &
   pids[$1]=$!
-  await "controller $1" grep -q 'Stoker is up' "$cluster/$1.out"
+  await "controller $1" grep -qE 'Stoker is up|^error' "$cluster/$1.out"
+  expect 'Stoker is up' cat "$cluster/$1.out"
 }
 
 three_members() { (($(cli controllers | grep -cE ' (leader|follower) ') == 3)); }

@@ -247,7 +247,7 @@ final class PortGuard implements AutoCloseable {
         hosts.remove("0.0.0.0");
         hosts.remove("::");
         hosts.add(InetAddress.getLocalHost().getHostName());
-        addresses().map(InetAddress::getHostAddress).forEach(hosts::add);
+        addresses().map(PortGuard::withoutZone).forEach(hosts::add);
         return List.copyOf(hosts);
     }
 
@@ -259,7 +259,7 @@ final class PortGuard implements AutoCloseable {
         }
         String host =
                 addresses()
-                        .map(InetAddress::getHostAddress)
+                        .map(PortGuard::withoutZone)
                         .findFirst()
                         .orElse(InetAddress.getLoopbackAddress().getHostAddress());
         return new Address(host, address.port());
@@ -273,6 +273,11 @@ final class PortGuard implements AutoCloseable {
         } catch (UncheckedIOException | IllegalArgumentException unresolved) {
             throw new IOException("agents: no such host: " + other.host(), unresolved);
         }
+    }
+
+    /// An interface's IPv6 address ends in `%eth0`, which means nothing to another machine.
+    private static String withoutZone(InetAddress address) {
+        return address.getHostAddress().replaceFirst("%.*", "");
     }
 
     private static Stream<InetAddress> addresses() throws SocketException {

@@ -193,7 +193,8 @@ final class MembersEndpoint extends MembersGrpc.MembersImplBase {
         if (asked.size() > MOST_HOSTS
                 || asked.stream().anyMatch(host -> !host.matches("[A-Za-z0-9:._-]{1,253}"))) {
             throw new IllegalArgumentException(
-                    "hosts: expected at most 64 names or addresses, found " + asked.size());
+                    "hosts: expected at most 64 names or addresses, found "
+                            + (asked.size() > MOST_HOSTS ? asked.size() : asked));
         }
         return asked;
     }
