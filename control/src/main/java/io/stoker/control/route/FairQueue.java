@@ -76,13 +76,22 @@ final class FairQueue<T> {
         }
     }
 
-    void opened(Ticket<T> ticket) {
-        count(ticket, 1, 0);
+    /// @param limited whether requests compete for places; if not, the shares are not worth their
+    ///   cost
+    void opened(Ticket<T> ticket, boolean limited) {
+        all.open++;
+        ticket.counted = limited;
+        if (limited) {
+            count(ticket, 1, 0);
+        }
         remove(ticket);
     }
 
     void closed(Ticket<T> ticket) {
-        count(ticket, -1, 0);
+        all.open--;
+        if (ticket.counted) {
+            count(ticket, -1, 0);
+        }
     }
 
     /// Offers the first request of each line in turn, until one is taken. The queue may change only
@@ -104,7 +113,7 @@ final class FairQueue<T> {
     }
 
     private Share<T> count(Ticket<T> ticket, int open, int waiting) {
-        all.open += open;
+
         all.waiting += waiting;
         return count(count(all, ticket.demand.user(), open, waiting), ticket.line, open, waiting);
     }

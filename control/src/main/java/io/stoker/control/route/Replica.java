@@ -85,7 +85,8 @@ final class Replica {
                 || streak != null && now < streak.avoidUntilAt;
     }
 
-    void sent(Ticket<?> ticket) {
+    void sent(long now, Ticket<?> ticket) {
+        ticket.sentAt = now;
         String user = ticket.demand.user();
         soleUser = open == 0 || user.equals(soleUser) ? user : null;
         ticket.alone = open == 0;
@@ -114,7 +115,10 @@ final class Replica {
             case SUCCESS -> answered(now, ticket, true);
             case BUSY -> busyUntilAt = now + BUSY_MILLIS;
             case UNREACHABLE -> {
-                if (current) {
+                if (succeededAt > ticket.sentAt) {
+                    // It has answered others meanwhile, so only its listen queue was full.
+                    busyUntilAt = now + BUSY_MILLIS;
+                } else if (current) {
                     failures++;
                     failedAt = now;
                     // A flood of requests can fill an engine's listen queue.

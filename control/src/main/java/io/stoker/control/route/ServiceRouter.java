@@ -268,8 +268,8 @@ public final class ServiceRouter<T> {
         if (replica == null) {
             return false;
         }
-        queue.opened(ticket);
-        replica.sent(ticket);
+        queue.opened(ticket, limit != Backlog.NO_LIMIT);
+        replica.sent(now, ticket);
         ticket.replica = replica;
         ticket.tries++;
         listener.send(ticket, replica.epoch);

@@ -45,6 +45,11 @@ public final class Ticket<T> {
 
     boolean diverted;
     boolean begun;
+
+    /// Whether its user's share counts it as open.
+    boolean counted;
+
+    long sentAt;
     long retryAt;
     int tries;
     boolean over;

@@ -108,6 +108,16 @@ final class SharedRouterTest extends RouterRig {
     }
 
     @Test
+    void aReplicaThatAnswersWhileAConnectionTimesOutIsNotEjected() {
+        router.update(0, RouteRules.DEFAULT, replicas(1));
+        Ticket<String> connecting = arrive(0, "heavy");
+        complete(1_000, "light", Result.SUCCESS);
+        router.finish(2_000, connecting, Result.UNREACHABLE);
+
+        assertThat(report(2_000).ejected()).isEmpty();
+    }
+
+    @Test
     void aTimeoutIsNotRetriedAndItsUserAvoidsTheReplica() {
         router.update(0, RouteRules.DEFAULT, replicas(2));
         LongFunction<Result> firstHangs = epoch -> epoch == 1 ? Result.TIMEOUT : Result.SUCCESS;

@@ -1,33 +1,11 @@
 package io.stoker.gateway.openai;
 
-import java.util.Set;
+import io.stoker.gateway.usage.InferencePath;
 import java.util.regex.Pattern;
 
 /// The paths at which a request's model chooses the service.
 public final class ApiPaths {
     public static final String RESPONSES = "/v1/responses";
-
-    /// Inference paths of vLLM, SGLang and llama.cpp outside `/v1`.
-    private static final Set<String> OF_ENGINES =
-            Set.of(
-                    "/tokenize",
-                    "/detokenize",
-                    "/apply-template",
-                    "/pooling",
-                    "/classify",
-                    "/score",
-                    "/rerank",
-                    "/reranking",
-                    "/v2/rerank",
-                    "/v2/embed",
-                    "/invocations",
-                    "/generate",
-                    "/completion",
-                    "/completions",
-                    "/chat/completions",
-                    "/infill",
-                    "/embedding",
-                    "/embeddings");
 
     private static final Pattern STORED =
             Pattern.compile(
@@ -36,7 +14,7 @@ public final class ApiPaths {
     private ApiPaths() {}
 
     public static boolean namesModel(String path) {
-        return path.startsWith("/v1/") || OF_ENGINES.contains(path);
+        return path.startsWith("/v1/") || InferencePath.of("POST", path) != InferencePath.NONE;
     }
 
     /// {@return whether the path is about objects that OpenAI stores for an account}

@@ -17,7 +17,7 @@ public enum InferencePath {
     TOKENIZER,
     /// Reads, cancels or deletes a response that was counted when it was made.
     STORED_RESPONSE,
-    /// A WebSocket, whose frames the gateway does not read.
+    /// A WebSocket.
     REALTIME,
     /// Closed to keys.
     NONE;
