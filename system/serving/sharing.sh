@@ -51,6 +51,10 @@ share mixed || fail "requests after"
 own=$(share engine_tokens)
 echo "prompt and completion tokens of the engine: $own"
 await "the same counted tokens" counted_are "$own"
+# All replicas so far held at most 4 GPUs.
+cli usage --tokens -o json | jq -e --argjson seconds "$SECONDS" '.total | .gpuHours > 0 and .gpuHours < 4 * $seconds / 3600 and
+  (.gpuHoursPerMillionTokens * (.promptTokens + .completionTokens) / 1e6 / .gpuHours | . > 0.9 and . < 1.1)' >/dev/null ||
+  fail "the cost: $(cli usage --tokens -o json)"
 if grep -rqs 'a private prompt' "$cluster"/{controller,c2,c3,gateway.out}; then fail "a prompt was stored"; fi
 
 step "fair turns"

@@ -59,8 +59,10 @@ final class Upstream implements ServiceRouter.Listener<Call> {
                         loop::after,
                         () -> {
                             modelsChanged.run();
-                            router.wake(EventLoop.now());
-                            settle();
+                            if (!deleted) {
+                                router.update(EventLoop.now(), rules, targets());
+                                settle();
+                            }
                         });
     }
 
@@ -166,7 +168,10 @@ final class Upstream implements ServiceRouter.Listener<Call> {
                 traffic.percent(),
                 entry.scaling() instanceof RoutingTable.Scaling scaling
                         ? new Targets.Growth(
-                                scaling.starting(), scaling.max(), scaling.concurrency())
+                                scaling.starting(),
+                                scaling.max(),
+                                scaling.concurrency(),
+                                (int) revisions.keySet().stream().filter(catalog::isUnread).count())
                         : Targets.Growth.NONE);
     }
 

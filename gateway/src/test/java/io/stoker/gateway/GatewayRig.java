@@ -145,7 +145,10 @@ final class GatewayRig implements ControlPlane, AutoCloseable {
                                         new RoutingTable.Target(
                                                 epoch(one), epoch(one), one.address()))
                                 .map(rules.target)
-                                .toList());
+                                .toList(),
+                        null,
+                        new RoutingTable.Scaling(0, 0, 0, "", ""),
+                        null);
         return change(() -> services.put(name, entry));
     }
 

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,7 @@ class ModelRoutingTest {
         rig.serve(
                 name,
                 rules -> {
+                    rules.balance = "LEAST_LOAD";
                     rules.models = models;
                     rules.options = new RoutingOptions(0, List.of(), List.of(), "", true);
                 },
@@ -84,6 +86,24 @@ class ModelRoutingTest {
         }
         assertThat(chat("ch\\u0061t").body()).isEqualTo("{\"model\": \"org/big\"}");
         assertThat(rig.call("/tokenize", "{\"model\":\"chat\"}").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void aBacklogWaitsForAReplicaWhoseListIsNotReadYet() throws Exception {
+        ScriptedReplica first = rig.silent();
+        ScriptedReplica second = rig.silent();
+        serve("chat", List.of());
+        IntStream.range(0, 12).forEach(_ -> rig.send(CHAT, "{\"model\": \"chat\"}"));
+        rig.awaitWaiting(12);
+        serve("chat", List.of(), first, second);
+
+        for (ScriptedReplica replica : List.of(first, second)) {
+            replica.seen.take().answer(404, "no list");
+            for (int posts = 0; posts < 6; ) {
+                posts += replica.seen.take().head().startsWith("POST") ? 1 : 0;
+            }
+        }
+        assertThat(first.seen).noneMatch(request -> request.head().startsWith("POST"));
     }
 
     @Test

@@ -24,12 +24,15 @@ final class Backlog {
     /// @param demand open and waiting requests
     int limit(long now, Targets targets, int demand, boolean queued) {
         Targets.Growth growth = targets.growth();
-        int ready = targets.revisions().size();
+        int ready = targets.revisions().size() - growth.unread();
         cold = ready == 0 || cold && queued;
         int min = Math.max(MIN_LIMIT, (int) Math.ceil(TARGETS * growth.concurrency()));
         boolean burst = growth.concurrency() > 0 && demand > (long) min * ready;
         orderedAt = burst ? Math.min(orderedAt, now + ORDER_MILLIS) : Long.MAX_VALUE;
-        int expected = burst && now < orderedAt ? growth.max() : ready + growth.starting();
+        int expected =
+                burst && now < orderedAt
+                        ? growth.max()
+                        : ready + growth.starting() + growth.unread();
         return expected > ready && (burst || cold)
                 ? Math.max(min, Math.ceilDiv(demand, expected))
                 : NO_LIMIT;

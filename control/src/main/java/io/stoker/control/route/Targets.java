@@ -16,8 +16,13 @@ public record Targets(SortedMap<Long, Integer> revisions, int canary, int percen
     ///
     /// @param starting desired replicas that have a place and are not ready yet
     /// @param concurrency the target of each replica; 0 unless the service scales by concurrency
-    public record Growth(int starting, int max, double concurrency) {
+    /// @param unread ready replicas that take no request for a model until their list is read
+    public record Growth(int starting, int max, double concurrency, int unread) {
         public static final Growth NONE = new Growth(0, 0, 0);
+
+        public Growth(int starting, int max, double concurrency) {
+            this(starting, max, concurrency, 0);
+        }
 
         public static Growth of(Service service) {
             ScalingRules rules = service.spec().scaling();

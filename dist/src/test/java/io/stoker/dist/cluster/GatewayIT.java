@@ -93,6 +93,18 @@ class GatewayIT {
         return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
     }
 
+    private static NewToken viewer(StokerClient client, String user, String... queues) {
+        return client.tokens()
+                .create(
+                        new TokenRequest(
+                                user,
+                                "viewer",
+                                queues.length == 0 ? null : List.of(queues),
+                                null,
+                                null))
+                .value();
+    }
+
     private void awaitUnauthorized(String url, String token) {
         TestWaits.await().until(() -> get(url, token).statusCode(), status -> status == 401);
     }
@@ -107,28 +119,16 @@ class GatewayIT {
         try (LiveProcess up = LiveProcess.start("up", folder, "--gateway", builtIn)) {
             StokerClient client = client(up);
             String admin = client.connection().token().orElseThrow();
-            NewToken viewer =
-                    client.tokens()
-                            .create(new TokenRequest("ada", "viewer", null, null, null))
-                            .value();
-            NewToken bound =
-                    client.tokens()
-                            .create(new TokenRequest("bob", "viewer", List.of("other"), null, null))
-                            .value();
+            NewToken viewer = viewer(client, "ada");
+            NewToken bound = viewer(client, "bob", "other");
             Shell.Ran refused =
                     up.shell()
                             .set("STOKER_TOKEN", viewer.secret())
                             .run("gateway", "--gateway", separate);
             assertThat(refused.err()).contains("needs the role operator");
 
-            Process gateway =
-                    startGateway(
-                            separate,
-                            up,
-                            up.shell()
-                                    .run("token", "create", "gateway", "--role", "gateway")
-                                    .out()
-                                    .strip());
+            Shell.Ran made = up.shell().run("token", "create", "gateway", "--role", "gateway");
+            Process gateway = startGateway(separate, up, made.out().strip());
             try {
                 assertThat(up.shell().run("submit", "web.yaml", "--wait").code()).isZero();
                 TestWaits.await()

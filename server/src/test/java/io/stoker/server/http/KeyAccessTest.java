@@ -115,35 +115,25 @@ final class KeyAccessTest {
         assertThat(door.send(ada, "DELETE", path, "").status()).isEqualTo(200);
     }
 
+    private static GatewayUsage.Row row(String user, String key, long prompt, long completion) {
+        return new GatewayUsage.Row(
+                "chat",
+                "default",
+                "bo",
+                "chat",
+                user,
+                key,
+                TokenCount.MAX,
+                1,
+                prompt,
+                completion,
+                0);
+    }
+
     @Test
     void aBatchCountsOnceAndOnlyItsCallerOwnerAndOperatorsSeeIt() throws Exception {
         String id = door.post(ada, KEYS, CHAT + ",\"tokens\":\"1k\"}").json().get("id").asText();
-        var rows =
-                List.of(
-                        new GatewayUsage.Row(
-                                "chat",
-                                "default",
-                                "bo",
-                                "chat",
-                                "ada",
-                                id,
-                                TokenCount.MAX,
-                                1,
-                                7,
-                                3,
-                                0),
-                        new GatewayUsage.Row(
-                                "chat",
-                                "default",
-                                "bo",
-                                "chat",
-                                "",
-                                "",
-                                TokenCount.MAX,
-                                1,
-                                100,
-                                0,
-                                0));
+        var rows = List.of(row("ada", id, 7, 3), row("", "", 100, 0));
         assertThat(
                         Stream.of(1, 1, 2, 1)
                                 .map(sequence ->

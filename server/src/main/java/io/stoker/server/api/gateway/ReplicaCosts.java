@@ -4,6 +4,7 @@ import io.stoker.api.cost.JobCost;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobKind;
 import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.Service;
 import io.stoker.server.cost.Costs;
 import io.stoker.server.history.HistoryReader;
 import io.stoker.server.history.HistoryUnavailableException;
@@ -75,13 +76,15 @@ final class ReplicaCosts {
         } catch (HistoryUnavailableException away) {
             return Map.of();
         }
+        Map<Owned, Owned> owners = owners(views);
         Costs costs = new Costs(views, now);
         Map<Owned, Amount> amounts = new HashMap<>();
         for (JobImage job : jobs.values()) {
-            var service =
+            var ranAs =
                     new Owned(
                             job.spec().labels().getOrDefault(ReplicaTemplate.SERVICE, ""),
                             job.spec().user());
+            Owned service = owners.getOrDefault(ranAs, ranAs);
             long millis = heldMillis(job, since.getOrDefault(service, untilAt), untilAt, now);
             if (millis > 0) {
                 JobCost cost = costs.job(job);
@@ -95,6 +98,19 @@ final class ReplicaCosts {
             }
         }
         return amounts;
+    }
+
+    /// A revision that an administrator submitted may run as that user, and still costs its owner.
+    private static Map<Owned, Owned> owners(Views views) {
+        Map<Owned, Owned> owners = new HashMap<>();
+        for (Service service : views.services()) {
+            for (Service.Revision revision : service.revisions()) {
+                owners.put(
+                        new Owned(service.name(), revision.template().job().user()),
+                        new Owned(service.name(), service.owner()));
+            }
+        }
+        return owners;
     }
 
     private static long heldMillis(JobImage job, long sinceAt, long untilAt, long now) {
