@@ -48,14 +48,22 @@ final class KeyAccess {
         }
         if (who.scope().tokens() > 0
                 && (path == InferencePath.REALTIME
+                        || path == InferencePath.MODEL_IN_PATH
                         || path == InferencePath.GENERATION && body.background())) {
             throw new GatewayError(
                     403,
                     "not_counted",
-                    "a token budget cannot stop a WebSocket or a background response; use a key without a token budget");
+                    "a token budget cannot limit WebSockets, background responses or /v2/models; use a key without one");
         }
         if (allows(who, service, service.name())) {
             return;
+        }
+        if (path == InferencePath.MODEL_IN_PATH) {
+            throw new GatewayError(
+                    403,
+                    "path_not_allowed",
+                    "URL: /v2/models/... needs a key for the whole service: stoker key create --model "
+                            + service.name());
         }
         String model = call.destination().model();
         String type = Objects.requireNonNullElse(call.request().getHeader("Content-Type"), "");

@@ -78,6 +78,7 @@ final class KeysTest {
                                 "/metrics",
                                 "/v1/load_lora_adapter",
                                 "/s/chat/pause",
+                                "/s/chat/v2/models/b/infer",
                                 "/s/chat/%70ause",
                                 "/s/chat/v1/completions;x",
                                 "/s/chat/v1/completions%3f"))
@@ -92,6 +93,17 @@ final class KeysTest {
         key("chat", "former", 0, 0, 0);
         assertThat(List.of(CHAT, "/s/chat" + CHAT))
                 .allMatch(path -> call(path, BODY).statusCode() == 404);
+    }
+
+    @Test
+    void aKeyForAWholeServiceOpensOnlyTritonsInference() throws Exception {
+        key("chat", "", 0, 0, 0);
+
+        assertThat(
+                        Stream.of("infer", "versions/2/generate", "trace/setting")
+                                .map(path ->
+                                        call("/s/chat/v2/models/m/" + path, "{}").statusCode()))
+                .containsExactly(200, 200, 403);
     }
 
     @Test

@@ -18,6 +18,8 @@ final class Replica {
     /// Failures that are further apart have no common cause.
     private static final long FORGET_MILLIS = 900_000;
 
+    private static final long RELIABLE_MILLIS = 60_000;
+
     /// One user's failures in a row.
     private static final class Streak {
         int failures;
@@ -44,7 +46,7 @@ final class Replica {
     /// Requests that have failed since the last good answer.
     private int failures;
 
-    private long failedAt;
+    private long failedAt = Long.MIN_VALUE / 2;
 
     /// The first user with a failure since then or since the last opening, and whether a second one
     /// followed.
@@ -69,6 +71,12 @@ final class Replica {
 
     boolean hasRoom(long now, int limit) {
         return open < limit && breaker.admits(now);
+    }
+
+    /// {@return whether its answer shows that a request is good} Not if requests fail here at times
+    /// too.
+    boolean reliable(long now) {
+        return now - failedAt > RELIABLE_MILLIS;
     }
 
     /// {@return whether the leader should replace it}

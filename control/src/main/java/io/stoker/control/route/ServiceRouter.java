@@ -305,7 +305,9 @@ public final class ServiceRouter<T> {
     /// unless it depends on what one replica holds for its session.
     private void confirmFailures(long now, Ticket<T> ticket, Replica answering) {
         for (Ticket.Failure failure : ticket.failures) {
-            if (failure.replica() != answering && ticket.demand.session() == 0) {
+            if (answering.reliable(now)
+                    && failure.replica() != answering
+                    && ticket.demand.session() == 0) {
                 failure.replica().confirm(now, failure.generation());
                 urgent |= failure.replica().breaker.openings() > 0;
             }

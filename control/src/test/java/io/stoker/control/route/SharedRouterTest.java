@@ -6,6 +6,7 @@ import io.stoker.control.service.GatewayReport.Answers;
 import io.stoker.model.RouteRules;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
@@ -115,6 +116,16 @@ final class SharedRouterTest extends RouterRig {
         router.finish(2_000, connecting, Result.UNREACHABLE);
 
         assertThat(report(2_000).ejected()).isEmpty();
+    }
+
+    @Test
+    void requestsThatFailAtRandomReplaceNothing() {
+        router.update(0, RouteRules.DEFAULT, replicas(2));
+        var random = new Random(1);
+        for (long now = 0; now < 10_000_000; now += 1_000) {
+            call(now, Demand.of("ann"), _ -> random.nextBoolean() ? Result.ERROR : Result.SUCCESS);
+            assertThat(report(now + 500).ejected()).isEmpty();
+        }
     }
 
     @Test

@@ -14,7 +14,8 @@ public final class ApiPaths {
     private ApiPaths() {}
 
     public static boolean namesModel(String path) {
-        return path.startsWith("/v1/") || InferencePath.of("POST", path) != InferencePath.NONE;
+        InferencePath kind = InferencePath.of("POST", path);
+        return path.startsWith("/v1/") || kind.counted() || kind == InferencePath.TOKENIZER;
     }
 
     /// {@return whether the path is about objects that OpenAI stores for an account}

@@ -19,12 +19,18 @@ public enum InferencePath {
     STORED_RESPONSE,
     /// A WebSocket.
     REALTIME,
+    /// Triton's and KServe's inference, whose model is in the path.
+    MODEL_IN_PATH,
     /// Closed to keys.
     NONE;
 
     private static final Pattern STORED =
             Pattern.compile(
                     "(?:GET|DELETE) /v1/responses/[\\w-]+(?:/input_items)?|POST /v1/responses/[\\w-]+/cancel");
+
+    private static final Pattern INFER =
+            Pattern.compile(
+                    "/v2/models/\\w[\\w.-]*(?:/versions/\\d+)?/(?:infer|generate|generate_stream)");
 
     /// @param uri as the replica gets it
     public static InferencePath of(String method, String uri) {
@@ -92,7 +98,7 @@ public enum InferencePath {
                     "/v1/messages/count_tokens",
                     "/v1/responses/input_tokens" ->
                     TOKENIZER;
-            default -> NONE;
+            default -> INFER.matcher(path).matches() ? MODEL_IN_PATH : NONE;
         };
     }
 
