@@ -88,7 +88,7 @@ record ServiceSteps(Client client, Service service) {
             JobSpec job = revision.template().job();
             if (job.labels().get(ServiceCheck.MODEL_LABEL) instanceof String model) {
                 put(
-                        ServiceSpec.of(job.toBuilder().name(model).build().withUser("stranger"))
+                        ServiceSpec.of(job.toBuilder().name(model).build().withUser("outsider"))
                                 .withScaling(ScalingRules.fixed(0)));
             }
         }
