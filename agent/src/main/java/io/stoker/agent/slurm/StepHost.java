@@ -15,6 +15,7 @@ import io.stoker.protocol.proto.StepStart;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -183,16 +184,24 @@ final class StepHost {
         }
         ByteString output = read(folder.get().resolve(OUTPUT), look.getOutputFrom());
         ByteString errors = read(folder.get().resolve(ERRORS), look.getErrorsFrom());
+        boolean running = now.getState() == StepStanding.State.RUNNING;
         return now.toBuilder()
                 .setPrinted(
                         StepPrinted.newBuilder()
                                 .setOutputFrom(look.getOutputFrom())
-                                .setOutput(output)
+                                .setOutput(wholeLines(output, running))
                                 .setErrorsFrom(look.getErrorsFrom())
-                                .setErrors(errors)
+                                .setErrors(wholeLines(errors, running))
                                 .setMore(
                                         output.size() == MOST_BYTES || errors.size() == MOST_BYTES))
                 .build();
+    }
+
+    /// Leaves an unfinished last line for the next fetch, because the output of another node may
+    /// come between. Text without any line end, such as a prompt, passes.
+    static ByteString wholeLines(ByteString text, boolean running) {
+        int end = text.toString(StandardCharsets.ISO_8859_1).lastIndexOf('\n') + 1;
+        return end > 0 && (running || text.size() == MOST_BYTES) ? text.substring(0, end) : text;
     }
 
     private static ByteString read(Path file, long from) throws IOException {
