@@ -147,6 +147,17 @@ record Ask(
         }
     }
 
+    /// {@return whether the command's output is an unnamed pipe, as in `srun ... | sort`}
+    boolean printsIntoPipe() {
+        Path output = Path.of("/proc", Long.toString(pid()), "fd", "1");
+        try {
+            return files.access(
+                    () -> Files.readSymbolicLink(output).toString().startsWith("pipe:"));
+        } catch (IOException closed) {
+            return false;
+        }
+    }
+
     /// {@return the pipe whose end is the command's own output}
     Path output() {
         return folder.resolve("out");

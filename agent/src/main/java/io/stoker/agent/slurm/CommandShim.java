@@ -79,7 +79,8 @@ final class CommandShim {
                 wait "$out" "$err"
                 kill "$late" 2>/dev/null
               fi
-              cat <&4
+              # A step ends when its reader has gone, as in `srun ... | head`.
+              cat <&4 || [ "$name" != srun ] || : > "$ask/cancel"
               cat <&5 >&2
               [ "$word" = end ] && break
             done

@@ -68,6 +68,11 @@ final class StepRun {
     private final StepHost host;
     private final Predicate<WorkerKey> here;
     private final Consumer<GangWord> gang;
+
+    /// Whether this node's output is fetched like that of the others. Two writers to a full pipe
+    /// would mix their lines.
+    private final boolean fetchesOwn;
+
     private long begunAt = Long.MIN_VALUE;
     private boolean told;
     private long killAt = Long.MAX_VALUE;
@@ -105,6 +110,10 @@ final class StepRun {
         this.host = host;
         this.here = here;
         this.gang = gang;
+        this.fetchesOwn =
+                plan.parts().size() > 1
+                        && plan.parts().values().stream().allMatch(StepStart::getRelayed)
+                        && ask.printsIntoPipe();
         for (Map.Entry<Integer, StepStart> entry : plan.parts().entrySet()) {
             Part part = new Part(entry.getValue(), plan.hosts().get(entry.getKey()));
             // What the agent before this one has printed is not printed again.
@@ -193,8 +202,11 @@ final class StepRun {
             }
             StepStanding standing =
                     part.runs
-                            ? host.look(worker, step)
-                            : host.start(worker, step, order, Optional.of(ask));
+                            ? fetchesOwn
+                                    ? host.look(worker, step, look(part))
+                                    : host.look(worker, step)
+                            : host.start(
+                                    worker, step, order, Optional.of(ask).filter(_ -> !fetchesOwn));
             heard(now, rank, standing);
         } else if (now >= part.sayAt || kill) {
             part.sayAt = now + (part.runs ? part.lookMillis : ASK_AGAIN_MILLIS);
@@ -203,14 +215,15 @@ final class StepRun {
                 gang.accept(word.setStop(StepStop.newBuilder().setKill(true)).build());
             }
             gang.accept(
-                    part.runs
-                            ? word.setLook(
-                                            StepLook.newBuilder()
-                                                    .setOutputFrom(part.outputFrom)
-                                                    .setErrorsFrom(part.errorsFrom))
-                                    .build()
-                            : word.setStart(order).build());
+                    part.runs ? word.setLook(look(part)).build() : word.setStart(order).build());
         }
+    }
+
+    private static StepLook look(Part part) {
+        return StepLook.newBuilder()
+                .setOutputFrom(part.outputFrom)
+                .setErrorsFrom(part.errorsFrom)
+                .build();
     }
 
     /// Takes what a worker's agent said of its part.
@@ -221,7 +234,7 @@ final class StepRun {
         }
         boolean whole =
                 !part.order.getRelayed()
-                        || here.test(worker(rank))
+                        || here.test(worker(rank)) && !fetchesOwn
                         || fetched(now, rank, part, standing);
         switch (standing.getState()) {
             case RUNNING -> {

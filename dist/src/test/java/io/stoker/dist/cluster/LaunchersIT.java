@@ -186,8 +186,9 @@ class LaunchersIT {
                           echo "nodes ${#nodes[*]}: $(srun -N1 -n1 -w "${nodes[0]}" sh -c 'echo $STOKER_RANK')"
                           srun python3 conventions.py
                           echo "all: $(srun --ntasks-per-node=1 sh -c 'echo $STOKER_NODE; echo from $STOKER_NODE >&2' 2>&1 | sort | tr '\\n' ' ')"
-                          srun seq 20000 | sort -n | uniq -c | sort -u -k1,1 | tr -s ' '
+                          srun seq 20000 | (sleep 1; sort -n) | uniq -c | sort -u -k1,1 | tr -s ' '
                           srun -n1 yes 2>/dev/null | head -n 1
+                          srun yes all 2>/dev/null | head -n 1
                           srun -l -K -n 2 sh -c 'exit $SLURM_PROCID'
                           echo "code $?"
                         """);
@@ -196,6 +197,7 @@ class LaunchersIT {
                 .contains(
                         "[0] nodes 2: 0",
                         "[0] y",
+                        "[0] all",
                         "[0] all: from n1 from n2 n1 n2 ",
                         "[0]  4 1",
                         "[0] code 1");
