@@ -59,8 +59,12 @@ public final class FeatureLevel {
     /// a canary. Scaling by an engine's metric.
     public static final int SHARED_SERVING = 12;
 
+    /// A job that stands for pods changes with them, and its workers leave one by one. Kubernetes
+    /// nodes have named resources, and grow while they have workers.
+    public static final int PODS = 13;
+
     /// The newest level that this version understands.
-    public static final int NEWEST = SHARED_SERVING;
+    public static final int NEWEST = PODS;
 
     private FeatureLevel() {}
 
