@@ -1,7 +1,6 @@
 package io.stoker.kubernetes;
 
 import io.stoker.control.Outcome;
-import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
@@ -9,6 +8,7 @@ import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Taint;
 import io.stoker.model.Command;
 import io.stoker.model.Order;
+import io.stoker.model.WorkerExit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -44,10 +44,16 @@ final class Cache {
     final Map<Object, Integer> proposing = new LinkedHashMap<>();
 
     final Effects effects;
+    final Usage usage = new Usage(this);
+
+    /// Whether a kube-scheduler filters the nodes for each pod.
+    boolean extender;
+
     long now;
     int proposals;
 
     private final Map<String, Set<Tracked>> byNode = new LinkedHashMap<>();
+    private final Map<String, Set<Tracked>> byNominated = new LinkedHashMap<>();
     private final Map<Long, Set<Tracked>> byJob = new LinkedHashMap<>();
     private final Map<String, Set<Gang>> readers = new LinkedHashMap<>();
     private final TreeMap<Long, List<Runnable>> timers = new TreeMap<>();
@@ -64,8 +70,9 @@ final class Cache {
         return byJob.getOrDefault(jobId, Set.of());
     }
 
-    Amounts used(String node) {
-        return on(node).stream().map(one -> one.pod.requests()).reduce(Amounts.NONE, Amounts::plus);
+    /// {@return the unbound pods for which another scheduler has preempted on a node}
+    Collection<Tracked> nominated(String node) {
+        return byNominated.getOrDefault(node, Set.of());
     }
 
     Gang gang(String namespace, String name) {
@@ -80,6 +87,7 @@ final class Cache {
     /// Changes a pod, and its place in the indexes.
     void update(Tracked tracked, Runnable change) {
         remove(byNode, tracked.pod.node(), tracked);
+        remove(byNominated, tracked.pod.traits().nominated(), tracked);
         tracked.pod.placement().ifPresent(as -> remove(byJob, as.jobId(), tracked));
         mark(tracked);
         if (tracked.gang != null) {
@@ -90,6 +98,11 @@ final class Cache {
         Pod pod = tracked.pod;
         if (tracked.usesNode()) {
             byNode.computeIfAbsent(pod.node(), _ -> new LinkedHashSet<>()).add(tracked);
+        }
+        if (!tracked.gone && !pod.traits().nominated().isEmpty()) {
+            byNominated
+                    .computeIfAbsent(pod.traits().nominated(), _ -> new LinkedHashSet<>())
+                    .add(tracked);
         }
         // A pod that is gone stays until its job has taken note of how it ended.
         pod.placement()
@@ -111,6 +124,9 @@ final class Cache {
     }
 
     private void mark(Tracked tracked) {
+        if (!tracked.pod.traits().nominated().isEmpty()) {
+            dirtyNodes.add(tracked.pod.traits().nominated());
+        }
         if (!tracked.pod.node().isEmpty()) {
             dirtyNodes.add(tracked.pod.node());
         }
@@ -152,6 +168,12 @@ final class Cache {
 
     void proposeForJob(long jobId, LongFunction<Command> command) {
         propose(jobId, command, () -> dirtyJobs.add(jobId));
+    }
+
+    void exit(Placement as, WorkerExit exit) {
+        proposeForJob(
+                as.jobId(),
+                at -> new Command.ReportWorkerExited(at, as.jobId(), as.epoch(), as.rank(), exit));
     }
 
     void cancel(long jobId, String reason) {

@@ -1,14 +1,11 @@
 package io.stoker.kubernetes;
 
 import io.stoker.control.state.ClusterState;
-import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Needs;
-import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Taint;
 import io.stoker.model.FailureRules;
-import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.QueueAdmission;
@@ -93,15 +90,6 @@ final class GangJobs {
         return agents;
     }
 
-    /// A pod counts at least a thousandth of a core, so that a full node has no room for it.
-    static WorkerRequest request(Pod pod) {
-        Amounts wants = pod.requests();
-        return new WorkerRequest(
-                GpuRequest.whole(wants.count(Amounts.GPU)),
-                Math.max(1, wants.count(Amounts.CPU)),
-                wants.get(Amounts.MEMORY));
-    }
-
     /// {@return how many pods start together}
     int size(Gang gang) throws Waits {
         Needs.Member first = gang.waiting.iterator().next().needs().member();
@@ -158,7 +146,7 @@ final class GangJobs {
                     "preemptionPolicy: Never is not supported while Stoker's policy preempts; use another PriorityClass");
         }
         Map<WorkerRequest, Integer> shapes = new LinkedHashMap<>();
-        members.forEach(one -> shapes.merge(request(one.pod), 1, Integer::sum));
+        members.forEach(one -> shapes.merge(cache.usage.request(state, one.pod), 1, Integer::sum));
         List<Role> roles = new ArrayList<>();
         shapes.forEach(
                 (shape, count) -> roles.add(new Role("shape-" + (roles.size() + 1), count, shape)));
@@ -210,7 +198,7 @@ final class GangJobs {
         for (Tracked one : members) {
             Needs needs = one.needs();
             all.addAll(needs.selector());
-            one.pod.requests().others().forEach(name -> all.add(KubeNode.HAS + name));
+            all.addAll(cache.usage.conditions(state, one.pod));
             for (String claim : needs.claims()) {
                 all.addAll(related(gang, related(gang, claim).volume()).selector());
             }

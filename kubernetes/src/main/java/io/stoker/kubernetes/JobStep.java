@@ -12,7 +12,6 @@ import io.stoker.kubernetes.object.Call;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
-import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.GpuRequest;
@@ -22,8 +21,6 @@ import io.stoker.model.Order;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.WorkerState;
-import io.stoker.model.feature.Capability;
-import io.stoker.model.feature.JobFeature;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -39,20 +36,19 @@ import org.jspecify.annotations.Nullable;
 /// Brings the pods of one job in line with its workers, and reports what the pods do. A worker's
 /// GPUs are given back only when its pod has ended or is gone.
 final class JobStep {
-    private static final long KEPT_MILLIS = 86_400_000;
 
     private final Cache cache;
     private final GangJobs jobs;
     private final GangStep gangs;
     private final PodCalls calls;
-    private final String ownNamespace;
+    private final OwnPods ownPods;
 
-    JobStep(Cache cache, GangJobs jobs, GangStep gangs, PodCalls calls, String ownNamespace) {
+    JobStep(Cache cache, GangJobs jobs, GangStep gangs, PodCalls calls, OwnPods ownPods) {
         this.cache = cache;
         this.jobs = jobs;
         this.gangs = gangs;
         this.calls = calls;
-        this.ownNamespace = ownNamespace;
+        this.ownPods = ownPods;
     }
 
     void step(ClusterState state, long jobId) {
@@ -77,12 +73,10 @@ final class JobStep {
         // Anybody can write annotations, but only on pods of their own namespace.
         Set<Tracked> strays =
                 pods.stream()
-                        .filter(one -> one.pod.namespace().equals(namespace.orElse(ownNamespace)))
                         .filter(one ->
-                                !own
-                                        || one.pod
-                                                .name()
-                                                .equals(placement(one).podName(job.submittedAt())))
+                                own
+                                        ? ownPods.made(job, one.pod)
+                                        : one.pod.namespace().equals(namespace.get()))
                         .collect(Collectors.toCollection(LinkedHashSet::new));
         Map<String, Tracked> byWorker = new LinkedHashMap<>();
         strays.forEach(one -> byWorker.putIfAbsent(placement(one) + one.pod.node(), one));
@@ -117,7 +111,7 @@ final class JobStep {
             return;
         }
         if (own) {
-            create(job, unplaced, master);
+            ownPods.create(state, job, unplaced, master);
         } else {
             bind(state, job, unplaced);
         }
@@ -215,7 +209,8 @@ final class JobStep {
         for (Tracked one : gang == null ? List.<Tracked>of() : gang.ranked()) {
             if (one.needs().problem().isEmpty()
                     && one.pod.requests().get(Amounts.GPU) <= GpuRequest.MAX_PER_NODE) {
-                byShape.computeIfAbsent(GangJobs.request(one.pod), _ -> new ArrayDeque<>())
+                byShape.computeIfAbsent(
+                                cache.usage.request(state, one.pod), _ -> new ArrayDeque<>())
                         .add(one);
             }
         }
@@ -265,103 +260,16 @@ final class JobStep {
     ///
     /// @return whether the pod has room; else the attempt ends, at no cost to its retries
     private boolean fits(Worker worker, Pod pod, NodeSelector selector, Map<String, Amounts> used) {
-        KubeNode node = cache.nodes.get(pod.node());
-        Amounts before = used.computeIfAbsent(pod.node(), cache::used);
-        Optional<String> problem =
-                node == null
-                        ? Optional.of("is gone")
-                        : !node.closed().isEmpty()
-                                ? Optional.of("is " + node.closed())
-                                : !selector.matches(node.spec())
-                                        ? Optional.of("has other labels or taints now")
-                                        : pod.requests()
-                                                .lacking(before, node.allocatable())
-                                                .map(name ->
-                                                        "has too little %s left".formatted(name));
-        used.put(pod.node(), before.plus(pod.requests()));
-        problem.map(why -> "node %s %s".formatted(pod.node(), why))
-                .ifPresent(why -> {
-                    exit(worker, new WorkerExit(126, Cause.NODE, why));
-                    if (cache.gangOfJob.get(worker.job().id()) instanceof Gang gang) {
-                        gangs.explain(
-                                gang,
-                                "Backoff",
-                                "job %d is placed again: %s".formatted(worker.job().id(), why));
-                    }
-                });
+        Optional<String> problem = cache.usage.misfit(pod, selector::matches, used);
+        problem.ifPresent(why -> {
+            exit(worker, new WorkerExit(126, Cause.NODE, why));
+            if (cache.gangOfJob.get(worker.job().id()) instanceof Gang gang) {
+                gangs.explain(
+                        gang,
+                        "Backoff",
+                        "job %d is placed again: %s".formatted(worker.job().id(), why));
+            }
+        });
         return problem.isEmpty();
-    }
-
-    /// The other pods are made once the first has an address, which they get as `MASTER_ADDR`.
-    private void create(Job job, Map<Worker, String> unplaced, String master) {
-        int missing = Capability.missingInPods(job.spec());
-        Map<String, Amounts> used = new LinkedHashMap<>();
-        for (var place : unplaced.entrySet()) {
-            Worker worker = place.getKey();
-            Placement as = Placement.of(worker);
-            if (JobFeature.standsForPods(job.spec())) {
-                exit(
-                        as,
-                        new WorkerExit(
-                                126, Cause.USER_ERROR, "workload: pods is reserved; use run"));
-                return;
-            }
-            // Only during an upgrade, before the node is registered with its capabilities.
-            if (missing != 0) {
-                exit(
-                        as,
-                        new WorkerExit(
-                                126,
-                                Cause.NODE,
-                                "pods do not support " + Capability.describe(missing)));
-                return;
-            }
-            // A first pod that has ended already needs no address.
-            boolean waits = as.rank() > 0 && master.isEmpty() && !worker.attempt().at(0).exited();
-            if (waits || !(cache.orders.get(as) instanceof Order.StartWorker order)) {
-                continue;
-            }
-            Allocation held = worker.allocation();
-            var pod =
-                    new Pod(
-                            ownNamespace,
-                            as.podName(job.submittedAt()),
-                            "",
-                            Amounts.of(held.gpuCount(), held.cpuMilli(), held.memoryMib(), 1),
-                            place.getValue(),
-                            false,
-                            Optional.empty(),
-                            Optional.of(as),
-                            Pod.Status.PENDING);
-            if (!fits(worker, pod, OwnJobs.NODES, used)) {
-                return;
-            }
-            var tracked = new Tracked(pod);
-            cache.pods.put(pod.key(), tracked);
-            calls.start(
-                    tracked, new Call.Create(pod, order, master), why -> refused(as, true, why));
-        }
-    }
-
-    /// The pod of Stoker's own job holds its log, and is deleted a day after it has ended.
-    void ended(Tracked tracked) {
-        Pod pod = tracked.pod;
-        if (pod.namespace().equals(ownNamespace)
-                && pod.placement()
-                        .filter(as ->
-                                pod.name()
-                                        .startsWith(
-                                                "stoker-%d-%d-%d-"
-                                                        .formatted(
-                                                                as.jobId(), as.epoch(), as.rank())))
-                        .isPresent()) {
-            cache.at(
-                    cache.now + KEPT_MILLIS,
-                    () -> {
-                        if (!tracked.gone) {
-                            calls.cancel(tracked);
-                        }
-                    });
-        }
     }
 }

@@ -33,6 +33,7 @@ public final class Reconciler {
     private final NodeStep nodeStep;
     private final GangStep gangStep;
     private final JobStep jobStep;
+    private final OwnPods ownPods;
     private boolean nodesKnown;
     private long pausedUntil;
 
@@ -43,7 +44,8 @@ public final class Reconciler {
         jobs = new GangJobs(cache);
         nodeStep = new NodeStep(cache);
         gangStep = new GangStep(cache, jobs, calls);
-        jobStep = new JobStep(cache, jobs, gangStep, calls, namespace);
+        ownPods = new OwnPods(cache, calls, namespace);
+        jobStep = new JobStep(cache, jobs, gangStep, calls, ownPods);
         for (Node node : state.nodes()) {
             if (KubeNode.is(node.spec())) {
                 cache.dirtyNodes.add(node.spec().name());
@@ -151,7 +153,7 @@ public final class Reconciler {
                     }
                 });
         if (ends) {
-            jobStep.ended(tracked);
+            ownPods.ended(tracked);
         }
     }
 

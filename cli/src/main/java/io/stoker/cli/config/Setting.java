@@ -53,6 +53,16 @@ public enum Setting {
             "",
             Kind.TEXT,
             "namespace for the pods of jobs with an image; default that of the kubeconfig"),
+    KUBE_BINDING(
+            "kubeBinding",
+            "auto",
+            Kind.KUBE_BINDING,
+            "extender: a kube-scheduler filters the nodes for each pod; direct: Stoker binds alone; auto: direct until a kube-scheduler first calls"),
+    KUBE_SCHEDULER_NAMES(
+            "kubeSchedulerNames",
+            "stoker",
+            Kind.KUBE_NAMES,
+            "the values of schedulerName that Stoker serves, separated by commas"),
     KUBE_RELEASE(
             "kubeRelease",
             "",
@@ -404,6 +414,8 @@ public enum Setting {
         PLACE,
         LEVEL,
         LOG_FORMAT,
+        KUBE_BINDING,
+        KUBE_NAMES,
         RATE,
         SIZE,
         SHARING,

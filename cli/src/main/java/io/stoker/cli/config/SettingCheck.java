@@ -81,6 +81,8 @@ final class SettingCheck {
             case PLACE -> oneOf(value, Policies.placementNames());
             case LEVEL -> oneOf(value, List.of("trace", "debug", "info", "warn", "error"));
             case LOG_FORMAT -> oneOf(value, List.of("text", "json"));
+            case KUBE_BINDING -> oneOf(value, List.of("auto", "direct", "extender"));
+            case KUBE_NAMES -> schedulerNames(value);
             case COUNTS -> NamedResources.parse(value);
             case LABELS -> {
                 String label = NodeSelector.WORD + "(=" + NodeSelector.WORD + ")?";
@@ -164,6 +166,13 @@ final class SettingCheck {
         if (value.isBlank() || value.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException(
                     "expected a text, found an empty one or a control character");
+        }
+    }
+
+    private static void schedulerNames(String value) {
+        if (!value.matches("[a-z0-9.-]{1,63}( *, *[a-z0-9.-]{1,63}){0,15}")) {
+            throw new IllegalArgumentException(
+                    "expected 1 to 16 names in lower case, such as stoker,volcano, found " + value);
         }
     }
 

@@ -60,7 +60,8 @@ public final class SettingsLoader {
             case RETENTION -> "TIME";
             case TEXT -> setting == Setting.DATA_DIR ? "DIR" : "TEXT";
             case TRUTH, PROFILE, ORDER, PLACE, LEVEL, LOG_FORMAT, SHARING, TLS -> "NAME";
-            case BACKFILL, PREEMPTION -> "NAME";
+            case BACKFILL, PREEMPTION, KUBE_BINDING -> "NAME";
+            case KUBE_NAMES -> "NAME,...";
             case HOST -> "HOST";
             case HOSTS -> "HOST,...";
             case URL -> "URL";

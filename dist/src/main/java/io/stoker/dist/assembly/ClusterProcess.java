@@ -10,6 +10,7 @@ import io.stoker.cli.core.Version;
 import io.stoker.control.BrainConfig;
 import io.stoker.dist.recovery.RealWork;
 import io.stoker.gateway.Gateway;
+import io.stoker.kubernetes.edge.KubeSettings;
 import io.stoker.kubernetes.edge.KubernetesFleet;
 import io.stoker.model.Command;
 import io.stoker.model.GeneratorSpec;
@@ -84,8 +85,11 @@ public final class ClusterProcess implements AutoCloseable {
         if (!settings.text(Setting.KUBECONFIG).isEmpty()) {
             KubernetesFleet.attach(
                     shell,
-                    settings.text(Setting.KUBECONFIG),
-                    settings.text(Setting.KUBE_NAMESPACE));
+                    KubeSettings.of(
+                            settings.text(Setting.KUBECONFIG),
+                            settings.text(Setting.KUBE_NAMESPACE),
+                            settings.text(Setting.KUBE_BINDING),
+                            settings.text(Setting.KUBE_SCHEDULER_NAMES)));
         }
         parts.keep(PoolRunner.start(shell, () -> controller.shell().term() != 0));
         NotifyRules notify =

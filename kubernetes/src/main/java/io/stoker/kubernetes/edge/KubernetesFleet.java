@@ -3,6 +3,7 @@ package io.stoker.kubernetes.edge;
 import io.stoker.control.Fleet;
 import io.stoker.control.state.ClusterState;
 import io.stoker.kubernetes.Reconciler;
+import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.model.Order;
@@ -14,6 +15,7 @@ import io.stoker.server.port.WorkerLines;
 import io.stoker.server.shell.LiveShell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -25,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The nodes of a Kubernetes cluster as a fleet. Only the leader talks to the apiserver.
-public final class KubernetesFleet implements Fleet, NodeLogs {
+public final class KubernetesFleet implements Fleet, NodeLogs, Extender {
     private static final Logger LOG = LoggerFactory.getLogger(KubernetesFleet.class);
     private static final long TICK_MILLIS = 50;
     private static final long RESTART_MILLIS = 10_000;
@@ -51,16 +53,15 @@ public final class KubernetesFleet implements Fleet, NodeLogs {
 
     /// Starts to schedule pods whenever this controller leads, until the shell is closed.
     ///
-    /// @param namespace for the pods of Stoker's own jobs; empty for that of the kubeconfig
     /// @throws IOException when a setting cannot be used; the message says why
-    public static void attach(LiveShell shell, String kubeconfig, String namespace)
-            throws IOException {
+    public static Extender attach(LiveShell shell, KubeSettings settings) throws IOException {
+        String namespace = settings.namespace();
         if (!namespace.matches("[a-z0-9-]{0,63}")) {
             throw new IOException(
                     "kubeNamespace: expected at most 63 lower-case letters, digits and dashes, found "
                             + namespace);
         }
-        var api = new ApiServer(kubeconfig);
+        var api = new ApiServer(settings.kubeconfig());
         var fleet =
                 new KubernetesFleet(shell, api, namespace.isEmpty() ? api.namespace() : namespace);
         shell.attach((Fleet) fleet);
@@ -73,6 +74,21 @@ public final class KubernetesFleet implements Fleet, NodeLogs {
                 "Kubernetes: scheduling pods with schedulerName {}; jobs with an image run in namespace {}",
                 PodReader.SCHEDULER,
                 fleet.namespace);
+        return fleet;
+    }
+
+    @Override
+    public CompletableFuture<Extender.Answer> filter(
+            String podNamespace, String name, String uid, List<String> nodes) {
+        return CompletableFuture.completedFuture(
+                Extender.Answer.error("Stoker binds pods directly"));
+    }
+
+    @Override
+    public CompletableFuture<Extender.Answer> bind(
+            String podNamespace, String name, String uid, String node) {
+        return CompletableFuture.completedFuture(
+                Extender.Answer.error("Stoker binds pods directly"));
     }
 
     private void tick() {

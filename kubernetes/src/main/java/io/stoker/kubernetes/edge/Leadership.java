@@ -65,7 +65,7 @@ final class Leadership implements Effects, AutoCloseable {
                 api,
                 "/api/v1/nodes",
                 false,
-                ObjectReader::node,
+                NodeReader::node,
                 node -> node.spec().name(),
                 Reconciler::node);
         ObjectReader.PATHS.forEach((kind, path) ->

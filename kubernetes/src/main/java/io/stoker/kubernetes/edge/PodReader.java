@@ -2,20 +2,20 @@ package io.stoker.kubernetes.edge;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Taint;
+import io.stoker.kubernetes.object.Traits;
 import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerExit;
-import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -56,40 +56,24 @@ final class PodReader {
                 metadata.path("namespace").asText(),
                 metadata.path("name").asText(),
                 metadata.path("uid").asText(),
-                requests(spec),
+                RequestReader.requests(pod),
                 node,
                 metadata.has("deletionTimestamp"),
                 waits ? Optional.of(needs(metadata, spec)) : Optional.empty(),
                 ours && !node.isEmpty() && as.jobId() > 0 ? Optional.of(as) : Optional.empty(),
-                status(pod.path("status")));
+                status(pod.path("status")),
+                new Traits(
+                        Needs.Member.ALONE,
+                        "",
+                        spec.path("priority").asInt(),
+                        Map.of(),
+                        ours || !node.isEmpty() ? "" : pod.at("/status/nominatedNodeName").asText(),
+                        List.of(),
+                        List.of()));
     }
 
     private static long number(JsonNode text) {
         return NUMBER.matcher(text.asText()).matches() ? Long.parseLong(text.asText()) : -1;
-    }
-
-    /// As a kubelet counts: sidecars run beside everything after them, other init containers alone.
-    private static Amounts requests(JsonNode spec) {
-        Amounts sidecars = Amounts.NONE;
-        Amounts init = Amounts.NONE;
-        for (JsonNode container : spec.path("initContainers")) {
-            Amounts beside = sidecars.plus(requested(container));
-            init = init.max(beside);
-            sidecars =
-                    container.path("restartPolicy").asText().equals("Always") ? beside : sidecars;
-        }
-        return spec.path("containers")
-                .valueStream()
-                .map(PodReader::requested)
-                .reduce(sidecars, Amounts::plus)
-                .max(init)
-                .max(requested(spec))
-                .plus(Constraints.amounts(spec.path("overhead"), RoundingMode.UP))
-                .plus(Amounts.of(0, 0, 0, 1));
-    }
-
-    private static Amounts requested(JsonNode holder) {
-        return Constraints.amounts(holder.path("resources").path("requests"), RoundingMode.UP);
     }
 
     private static Pod.Status status(JsonNode status) {

@@ -14,6 +14,9 @@ public record KubeNode(NodeSpec spec, Amounts allocatable, List<Taint> taints, S
     /// The label that stands for a node's taints.
     public static final String TAINTS = "stoker/taints";
 
+    /// The label of all nodes while a kube-scheduler filters them.
+    public static final String EXTENDER = "stoker/extender";
+
     /// Begins the label of each further resource that a node has.
     public static final String HAS = "stoker/has/";
 

@@ -17,7 +17,31 @@ public record Pod(
         boolean deleting,
         Optional<Needs> needs,
         Optional<Placement> placement,
-        Status status) {
+        Status status,
+        Traits traits) {
+    /// A pod without labels or an owner.
+    public Pod(
+            String namespace,
+            String name,
+            String uid,
+            Amounts requests,
+            String node,
+            Optional<Needs> needs,
+            Optional<Placement> placement) {
+        this(
+                namespace,
+                name,
+                uid,
+                requests,
+                node,
+                false,
+                needs,
+                placement,
+                Status.PENDING,
+                needs.map(one -> Traits.of(one.member(), "", one.priority()))
+                        .orElse(Traits.of(Needs.Member.ALONE, "", 0)));
+    }
+
     public enum Phase {
         PENDING,
         RUNNING,
@@ -45,11 +69,29 @@ public record Pod(
 
     public Pod boundTo(String nodeName, Optional<Placement> as) {
         return new Pod(
-                namespace, name, uid, requests, nodeName, deleting, Optional.empty(), as, status);
+                namespace,
+                name,
+                uid,
+                requests,
+                nodeName,
+                deleting,
+                Optional.empty(),
+                as,
+                status,
+                traits);
     }
 
     public Pod with(boolean isDeleting, Status newStatus) {
         return new Pod(
-                namespace, name, uid, requests, node, isDeleting, needs, placement, newStatus);
+                namespace,
+                name,
+                uid,
+                requests,
+                node,
+                isDeleting,
+                needs,
+                placement,
+                newStatus,
+                traits);
     }
 }

@@ -55,7 +55,8 @@ public final class ApiModel {
                             false,
                             made.needs(),
                             made.placement(),
-                            made.status()));
+                            made.status(),
+                            made.traits()));
             return 201;
         }
         if (pod == null) {

@@ -250,10 +250,8 @@ public final class PodTrial {
                                     "" + uids,
                                     Amounts.of(gpus, 100, 64, 1),
                                     node,
-                                    false,
                                     Optional.empty(),
-                                    Optional.empty(),
-                                    Pod.Status.PENDING);
+                                    Optional.empty());
                     api.put(pod);
                     after(draws.between(1_000, 20_000), () -> api.remove(pod));
                 }
@@ -365,13 +363,11 @@ public final class PodTrial {
                                 "" + ++uids,
                                 Amounts.of(owner.gpus, 1_000, 1_024, 1),
                                 "",
-                                false,
                                 Optional.of(
                                         Needs.of(
                                                 new Needs.Member(owner.name, owner.size, ""),
                                                 owner.priority)),
-                                Optional.empty(),
-                                Pod.Status.PENDING));
+                                Optional.empty()));
             }
         }
         List<Pod> bound =

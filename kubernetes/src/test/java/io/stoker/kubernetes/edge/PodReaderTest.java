@@ -89,7 +89,7 @@ class PodReaderTest {
             }
             assertThat(
                             NodeSelector.parse(String.join(",", Constraints.of(selector)))
-                                    .matches(ObjectReader.node(node).orElseThrow().spec()))
+                                    .matches(NodeReader.node(node).orElseThrow().spec()))
                     .as("%s on %s", selector, labels)
                     .isEqualTo(any);
         }

@@ -39,10 +39,8 @@ class PodAdmissionTest {
                         name,
                         Amounts.of(1, 100, 64, 1),
                         "",
-                        false,
                         Optional.of(Needs.of(Needs.Member.ALONE, priority)),
-                        Optional.empty(),
-                        Pod.Status.PENDING));
+                        Optional.empty()));
     }
 
     private List<String> bound() {
