@@ -27,7 +27,9 @@ public record Holder(Kind kind, String name) implements Comparable<Holder> {
     /// What a process is to the others.
     public enum Kind {
         CONTROLLER,
-        NODE;
+        NODE,
+        /// A kube-scheduler. It may call the extender routes, and nothing else.
+        SCHEDULER;
 
         /// {@return the word for it}
         public String word() {

@@ -106,7 +106,7 @@ public record JoinToken(
                             && in.readInt() == check(Arrays.copyOf(bytes, end))
                             && version == VERSION
                             && kind >= 0
-                            && kind < Holder.Kind.values().length;
+                            && kind <= Holder.Kind.NODE.ordinal();
             return whole
                     ? Optional.of(
                             new JoinToken(

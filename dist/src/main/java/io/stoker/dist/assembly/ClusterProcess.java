@@ -10,8 +10,10 @@ import io.stoker.cli.core.Version;
 import io.stoker.control.BrainConfig;
 import io.stoker.dist.recovery.RealWork;
 import io.stoker.gateway.Gateway;
+import io.stoker.kubernetes.edge.ExtenderRoutes;
 import io.stoker.kubernetes.edge.KubeSettings;
 import io.stoker.kubernetes.edge.KubernetesFleet;
+import io.stoker.kubernetes.object.Extender;
 import io.stoker.model.Command;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.WorkerImage;
@@ -23,6 +25,7 @@ import io.stoker.server.access.AccessConfig;
 import io.stoker.server.access.LocalTokens;
 import io.stoker.server.api.HttpFaces;
 import io.stoker.server.api.node.FaultInjector;
+import io.stoker.server.http.Route;
 import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.http.pipeline.OtherControllers;
 import io.stoker.server.metrics.Metrics;
@@ -32,11 +35,13 @@ import io.stoker.server.shell.LiveShell;
 import io.stoker.server.shell.ShellConfig;
 import io.stoker.server.upload.Uploads;
 import io.stoker.server.view.NotifyRules;
+import io.stoker.trust.ClientCertificates;
 import io.stoker.trust.EncryptionKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -82,15 +87,7 @@ public final class ClusterProcess implements AutoCloseable {
         Optional<DemoFleet> fleet =
                 plan.demo().map(demo -> parts.keep(DemoFleet.attach(shell, demo)));
 
-        if (!settings.text(Setting.KUBECONFIG).isEmpty()) {
-            KubernetesFleet.attach(
-                    shell,
-                    KubeSettings.of(
-                            settings.text(Setting.KUBECONFIG),
-                            settings.text(Setting.KUBE_NAMESPACE),
-                            settings.text(Setting.KUBE_BINDING),
-                            settings.text(Setting.KUBE_SCHEDULER_NAMES)));
-        }
+        Optional<Extender> extender = kubernetes(settings);
         parts.keep(PoolRunner.start(shell, () -> controller.shell().term() != 0));
         NotifyRules notify =
                 new NotifyRules(
@@ -131,6 +128,22 @@ public final class ClusterProcess implements AutoCloseable {
                         .withTls(guard.tls(Setting.HTTP))
                         .callingOthers(guard.toOthers())
                         .withPublicUrl(settings.publicUrl());
+        if (extender.isPresent()
+                && config.tls().isPresent()
+                && !settings.text(Setting.KUBE_BINDING).equals("direct")) {
+            config =
+                    config.withClients(
+                            new ClientCertificates(guard.credentials(Setting.HTTP).orElseThrow()));
+        }
+        List<Route> extenderRoutes =
+                extender.isEmpty()
+                        ? List.of()
+                        : new ExtenderRoutes(
+                                        extender.get(),
+                                        shell.lookout(),
+                                        config.tls().isPresent(),
+                                        metrics.registry())
+                                .routes();
         this.faces =
                 parts.keep(
                         HttpFaces.start(
@@ -139,12 +152,17 @@ public final class ClusterProcess implements AutoCloseable {
                                 injector,
                                 metrics,
                                 new SimulatedWhatIf(),
-                                Optional.of(uploads.store())));
+                                Optional.of(uploads.store()),
+                                extenderRoutes));
         this.http = PortGuard.advertised(settings, new Address(wanted.host(), faces.port()));
         guard.tell(agentsPort, http.port());
         if (!settings.text(Setting.KUBE_RELEASE).isEmpty()) {
             parts.keep(
-                    ReleaseSecrets.start(shell, plan.data(), settings.text(Setting.KUBE_RELEASE)));
+                    ReleaseSecrets.start(
+                            shell,
+                            plan.data(),
+                            settings.text(Setting.KUBE_RELEASE),
+                            settings.text(Setting.KUBE_BINDING).equals("extender")));
         }
         if (!open && !settings.text(Setting.SIGN_IN_SOCKET).isEmpty()) {
             parts.keep(
@@ -313,6 +331,20 @@ public final class ClusterProcess implements AutoCloseable {
                                 .formatted(self.raft()));
             }
         }
+    }
+
+    private Optional<Extender> kubernetes(Settings settings) throws IOException {
+        if (settings.text(Setting.KUBECONFIG).isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                KubernetesFleet.attach(
+                        shell,
+                        KubeSettings.of(
+                                settings.text(Setting.KUBECONFIG),
+                                settings.text(Setting.KUBE_NAMESPACE),
+                                settings.text(Setting.KUBE_BINDING),
+                                settings.text(Setting.KUBE_SCHEDULER_NAMES))));
     }
 
     private JournalMember member(Address raft, Address http, Address agents) throws IOException {

@@ -12,6 +12,7 @@ import io.stoker.server.trust.Doorkeeper;
 import io.stoker.trust.Authority;
 import io.stoker.trust.Holder;
 import io.stoker.trust.JoinToken;
+import io.stoker.trust.SchedulerKey;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Fills the Secrets of a release of the Helm chart while this controller leads: a join token for
-/// each controller or agent pod that is starting, and API tokens for gateways and Prometheus.
+/// each controller or agent pod that is starting, kube-scheduler's certificate, and API tokens for
+/// gateways and Prometheus.
 final class ReleaseSecrets implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReleaseSecrets.class);
     private static final long PERIOD_SECONDS = 2;
@@ -44,12 +46,14 @@ final class ReleaseSecrets implements AutoCloseable {
 
     private static final String AUTHORITY_KEY = "ca.pem";
     private static final String TOKEN_KEY = "token";
+    private static final String SCHEDULER_KEY = "scheduler.pem";
 
     private record Issued(String token, Instant renewAt) {}
 
     private final LiveShell shell;
     private final Path data;
     private final String release;
+    private final boolean extender;
     private final ApiServer api;
     private final Authority authority;
     private final ScheduledExecutorService timer =
@@ -64,15 +68,20 @@ final class ReleaseSecrets implements AutoCloseable {
 
     private String lastFailure = "";
 
-    private ReleaseSecrets(LiveShell shell, Path data, String release) throws IOException {
+    private ReleaseSecrets(LiveShell shell, Path data, String release, boolean extender)
+            throws IOException {
         this.shell = shell;
+        this.extender = extender;
         this.data = data;
         this.release = release;
         this.authority = Authority.open(Doorkeeper.authorityIn(data), InstantSource.system());
         this.api = new ApiServer(ApiServer.IN_CLUSTER);
     }
 
-    static ReleaseSecrets start(LiveShell shell, Path data, String release) throws IOException {
+    /// @param extender whether the release has a kube-scheduler; older charts give no right to its
+    ///   Secret
+    static ReleaseSecrets start(LiveShell shell, Path data, String release, boolean extender)
+            throws IOException {
         if (!release.matches("[a-z0-9-]{1,53}")) {
             throw new IOException(
                     "kubeRelease: expected at most 53 lower-case letters, digits and dashes, found "
@@ -84,7 +93,7 @@ final class ReleaseSecrets implements AutoCloseable {
                     "kubeRelease: %s needs a controller in a pod with `listen: 0.0.0.0`; leave it out elsewhere"
                             .formatted(release));
         }
-        var secrets = new ReleaseSecrets(shell, data, release);
+        var secrets = new ReleaseSecrets(shell, data, release, extender);
         secrets.timer.scheduleWithFixedDelay(
                 secrets::reconcile, 0, PERIOD_SECONDS, TimeUnit.SECONDS);
         return secrets;
@@ -102,6 +111,9 @@ final class ReleaseSecrets implements AutoCloseable {
             publishApiToken("prometheus", TokenScope.API);
             if (shell.views().featureLevel() >= FeatureLevel.SHARED_SERVING) {
                 publishApiToken("gateway", TokenScope.GATEWAY);
+            }
+            if (extender) {
+                publishSchedulerKey();
             }
             lastFailure = "";
         } catch (IOException | GeneralSecurityException | RuntimeException failed) {
@@ -193,6 +205,18 @@ final class ReleaseSecrets implements AutoCloseable {
         if (token.isPresent()) {
             apiTokens.put(user, token.get());
             write(user, stored.get(), Map.of(TOKEN_KEY, token.get()));
+        }
+    }
+
+    /// kube-scheduler reads the file again for new connections.
+    private void publishSchedulerKey() throws IOException {
+        Optional<Map<String, String>> stored = read("scheduler");
+        if (stored.isPresent()
+                && SchedulerKey.renewalDue(
+                        stored.get().getOrDefault(SCHEDULER_KEY, ""),
+                        authority.trust(),
+                        Instant.now())) {
+            write("scheduler", stored.get(), Map.of(SCHEDULER_KEY, SchedulerKey.issue(authority)));
         }
     }
 

@@ -100,19 +100,23 @@ public final class HttpFaces implements AutoCloseable {
     public static HttpFaces start(
             HttpConfig config, Controller whole, Optional<FaultInjector> injector, Metrics metrics)
             throws IOException {
-        return start(config, whole, injector, metrics, WhatIfRunner.NONE, Optional.empty());
+        return start(
+                config, whole, injector, metrics, WhatIfRunner.NONE, Optional.empty(), List.of());
     }
 
     /// Opens the port, with a simulator behind `/api/v1/what-if` and a store for uploads.
+    ///
+    /// @param more the routes of other modules
     public static HttpFaces start(
             HttpConfig config,
             Controller whole,
             Optional<FaultInjector> injector,
             Metrics metrics,
             WhatIfRunner whatIf,
-            Optional<UploadStore> uploads)
+            Optional<UploadStore> uploads,
+            List<Route> more)
             throws IOException {
-        return new HttpFaces(config, whole, injector, metrics, whatIf, uploads);
+        return new HttpFaces(config, whole, injector, metrics, whatIf, uploads, more);
     }
 
     private HttpFaces(
@@ -121,7 +125,8 @@ public final class HttpFaces implements AutoCloseable {
             Optional<FaultInjector> injector,
             Metrics metrics,
             WhatIfRunner whatIf,
-            Optional<UploadStore> uploads)
+            Optional<UploadStore> uploads,
+            List<Route> more)
             throws IOException {
         this.whole = whole;
         this.data = uploads.map(store -> store.root().resolveSibling(""));
@@ -142,7 +147,7 @@ public final class HttpFaces implements AutoCloseable {
                         guarded, whole.views(), kinds, metrics.http(), caller, tokens::stillLetsIn);
         StaticFiles files = new StaticFiles();
         DocsRoutes docs = new DocsRoutes(config.version(), files);
-        List<Route> all = new ArrayList<>();
+        List<Route> all = new ArrayList<>(more);
         kinds.forEach(kind -> all.addAll(kind.routes()));
         List.of(stream, docs, files).forEach(part -> all.addAll(part.routes()));
         this.table = new RouteTable(all);

@@ -19,6 +19,7 @@ public final class Request {
     private final Function<String, Optional<String>> headers;
     private final Optional<byte[]> body;
     private final String id;
+    private Client client = Client.NONE;
     private RouteTable.Match match = new RouteTable.Nothing();
     private Optional<Identity> caller = Optional.empty();
 
@@ -103,6 +104,16 @@ public final class Request {
                 .toLowerCase(java.util.Locale.ROOT);
     }
 
+    /// Notes who is connected.
+    public Request from(Client value) {
+        client = value;
+        return this;
+    }
+
+    public Client client() {
+        return client;
+    }
+
     /// Notes what the path leads to.
     public void matched(RouteTable.Match value) {
         match = value;
@@ -153,6 +164,7 @@ public final class Request {
                 asked -> asked.equals(name) ? Optional.of(value) : headers.apply(asked);
         Request copy = new Request(method, path, query, more, body, id);
         copy.match = match;
+        copy.client = client;
         copy.caller = caller;
         return copy;
     }

@@ -22,6 +22,7 @@ public final class Route {
     private Optional<Permission> permission = Optional.of(new Permission(AccessRole.ADMIN, true));
     private boolean audited;
     private boolean routine;
+    private boolean forSchedulers;
     private TokenScope.Kind admitted = TokenScope.Kind.API;
     private Source source;
     private Idempotency idempotency;
@@ -111,6 +112,16 @@ public final class Route {
 
     public TokenScope.Kind admitted() {
         return admitted;
+    }
+
+    /// Also lets in the client certificate of a kube-scheduler, which cannot send a token.
+    public Route forSchedulers() {
+        forSchedulers = true;
+        return this;
+    }
+
+    public boolean isForSchedulers() {
+        return forSchedulers;
     }
 
     /// Lets everybody call without a token; each controller answers for itself.

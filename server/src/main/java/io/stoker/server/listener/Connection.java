@@ -20,6 +20,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private boolean inputClosed;
     private int pendingWrites;
     private Runnable onInputEnd = () -> {};
+    private Runnable onDisconnect = () -> {};
 
     Connection(HttpLimits limits) {
         this.limits = limits;
@@ -41,6 +42,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         if (event instanceof ChannelInputShutdownEvent) {
             inputClosed = true;
             onInputEnd.run();
+            onDisconnect.run();
             closeIfExpired(System.nanoTime());
         }
     }
@@ -52,7 +54,21 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        context.fireChannelInactive();
+        onDisconnect.run();
+    }
+
+    void onDisconnect(Runnable action) {
+        onDisconnect = action;
+        if (inputClosed || head != null && !head.channel().isActive()) {
+            action.run();
+        }
+    }
+
     public void requestStarted() {
+        onDisconnect = () -> {};
         hadRequest = true;
         serving = true;
     }

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.security.cert.X509Certificate;
 import java.util.Date;
 import java.util.Locale;
 import java.util.Map;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,6 +96,22 @@ public final class Exchange {
     /// {@return the body, if there is one; reading fails after the body timeout or an interrupt}
     public Optional<InputStream> body() {
         return body;
+    }
+
+    /// {@return the certificate that the client presented in the TLS handshake}
+    public Optional<X509Certificate> clientCertificate() {
+        try {
+            return request.isSSL()
+                    ? Optional.of((X509Certificate) request.sslSession().getPeerCertificates()[0])
+                    : Optional.empty();
+        } catch (SSLPeerUnverifiedException none) {
+            return Optional.empty();
+        }
+    }
+
+    /// Runs an action on the event loop if the client closes its side before its next request.
+    public void onDisconnect(Runnable action) {
+        onEventLoop(() -> connection.onDisconnect(action));
     }
 
     /// Sends a whole response; to `HEAD`, only its headers.

@@ -53,9 +53,20 @@ public final class HttpListener implements AutoCloseable {
     public static HttpListener open(
             InetSocketAddress address, Optional<SSLContext> tls, HttpLimits limits, Handler handler)
             throws IOException {
+        return open(address, tls, false, limits, handler);
+    }
+
+    /// @param asksForCertificates whether TLS clients may present a certificate
+    public static HttpListener open(
+            InetSocketAddress address,
+            Optional<SSLContext> tls,
+            boolean asksForCertificates,
+            HttpLimits limits,
+            Handler handler)
+            throws IOException {
         return open(
                 address,
-                tls,
+                options(tls, asksForCertificates),
                 new Acceptor(limits, true),
                 vertx ->
                         request -> {
@@ -74,19 +85,19 @@ public final class HttpListener implements AutoCloseable {
             HttpLimits limits,
             Function<Vertx, io.vertx.core.Handler<HttpServerRequest>> handler)
             throws IOException {
-        return open(address, tls, new Acceptor(limits, false), handler);
+        return open(address, options(tls, false), new Acceptor(limits, false), handler);
     }
 
     private static HttpListener open(
             InetSocketAddress address,
-            Optional<SSLContext> tls,
+            HttpServerOptions options,
             Acceptor acceptor,
             Function<Vertx, io.vertx.core.Handler<HttpServerRequest>> handler)
             throws IOException {
         Vertx vertx = vertx(acceptor);
         io.vertx.core.Handler<HttpServerRequest> dispatch = handler.apply(vertx);
         HttpServer server =
-                vertx.createHttpServer(options(tls))
+                vertx.createHttpServer(options)
                         .requestHandler(dispatch)
                         .invalidRequestHandler(dispatch)
                         // Only the class: the message may quote a token.
@@ -120,7 +131,8 @@ public final class HttpListener implements AutoCloseable {
         return Vertx.builder().with(options).withTransport(acceptor).build();
     }
 
-    private static HttpServerOptions options(Optional<SSLContext> tls) {
+    private static HttpServerOptions options(
+            Optional<SSLContext> tls, boolean asksForCertificates) {
         HttpServerOptions options =
                 new HttpServerOptions()
                         // No HTTP/2: the limits count on one request at a time on a connection.
@@ -132,7 +144,7 @@ public final class HttpListener implements AutoCloseable {
                         .setAcceptBacklog(BACKLOG)
                         .setTcpKeepAlive(true)
                         .setTcpNoDelay(true);
-        tls.ifPresent(context -> TlsEngine.enable(options, context));
+        tls.ifPresent(context -> TlsEngine.enable(options, context, asksForCertificates));
         return options;
     }
 

@@ -17,18 +17,21 @@ import javax.net.ssl.SSLParameters;
 final class TlsEngine extends JdkSSLEngineOptions {
 
     private final SSLContext context;
+    private final ClientAuth clients;
 
-    private TlsEngine(SSLContext context) {
+    private TlsEngine(SSLContext context, ClientAuth clients) {
+        this.clients = clients;
         this.context = context;
     }
 
-    static void enable(HttpServerOptions options, SSLContext context) {
+    static void enable(HttpServerOptions options, SSLContext context, boolean asksForCertificates) {
+        ClientAuth clients = asksForCertificates ? ClientAuth.OPTIONAL : ClientAuth.NONE;
         // Handshakes run on worker threads, so that they do not delay other connections.
         options.setSsl(true)
                 // Off: the header timeout includes the handshake, and Vert.x would end it after 10
                 // s.
                 .setSslHandshakeTimeout(0)
-                .setSslEngineOptions(new TlsEngine(context).setUseWorkerThread(true))
+                .setSslEngineOptions(new TlsEngine(context, clients).setUseWorkerThread(true))
                 .setKeyCertOptions(unusedKeys());
     }
 
@@ -45,7 +48,7 @@ final class TlsEngine extends JdkSSLEngineOptions {
 
     @Override
     public JdkSSLEngineOptions copy() {
-        return new TlsEngine(context).setUseWorkerThread(getUseWorkerThread());
+        return new TlsEngine(context, clients).setUseWorkerThread(getUseWorkerThread());
     }
 
     @Override
@@ -58,7 +61,7 @@ final class TlsEngine extends JdkSSLEngineOptions {
                         List.of(defaults.getCipherSuites()),
                         IdentityCipherSuiteFilter.INSTANCE,
                         null,
-                        ClientAuth.NONE,
+                        clients,
                         defaults.getProtocols(),
                         false);
     }

@@ -59,7 +59,8 @@ public final class TestServer implements AutoCloseable {
                                     new UploadStore(
                                             data.resolve("uploads"),
                                             UploadStore.Limits.DEFAULT,
-                                            Optional::empty)));
+                                            Optional::empty)),
+                            List.of());
         } catch (IOException failed) {
             throw new AssertionError(failed);
         }

@@ -2,6 +2,7 @@ package io.stoker.dist.verb.admin;
 
 import static io.stoker.cli.output.Listing.Column.left;
 
+import io.stoker.chaos.journal.Group;
 import io.stoker.cli.config.Address;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
@@ -16,11 +17,13 @@ import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
 import io.stoker.dist.assembly.Faces;
+import io.stoker.model.edge.AtomicFile;
 import io.stoker.server.trust.Doorkeeper;
 import io.stoker.spec.json.Json;
 import io.stoker.trust.Authority;
 import io.stoker.trust.Holder;
 import io.stoker.trust.JoinToken;
+import io.stoker.trust.SchedulerKey;
 import io.stoker.trust.Trust;
 import io.stoker.trust.UntrustedException;
 import java.io.IOException;
@@ -80,10 +83,16 @@ public final class CertsVerb {
                 List.of("stoker certs list", "stoker certs list -o json")),
         REVOKE(
                 "Revoke a member's certificates; it loses access within seconds.",
-                List.of("stoker certs revoke n02", "stoker certs revoke --controller c3")),
+                List.of(
+                        "stoker certs revoke n02",
+                        "stoker certs revoke --controller c3",
+                        "stoker certs revoke --scheduler kube-scheduler")),
         RENEW(
                 "Renew this controller's key and certificate now. Renewal is otherwise automatic.",
                 List.of("stoker certs renew")),
+        SCHEDULER(
+                "Write a key and client certificate, valid for 90 days, with which kube-scheduler calls Stoker.",
+                List.of("stoker certs scheduler scheduler.pem")),
         EXPORT_CA(
                 "Print the cluster's CA certificate, for browsers and curl.",
                 List.of("stoker certs export-ca > ca.pem"));
@@ -142,7 +151,12 @@ public final class CertsVerb {
                 case REVOKE -> {
                     Options.words(spec, "NAME", "The node.");
                     Options.flag(spec, "It is a controller, not a node.", "--controller");
+                    Options.flag(
+                            spec,
+                            "It is kube-scheduler, not a node. Upgrade all members first.",
+                            "--scheduler");
                 }
+                case SCHEDULER -> Options.words(spec, "FILE", "The file to write or replace.");
                 case RENEW, EXPORT_CA -> {}
             }
         }
@@ -168,7 +182,12 @@ public final class CertsVerb {
                 case JOIN -> join(arguments, session, data, authority);
                 case LIST -> list(arguments, session, authority);
                 case REVOKE -> {
-                    Holder holder = new Holder(kind(arguments), arguments.only("the node's name"));
+                    Holder holder =
+                            new Holder(
+                                    arguments.has("--scheduler")
+                                            ? Holder.Kind.SCHEDULER
+                                            : kind(arguments),
+                                    arguments.only("the node's name"));
                     authority.revoke(holder);
                     session.out().println("revoked the certificates of " + holder);
                     if (authority.issued().stream()
@@ -188,9 +207,20 @@ public final class CertsVerb {
                                 .println(
                                         "renewed; the new certificate is valid until "
                                                 + Doorkeeper.renew(data).getNotAfter().toInstant());
+                case SCHEDULER -> scheduler(arguments, session, authority);
                 case EXPORT_CA -> session.out().print(Authority.pem(authority.certificate()));
             }
             return ExitCode.OK;
+        }
+
+        private static void scheduler(Arguments arguments, Session session, Authority authority)
+                throws IOException {
+            Path file = session.path(arguments.only("the file to write"));
+            AtomicFile.secret(file).writeDurably(SchedulerKey.issue(authority));
+            session.out()
+                    .println(
+                            "wrote %s; name it as certFile and keyFile, and run this again within %d days"
+                                    .formatted(file, Authority.MEMBER_LIFE.toDays()));
         }
 
         private static Holder.Kind kind(Arguments arguments) {

@@ -38,7 +38,11 @@ final class AccessFilter implements Filter {
         }
         // What only administrators read, such as a backup, holds keys to everything.
         boolean weighty = request.changes() || needed.get().least() == AccessRole.ADMIN;
-        Identity who = gate.identify(request, weighty, request.route().admitted());
+        Optional<Identity> scheduler =
+                request.route().isForSchedulers() ? gate.scheduler(request) : Optional.empty();
+        Identity who =
+                scheduler.orElseGet(
+                        () -> gate.identify(request, weighty, request.route().admitted()));
         request.identified(who);
         if (who.scope().isApi()) {
             needed.get().require(who);

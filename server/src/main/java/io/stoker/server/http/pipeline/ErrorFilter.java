@@ -33,6 +33,12 @@ final class ErrorFilter implements Filter {
                 metrics.refused(problem.code().code());
             }
             Reply.Full reply = Reply.problem(problem, request.path(), request.id());
+            if (problem.status() == 401
+                    && request.client().certificate().isPresent()
+                    && request.header("authorization").isEmpty()) {
+                // Only a new connection can present a renewed certificate.
+                reply = reply.with("Connection", "close");
+            }
             return problem.status() == 401 ? reply.with("WWW-Authenticate", "Bearer") : reply;
         }
     }

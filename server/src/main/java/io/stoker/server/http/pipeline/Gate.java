@@ -1,5 +1,6 @@
 package io.stoker.server.http.pipeline;
 
+import io.stoker.model.AccessRole;
 import io.stoker.model.key.TokenScope;
 import io.stoker.server.access.Identity;
 import io.stoker.server.access.TokenText;
@@ -9,6 +10,10 @@ import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
+import io.stoker.trust.Holder;
+import io.stoker.trust.UntrustedException;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 
 /// Finds out who calls, from the bearer token or the cookie of a session.
@@ -43,6 +48,33 @@ public final class Gate {
             requirePage(request, session ? token : "");
         }
         return who;
+    }
+
+    /// {@return the kube-scheduler that calls, with the rights that its routes need}
+    ///
+    /// @throws ProblemException when its certificate does not count
+    Optional<Identity> scheduler(Request request) {
+        if (config.clients().isEmpty() || request.header("authorization").isPresent()) {
+            return Optional.empty();
+        }
+        return request.client()
+                .certificate()
+                .map(this::holder)
+                .filter(holder -> holder.kind() == Holder.Kind.SCHEDULER)
+                .map(holder ->
+                        new Identity(holder.toString(), AccessRole.ADMIN, List.of(), "", 0, 0));
+    }
+
+    private Holder holder(X509Certificate certificate) {
+        try {
+            return config.clients().orElseThrow().check(certificate);
+        } catch (UntrustedException refused) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.UNAUTHORIZED,
+                            "client certificate: expected a valid one, found one that is %s; run `stoker certs scheduler`"
+                                    .formatted(refused.refusal().word())));
+        }
     }
 
     /// {@return the reply, which ends when this caller's sign-in does}
@@ -131,11 +163,19 @@ public final class Gate {
         return colon < 0 ? host : host.substring(0, colon);
     }
 
-    /// {@return whether a request shows a token that counts}
+    /// {@return whether a request shows a token or certificate that counts}
     boolean knows(Request request) {
         try {
             identify(request, false, TokenScope.Kind.GATEWAY);
             return true;
+        } catch (ProblemException stranger) {
+            return isScheduler(request);
+        }
+    }
+
+    private boolean isScheduler(Request request) {
+        try {
+            return scheduler(request).isPresent();
         } catch (ProblemException stranger) {
             return false;
         }

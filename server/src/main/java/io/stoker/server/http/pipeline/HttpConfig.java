@@ -1,7 +1,10 @@
 package io.stoker.server.http.pipeline;
 
 import io.stoker.server.access.AccessConfig;
+import io.stoker.trust.ClientCertificates;
+import java.io.IOException;
 import java.net.URI;
+import java.security.GeneralSecurityException;
 import java.util.Locale;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -15,6 +18,7 @@ import javax.net.ssl.SSLContext;
 /// @param tls how the port speaks TLS; absent where it speaks plainly, to this machine alone
 /// @param others how the ports of other controllers are called; absent where they speak plainly
 /// @param publicUrl where browsers reach the port through a reverse proxy
+/// @param clients checks client certificates; absent where the port asks for none
 public record HttpConfig(
         String host,
         int port,
@@ -22,11 +26,20 @@ public record HttpConfig(
         String version,
         Optional<SSLContext> tls,
         Optional<SSLContext> others,
-        Optional<URI> publicUrl) {
+        Optional<URI> publicUrl,
+        Optional<ClientCertificates> clients) {
 
     /// A port that speaks plainly.
     public HttpConfig(String host, int port, AccessConfig access, String version) {
-        this(host, port, access, version, Optional.empty(), Optional.empty(), Optional.empty());
+        this(
+                host,
+                port,
+                access,
+                version,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     public HttpConfig {
@@ -48,22 +61,39 @@ public record HttpConfig(
 
     /// {@return the same for others}
     public HttpConfig withAccess(AccessConfig value) {
-        return new HttpConfig(host, port, value, version, tls, others, publicUrl);
+        return new HttpConfig(host, port, value, version, tls, others, publicUrl, clients);
     }
 
     /// {@return the same over TLS}
     public HttpConfig withTls(Optional<SSLContext> value) {
-        return new HttpConfig(host, port, access, version, value, others, publicUrl);
+        return new HttpConfig(host, port, access, version, value, others, publicUrl, clients);
     }
 
     /// {@return the same, where other controllers are called over TLS}
     public HttpConfig callingOthers(Optional<SSLContext> value) {
-        return new HttpConfig(host, port, access, version, tls, value, publicUrl);
+        return new HttpConfig(host, port, access, version, tls, value, publicUrl, clients);
+    }
+
+    /// {@return the same over TLS, where clients may present a certificate}
+    public HttpConfig withClients(ClientCertificates value) throws IOException {
+        try {
+            return new HttpConfig(
+                    host,
+                    port,
+                    access,
+                    version,
+                    Optional.of(value.context()),
+                    others,
+                    publicUrl,
+                    Optional.of(value));
+        } catch (GeneralSecurityException missing) {
+            throw new IOException("this Java has no TLS: " + missing, missing);
+        }
     }
 
     /// {@return the same behind a reverse proxy}
     public HttpConfig withPublicUrl(Optional<URI> value) {
-        return new HttpConfig(host, port, access, version, tls, others, value);
+        return new HttpConfig(host, port, access, version, tls, others, value, clients);
     }
 
     /// {@return whether browsers reach the port over TLS, its own or a proxy's}

@@ -1,6 +1,7 @@
 package io.stoker.server.http.pipeline;
 
 import io.stoker.model.edge.Duplex;
+import io.stoker.server.http.Client;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
@@ -14,6 +15,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +51,11 @@ public final class HttpEdge implements HttpListener.Handler {
         }
         try {
             return HttpListener.open(
-                    address, config.tls(), HttpLimits.DEFAULT, new HttpEdge(front));
+                    address,
+                    config.tls(),
+                    config.clients().isPresent(),
+                    HttpLimits.DEFAULT,
+                    new HttpEdge(front));
         } catch (IOException cannotBind) {
             throw new IOException(
                     "cannot listen on %s:%d; another program may use it: choose another port with --http HOST:PORT (%s)"
@@ -97,7 +103,20 @@ public final class HttpEdge implements HttpListener.Handler {
 
     private static Request request(
             Exchange exchange, Request.Query query, Optional<byte[]> body, String id) {
-        return new Request(exchange.method(), exchange.path(), query, exchange::header, body, id);
+        return new Request(exchange.method(), exchange.path(), query, exchange::header, body, id)
+                .from(new Connected(exchange));
+    }
+
+    private record Connected(Exchange exchange) implements Client {
+        @Override
+        public Optional<X509Certificate> certificate() {
+            return exchange.clientCertificate();
+        }
+
+        @Override
+        public void onDisconnect(Runnable action) {
+            exchange.onDisconnect(action);
+        }
     }
 
     private static void send(Exchange exchange, Reply reply, String id) throws IOException {
