@@ -29,6 +29,7 @@ public sealed interface Command
                 RightSizeCommand,
                 RecoveryCommand,
                 DecommissionCommand,
+                PodCommand,
                 PoolCommand,
                 ServiceCommand {
 

@@ -65,6 +65,7 @@ public sealed interface Event
                     JobRequeued,
                     JobFinished,
                     JobForgotten,
+                    PodEvent,
                     ReplacementEvent {
         long jobId();
 

@@ -96,6 +96,11 @@ public final class FeatureLevel {
                     RecoveryCommand.ExcludeSilentWorkers _,
                     RecoveryCommand.ExpireReplacement _ ->
                     REPLACEMENT;
+            case PodCommand.ReshapeJob _,
+                    PodCommand.ReleaseWorker _,
+                    PodCommand.MoveWorker _,
+                    PodCommand.SetProtected _ ->
+                    PODS;
             case Command.RecordUsage _ -> SHARED_SERVING;
             case Command.CreateToken c when !c.token().scope().isApi() -> SHARED_SERVING;
             case Command.PutQueue c when !c.queue().admission().isOpen() -> TEAMS;
@@ -193,7 +198,17 @@ public final class FeatureLevel {
         return policy.health().isEmpty() && !policy.recovers() ? FIRST : SERVICES;
     }
 
+    private static boolean hasPodSettings(JobSpec job) {
+        return Math.abs((long) job.priority()) > JobSpec.MAX_PRIORITY
+                || OnePerNode.of(job)
+                || job.labels().keySet().stream()
+                        .anyMatch(key -> key.startsWith(Workload.PODS_LABEL_PREFIX));
+    }
+
     private static int of(JobSpec job) {
+        if (job.workload().standsForPods() && hasPodSettings(job)) {
+            return PODS;
+        }
         if (job.labels().containsKey(EngineKey.LABEL)) {
             return SHARED_SERVING;
         }

@@ -86,6 +86,10 @@ public record JobSpec(
     /// Priority of jobs that name none.
     public static final int NORMAL_PRIORITY = 500;
 
+    /// The highest priority, and negated the lowest. Jobs that stand for pods have the range of
+    /// Kubernetes.
+    public static final int MAX_PRIORITY = 1_000_000;
+
     private static final JobSpec PLAIN =
             new JobSpec(
                     "plain",
@@ -129,7 +133,9 @@ public record JobSpec(
             throw new IllegalArgumentException(
                     "workers: expected 1 to %d, found %d".formatted(MAX_WORKERS, workers));
         }
-        requirePriority(priority);
+        if (!workload.standsForPods()) {
+            requirePriority(priority);
+        }
         environment = Texts.from(environment);
         labels = Texts.from(labels);
         externalId = externalId.map(id -> requireText("task_id", id, 128));
@@ -404,7 +410,7 @@ public record JobSpec(
     }
 
     static void requirePriority(int priority) {
-        if (priority < -1_000_000 || priority > 1_000_000) {
+        if (priority < -MAX_PRIORITY || priority > MAX_PRIORITY) {
             throw new IllegalArgumentException(
                     "priority: expected -1000000 to 1000000, found " + priority);
         }

@@ -23,7 +23,7 @@ public final class OnePerNode {
     }
 
     /// {@return the key that rules out this setting and [WholeNodes]; empty for none} Both need
-    /// equal workers that are all placed at once.
+    /// equal workers that are all placed at once; only pods may differ.
     public static String conflict(JobSpec job) {
         if (job.elastic().active()) {
             return "elastic";
@@ -31,6 +31,6 @@ public final class OnePerNode {
         if (job.labels().containsKey(WorkerRetries.LABEL)) {
             return "retries.scope: worker";
         }
-        return job.roles().isEmpty() ? "" : "roles";
+        return job.roles().isEmpty() || job.workload().standsForPods() ? "" : "roles";
     }
 }

@@ -285,7 +285,7 @@ public record StateImage(
 
     private static JobSpec forPlanning(JobSpec job) {
         return job.toBuilder()
-                .workload(NO_PROGRAM)
+                .workload(job.workload().blankedAs(NO_PROGRAM))
                 .environment(Collections.emptySortedMap())
                 .workingDirectory(Optional.empty())
                 .build();

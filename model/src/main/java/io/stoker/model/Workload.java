@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -82,6 +83,15 @@ public sealed interface Workload {
 
     /// The executor of jobs that stand for Kubernetes pods.
     String PODS_EXECUTOR = "pods";
+
+    /// Begins the labels that hold the settings of such jobs.
+    String PODS_LABEL_PREFIX = "stoker/pods-";
+
+    /// {@return a replacement that tells nothing of this program} A job for pods stays one, because
+    /// its priority and labels depend on that.
+    default Workload blankedAs(Workload blank) {
+        return standsForPods() ? new Builtin(PODS_EXECUTOR, Collections.emptySortedMap()) : blank;
+    }
 
     default boolean standsForPods() {
         return this instanceof Builtin work && work.executor().equals(PODS_EXECUTOR);

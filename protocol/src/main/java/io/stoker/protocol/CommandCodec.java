@@ -8,6 +8,7 @@ import io.stoker.model.DecommissionCommand;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.PodCommand;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.PriceCommand;
 import io.stoker.model.RecoveryCommand;
@@ -175,6 +176,7 @@ public final class CommandCodec {
                                     .setReason(c.reason()));
             case Command.SetNodeSelector c -> record.setSetNodeSelector(JobUpdateCodec.encode(c));
             case Command.UpdateJob c -> record.setUpdateJob(JobUpdateCodec.encode(c));
+            case PodCommand c -> record.setPod(JobUpdateCodec.encode(c));
             case UserCommand c -> record.setUser(UserCodec.encode(c));
             case Command.RecordUsage c -> record.setRecordUsage(KeyCodec.encode(c));
             case SecretCommand c -> record.setUser(UserCodec.encode(c));
@@ -409,6 +411,7 @@ public final class CommandCodec {
                 case SET_NODE_SELECTOR ->
                         JobUpdateCodec.decode(record.getAt(), record.getSetNodeSelector());
                 case UPDATE_JOB -> JobUpdateCodec.decode(record.getAt(), record.getUpdateJob());
+                case POD -> JobUpdateCodec.decode(record.getAt(), record.getPod());
                 case USER -> UserCodec.decode(record.getAt(), record.getUser());
                 case RIGHT_SIZE_JOB, RIGHT_SIZE_SERVICE -> RightSizeCodec.decode(record);
                 case POOL -> PoolCodec.decode(record.getAt(), record.getPool());

@@ -1,7 +1,9 @@
 package io.stoker.protocol;
 
 import io.stoker.model.Command;
+import io.stoker.model.PodCommand;
 import io.stoker.protocol.proto.CommandRecord;
+import io.stoker.protocol.proto.PodCommandRecord;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -25,6 +27,50 @@ final class JobUpdateCodec {
         c.priority().ifPresent(record::setPriority);
         c.queue().ifPresent(record::setQueue);
         return record;
+    }
+
+    static PodCommandRecord.Builder encode(PodCommand command) {
+        var record = PodCommandRecord.newBuilder().setJobId(command.jobId());
+        return switch (command) {
+            case PodCommand.ReshapeJob c ->
+                    record.setReshape(
+                            PodCommandRecord.Reshape.newBuilder()
+                                    .setSpec(WordsCodec.encode(c.spec()))
+                                    .setReason(c.reason()));
+            case PodCommand.ReleaseWorker c ->
+                    record.setEpoch(c.epoch())
+                            .setRelease(
+                                    PodCommandRecord.Release.newBuilder()
+                                            .setRank(c.rank())
+                                            .setExit(RecordCodec.encode(c.exit())));
+            case PodCommand.MoveWorker c ->
+                    record.setEpoch(c.epoch()).setMove(WordsCodec.encode(c.to()));
+            case PodCommand.SetProtected c -> record.setProtect(c.value());
+        };
+    }
+
+    static Command decode(long at, PodCommandRecord body) throws MalformedException {
+        long id = body.getJobId();
+        return switch (body.getChangeCase()) {
+            case RESHAPE ->
+                    new PodCommand.ReshapeJob(
+                            at,
+                            id,
+                            WordsCodec.decode(body.getReshape().getSpec()),
+                            body.getReshape().getReason());
+            case RELEASE ->
+                    new PodCommand.ReleaseWorker(
+                            at,
+                            id,
+                            body.getEpoch(),
+                            body.getRelease().getRank(),
+                            RecordCodec.decode(body.getRelease().getExit()));
+            case MOVE ->
+                    new PodCommand.MoveWorker(
+                            at, id, body.getEpoch(), WordsCodec.decode(body.getMove()));
+            case PROTECT -> new PodCommand.SetProtected(at, id, body.getProtect());
+            case CHANGE_NOT_SET -> throw WordsCodec.unknown("pod.change", body.getChangeCase());
+        };
     }
 
     static Command decode(long at, CommandRecord.SetNodeSelector body) {

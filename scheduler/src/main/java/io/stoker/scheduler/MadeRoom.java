@@ -3,6 +3,7 @@ package io.stoker.scheduler;
 import io.stoker.model.Allocation;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.Realm;
+import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.backfill.TimeGuard;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.preemption.Preemption;
@@ -40,7 +41,7 @@ final class MadeRoom {
     boolean makes(Shape shape) {
         QueuedJob head = shape.head();
         boolean shrinks = cycle.policy.elastic() && !shrinkTried;
-        if (preemption.isEmpty() && !shrinks) {
+        if (preemption.isEmpty() && !shrinks || PodJob.neverPreempts(head.job().spec())) {
             return false;
         }
         TimeGuard.Room room = guard.enter(head);

@@ -12,6 +12,7 @@ import io.stoker.model.JobState;
 import io.stoker.model.PendingReason;
 import io.stoker.model.TimeRules;
 import io.stoker.model.cost.WaitFor;
+import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.cost.BetterHours;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,8 @@ record Gate(PendingReason reason, String change) {
         if (!job.heldBy().isEmpty()) {
             gates.add(held(job.heldBy()));
         }
+        PodJob.waitReason(job.spec())
+                .ifPresent(reason -> gates.add(new Gate(reason, "pods that can start")));
         if (job.pausedUntil() != 0) {
             boolean backoff = job.cause() != null && job.cause() != Cause.REQUEUED;
             gates.add(paused(backoff, job.spec().time(), job.pausedUntil()));

@@ -242,7 +242,12 @@ public final class Invariants {
                 attempt.exited() > 0
                         && spec.elastic().active()
                         && !attempt.roster().closed().isEmpty();
-        return ranks == spec.workers() || spec.allowsSize(ranks) || finishesSmaller;
+        return ranks == spec.workers()
+                || spec.allowsSize(ranks)
+                || finishesSmaller
+                || spec.workload().standsForPods()
+                        && ranks > 0
+                        && ranks + attempt.left() == spec.workers();
     }
 
     private void indexes() {

@@ -12,6 +12,7 @@ import io.stoker.model.Rejection;
 import io.stoker.model.Role;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.PodJob;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -86,7 +87,7 @@ final class AllowedNodes {
 
     private static List<Shortage> shortages(ClusterState state, JobSpec job) {
         // A pool may bring the nodes.
-        if (!state.pools().isEmpty() || !state.free().hasNodes(job.realm())) {
+        if (!state.pools().isEmpty() || !state.free().hasNodes(job.realm()) || PodJob.waits(job)) {
             return List.of();
         }
         // Most jobs have no selector, and most clusters no node that lacks anything.

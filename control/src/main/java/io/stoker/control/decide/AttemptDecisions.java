@@ -76,7 +76,7 @@ final class AttemptDecisions {
         }
         var events = new ArrayList<Event>(2);
         events.add(new Event.WorkerStarted(job.id(), attempt.epoch(), c.rank()));
-        if (attempt.startedAt() == 0 && attempt.started() + 1 == attempt.workers().size()) {
+        if (attempt.awaitsOneStart()) {
             events.add(new Event.JobStarted(job.id(), attempt.number()));
         }
         return Decision.done(events, job.id());
@@ -142,7 +142,7 @@ final class AttemptDecisions {
         if (goesOn && worker.state() == WorkerState.ORDERED) {
             // It ended before its start was reported: it did start.
             events.add(new Event.WorkerStarted(job.id(), attempt.epoch(), worker.rank()));
-            if (!begun && attempt.started() + 1 == attempt.workers().size()) {
+            if (attempt.awaitsOneStart()) {
                 events.add(new Event.JobStarted(job.id(), attempt.number()));
                 begun = true;
             }

@@ -16,6 +16,7 @@ import io.stoker.model.GangPlacement;
 import io.stoker.model.NodeState;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Plan;
+import io.stoker.model.PodEvent;
 import io.stoker.model.Rejection;
 import io.stoker.scheduler.placement.PlaceShape;
 import io.stoker.scheduler.reservation.Claims;
@@ -307,6 +308,7 @@ public final class ClaimDecisions {
 
     private static boolean mayEnd(Event event) {
         return event instanceof Event.JobHeld
+                || event instanceof PodEvent.JobReshaped
                 || event instanceof Event.PowerBudgetChanged
                 || event instanceof Event.JobFinished
                 || event instanceof Event.DependenciesChanged

@@ -8,6 +8,7 @@ import io.stoker.model.Command;
 import io.stoker.model.DecommissionCommand;
 import io.stoker.model.Event;
 import io.stoker.model.IssuerUserCommand;
+import io.stoker.model.PodCommand;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.PriceCommand;
@@ -41,6 +42,7 @@ public final class Decider {
             case Command.SetNodeSelector c -> SelectorDecisions.set(state, c);
             case Command.SetPriority c -> JobDecisions.setPriority(state, c);
             case Command.UpdateJob c -> UpdateDecisions.update(state, c);
+            case PodCommand c -> PodDecisions.decide(state, c);
             case UserCommand c -> UserDecisions.decide(state, c);
             case SecretCommand c -> UserDecisions.decide(state, c);
             case Command.ScaleJob c -> ScaleDecisions.scale(state, c);

@@ -11,6 +11,7 @@ import io.stoker.model.Role;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.placement.EmptyCluster;
 import java.util.List;
@@ -27,6 +28,9 @@ public final class GangSizes {
 
     /// {@return why the gang never fits; null when it may, or when its realm has no nodes yet}
     public static @Nullable Rejection tooLarge(ClusterState state, long jobId, JobSpec spec) {
+        if (PodJob.waits(spec)) {
+            return null;
+        }
         if (state.pools().isEmpty()) {
             return tooLarge(state.free(), state::empty, jobId, spec);
         }

@@ -2,11 +2,13 @@ package io.stoker.control.decide;
 
 import io.stoker.control.node.NodeSizing;
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
 import io.stoker.model.CarriedJobs;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.ServiceCommand;
+import io.stoker.model.feature.PodJob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +33,7 @@ public final class JobAdmission {
     private static final List<Check> CHECKS =
             List.of(
                     JobAdmission::duplicateTaskId,
+                    JobAdmission::waitTextTooLong,
                     JobAdmission::queueRefuses,
                     QueueChecks::tooManyWaiting,
                     ReservationDecisions::refuses,
@@ -49,6 +52,27 @@ public final class JobAdmission {
     /// For a single job, which is recorded as rejected when it is only too large.
     static Optional<Rejection> refusesAtAnySize(ClusterState state, JobSpec job) {
         return firstRefusal(CHECKS, state, job);
+    }
+
+    /// {@return why a job may not get another spec} The queue's rules may be newer than the job, so
+    /// they are asked only about what changes.
+    static Optional<Rejection> refusesChange(ClusterState state, Job job, JobSpec spec) {
+        JobSpec old = job.spec();
+        var checks = new ArrayList<Check>(List.of(JobAdmission::waitTextTooLong));
+        if (!spec.queue().equals(old.queue())) {
+            checks.add(JobAdmission::queueRefuses);
+            checks.add(QueueChecks::tooManyWaiting);
+        }
+        if (spec.priority() != old.priority()) {
+            checks.add(QueueChecks::priorityTooHigh);
+        }
+        if (spec.time().limitMillis() != old.time().limitMillis()) {
+            checks.add(QueueChecks::timeTooLong);
+        }
+        checks.add(ReservationDecisions::refuses);
+        checks.add(AllowedNodes::tooFew);
+        return firstRefusal(checks, state, spec)
+                .or(() -> Optional.ofNullable(GangSizes.tooLarge(state, job.id(), spec)));
     }
 
     public static Optional<Rejection> queueRefuses(ClusterState state, JobSpec job) {
@@ -96,6 +120,16 @@ public final class JobAdmission {
         return job.externalId()
                 .map(state.externalIds()::get)
                 .map(taken -> new Rejection.DuplicateTaskId(job.externalId().orElseThrow(), taken));
+    }
+
+    private static Optional<Rejection> waitTextTooLong(ClusterState state, JobSpec job) {
+        return PodJob.waitReason(job)
+                .map(reason -> reason.message().length())
+                .filter(length -> length > PodJob.MAX_WAITS_LENGTH)
+                .map(length ->
+                        new Rejection.NotAdmitted(
+                                "%s: expected at most %d characters, found %d; shorten it"
+                                        .formatted(PodJob.WAITS, PodJob.MAX_WAITS_LENGTH, length)));
     }
 
     private static Optional<Rejection> unknownQueue(ClusterState state, JobSpec job) {

@@ -14,6 +14,7 @@ import io.stoker.model.Event;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
+import io.stoker.model.PodEvent;
 import io.stoker.model.Realm;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.TimeRules;
@@ -138,6 +139,14 @@ public final class DispatchLoop implements Loop {
     }
 
     private void subscribeToMembership(Subscriptions on) {
+        on.event(
+                PodEvent.WorkerMoved.class,
+                (at, e, state, actions) -> {
+                    if (state.jobs().get(e.jobId()) instanceof Job job
+                            && job.liveAttempt() instanceof Attempt live) {
+                        start(at, live.at(e.to().rank()), Muster.of(state, live), actions);
+                    }
+                });
         on.event(
                 Event.GangGrown.class,
                 (at, e, state, actions) ->

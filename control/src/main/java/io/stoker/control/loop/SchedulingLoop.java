@@ -7,6 +7,7 @@ import io.stoker.control.state.Job;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.Plan;
+import io.stoker.model.PodEvent;
 import io.stoker.model.PriceEvent;
 import io.stoker.scheduler.CyclePlan;
 import io.stoker.scheduler.Planner;
@@ -304,6 +305,7 @@ public final class SchedulingLoop implements Loop {
                     Event.QueueOfJobChanged _,
                     Event.NodeSelectorChanged _,
                     Event.JobScaled _,
+                    PodEvent _,
                     Event.JobRightSized _,
                     Event.DependenciesChanged _,
                     Event.GangShrunk _,

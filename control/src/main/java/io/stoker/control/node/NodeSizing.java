@@ -37,7 +37,10 @@ public record NodeSizing(JobSpec job, String warning) {
     private record Range(int min, int max) {}
 
     public static NodeSizing of(ClusterState state, JobSpec job) {
-        if (job.labels().isEmpty() || state.featureLevel() < FeatureLevel.TOOLS) {
+        // Pods that must not share a node never may.
+        if (job.labels().isEmpty()
+                || state.featureLevel() < FeatureLevel.TOOLS
+                || state.featureLevel() >= FeatureLevel.PODS && JobFeature.standsForPods(job)) {
             return new NodeSizing(job, "");
         }
         return onNodes(

@@ -180,6 +180,18 @@ public final class Attempt {
                 : left + (int) workers.stream().filter(one -> one.joinedAt != 0).count();
     }
 
+    /// {@return whether the gang runs once one more worker has started}
+    public boolean awaitsOneStart() {
+        if (startedAt != 0) {
+            return false;
+        }
+        // A pod may leave without having started.
+        return left > 0 && job().spec.workload().standsForPods()
+                ? workers.stream().filter(one -> one.state == WorkerState.ORDERED).limit(2).count()
+                        == 1
+                : started + 1 == workers.size();
+    }
+
     /// {@return how many workers the gang has}
     public int size() {
         return workers.size() - left;

@@ -11,6 +11,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeState;
+import io.stoker.model.PodEvent;
 import io.stoker.model.PoolEvent;
 import io.stoker.model.PriceEvent;
 import io.stoker.model.ReplacementEvent;
@@ -105,6 +106,7 @@ public final class Evolver {
                 Job job = job(state, e.jobId());
                 respecify(state, job, job.spec.withPriority(e.priority()));
             }
+            case PodEvent e -> PodEvolver.evolve(state, at, job(state, e.jobId()), e);
             case Event.NodeSelectorChanged e -> selectorChanged(state, e);
             case Event.TimeLimitChanged e -> {
                 Job job = job(state, e.jobId());
@@ -520,7 +522,7 @@ public final class Evolver {
     }
 
     /// The job wants something else from now on, whether it waits or runs.
-    private static void respecify(ClusterState state, Job job, JobSpec spec) {
+    static void respecify(ClusterState state, Job job, JobSpec spec) {
         state.pending.remove(job.id);
         job.spec = spec;
         PromisesEvolver.keepPlace(state, job);
@@ -565,7 +567,7 @@ public final class Evolver {
         return Invariant.present(state.node(id), "node %d is not in the state", id, 0);
     }
 
-    private static Attempt live(Job job) {
+    static Attempt live(Job job) {
         return Invariant.present(job.liveAttempt(), "I3: job %d has no live attempt", job.id, 0);
     }
 

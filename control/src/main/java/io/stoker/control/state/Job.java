@@ -14,6 +14,7 @@ import io.stoker.model.PreemptionRules;
 import io.stoker.model.Promise;
 import io.stoker.model.Realm;
 import io.stoker.model.cost.Cost;
+import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.Progress;
 import java.util.ArrayList;
@@ -117,7 +118,11 @@ public final class Job {
     public boolean mayWait() {
         boolean waits =
                 tasks == null ? state == JobState.PENDING : !state.terminal() && tasks.count() > 0;
-        return waits && heldBy.isEmpty() && pausedUntil == 0 && spec.dependencies().isNone();
+        return waits
+                && heldBy.isEmpty()
+                && pausedUntil == 0
+                && spec.dependencies().isNone()
+                && !PodJob.waits(spec);
     }
 
     /// {@return whether it stands in the pending queue: a job whose place is kept does not}

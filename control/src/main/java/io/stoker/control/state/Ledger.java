@@ -2,6 +2,7 @@ package io.stoker.control.state;
 
 import io.stoker.control.account.Booking;
 import io.stoker.control.bounds.Invariant;
+import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuPower;
@@ -17,8 +18,8 @@ import io.stoker.model.cost.Rate;
 import io.stoker.model.interactive.Interactive;
 import java.util.List;
 
-/// Who holds which GPU, and for how long. [#hold] and [#release] are the only doors to the free
-/// index for workers, so invariants I1 (no share is held twice) and I6 (every GPU-second is
+/// Who holds which GPU, and for how long. [#hold], [#move] and [#release] are the only doors to the
+/// free index for workers, so invariants I1 (no share is held twice) and I6 (every GPU-second is
 /// accounted once) have one place to be kept.
 final class Ledger {
 
@@ -55,6 +56,17 @@ final class Ledger {
         if (job.array != null) {
             reportIfOver(state, job.array);
         }
+    }
+
+    /// Exchanges a worker's place for one of the same size. Its time is booked when that is
+    /// released.
+    static void move(ClusterState state, Worker worker, Allocation to) {
+        state.free.release(worker.allocation);
+        nodeOf(state, worker).removeHolder(worker);
+        meter(state, worker, -1);
+        state.scheduling.running().relocated(worker.attempt.epoch, worker.allocation, to);
+        worker.allocation = to;
+        hold(state, worker);
     }
 
     static void meter(ClusterState state, Worker worker, int sign) {
@@ -110,8 +122,15 @@ final class Ledger {
             if (worker.left() && !worker.holding) {
                 long milli = worker.allocation.gpuMilli();
                 long run = milli * (worker.leftAt - ranFrom(worker));
+                // A pod's work does not depend on the pods that it left behind.
+                Cause cause =
+                        job.spec.workload().standsForPods()
+                                        && worker.exit != null
+                                        && state.featureLevel >= FeatureLevel.PODS
+                                ? worker.exit.cause()
+                                : attempt.cause;
                 long kept =
-                        survives(state, job, attempt.cause)
+                        survives(state, job, cause)
                                 ? worked(worker, worker.leftAt)
                                 : saved(worker, worker.leftAt);
                 job.account = job.account.plus(new GpuTime(run, 0, kept, run - kept, 0));

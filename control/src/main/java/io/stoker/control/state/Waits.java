@@ -85,24 +85,28 @@ public final class Waits {
             refresh(job.array);
             return;
         }
-        var name = new Name(job.spec.user(), job.spec.name());
         if (job.over()) {
-            SameName same = names.get(name);
-            if (same != null) {
-                same.unfinished.remove(job.id);
-                same.live.remove(job.id);
-                if (same.unfinished.isEmpty()) {
-                    names.remove(name);
-                }
-            }
+            removeName(job);
             return;
         }
+        var name = new Name(job.spec.user(), job.spec.name());
         SameName same = names.computeIfAbsent(name, _ -> new SameName());
         same.unfinished.add(job.id);
         if (job.holds()) {
             same.live.add(job.id);
         } else {
             same.live.remove(job.id);
+        }
+    }
+
+    /// Takes a job off the list of its name: it is over, or gets another name.
+    void removeName(Job job) {
+        if (names != null && sameName(job) instanceof SameName same) {
+            same.unfinished.remove(job.id);
+            same.live.remove(job.id);
+            if (same.unfinished.isEmpty()) {
+                names.remove(new Name(job.spec.user(), job.spec.name()));
+            }
         }
     }
 

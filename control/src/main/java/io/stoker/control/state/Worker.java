@@ -12,7 +12,7 @@ public final class Worker {
 
     final Job job;
     final Attempt attempt;
-    final Allocation allocation;
+    Allocation allocation;
     WorkerState state = WorkerState.ORDERED;
     boolean holding = true;
     long startedAt;

@@ -6,6 +6,7 @@ import io.stoker.model.GangPlacement;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
+import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.backfill.ExpectedEnds;
 import io.stoker.scheduler.backfill.GuardRoom;
 import io.stoker.scheduler.backfill.KeptPlace;
@@ -141,6 +142,7 @@ public final class Defragmentation {
                         .isEmpty();
         return again
                 && wanted > 0
+                && !PodJob.neverPreempts(job.job().spec())
                 && !least.worker().gpus().wantsMig()
                 && state.free().freeGpuMilli(least.realm()) >= wanted;
     }

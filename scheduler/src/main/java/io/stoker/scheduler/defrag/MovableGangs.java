@@ -3,6 +3,7 @@ package io.stoker.scheduler.defrag;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.capacity.Domains;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.RunningGang;
@@ -43,6 +44,7 @@ final class MovableGangs {
         return runsWhole(gang)
                 && spec.checkpoint().resumes()
                 && spec.preemption().preemptible()
+                && !PodJob.isProtected(spec)
                 && now - gang.startedAt() >= spec.preemption().minRunMillis()
                 && (endedAt == 0 || now - endedAt >= REST_MILLIS)
                 && !(elastic && spec.elastic().active())

@@ -81,6 +81,11 @@ public final class RunningGang {
         own().add(worker);
     }
 
+    /// The worker of this rank holds another place.
+    public void relocate(Allocation to) {
+        own().replaceAll(place -> place.rank() == to.rank() ? to : place);
+    }
+
     /// A worker gave back what it held.
     ///
     /// @return whether it held anything

@@ -392,7 +392,7 @@ final class DomainFill {
         places[rank] = free.take(rank, node, mask, part.rooms().request());
         if (gang.onePerNode()) {
             // A domain that could not be filled is not tried again, so this is never undone.
-            part.rooms().bar(node);
+            parts.forEach(each -> each.rooms().bar(node));
         }
     }
 }

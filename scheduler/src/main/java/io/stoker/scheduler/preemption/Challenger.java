@@ -1,5 +1,6 @@
 package io.stoker.scheduler.preemption;
 
+import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.preemption.Rivalry.Rival;
@@ -23,7 +24,8 @@ final class Challenger {
             long mostPriority,
             boolean[] queues,
             boolean mayReclaim,
-            Set<Long> reclaimable) {}
+            Set<Long> reclaimable,
+            boolean sparesProtected) {}
 
     private final HolderTable holders;
     private final boolean byOrder;
@@ -31,6 +33,7 @@ final class Challenger {
     private final boolean[] queues;
     private final Set<Long> reclaimable;
     private final boolean mayReclaim;
+    private final boolean sparesProtected;
     private final long major;
     private final long minor;
     private final long now;
@@ -42,6 +45,7 @@ final class Challenger {
         this.queues = rule.queues();
         this.reclaimable = rule.reclaimable();
         this.mayReclaim = rule.mayReclaim();
+        this.sparesProtected = rule.sparesProtected();
         this.major = rule.ranks().order().major(wanted);
         this.minor = rule.ranks().order().minor(wanted);
         this.now = now;
@@ -75,6 +79,9 @@ final class Challenger {
     }
 
     private boolean wouldTake(long[] row, int node, int entry) {
+        if (sparesProtected && PodJob.isProtected(holders.gang(node, entry).job().spec())) {
+            return false;
+        }
         if (mayReclaim && reclaimable.contains(holders.gang(node, entry).epoch())) {
             return true;
         }

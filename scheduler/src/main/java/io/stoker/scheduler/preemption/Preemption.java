@@ -259,6 +259,14 @@ public final class Preemption {
     /// Stops gangs of the job's own queue until its quota admits the job, and others as far as its
     /// place needs.
     private Optional<List<Allocation>> makeRoomInQuota(PendingJob wanted, Run run) {
+        if (!running.anyProtected()) {
+            return stopInQuota(wanted, run);
+        }
+        return rivalry.sparingProtected(() -> stopInQuota(wanted, run))
+                .or(() -> stopInQuota(wanted, run));
+    }
+
+    private Optional<List<Allocation>> stopInQuota(PendingJob wanted, Run run) {
         List<RunningGang> own = quotaVictims.find(wanted, run);
         // What this cycle has stopped gives quota back only in the next one, and may then be
         // enough.
@@ -274,7 +282,7 @@ public final class Preemption {
         }
         Optional<EvictionSearch.Result.Found> found =
                 claimed.later(() -> view.search(run, () -> searchInQuota(wanted, run, own)));
-        if (found.isEmpty() && view.isPlain()) {
+        if (found.isEmpty() && view.isPlain() && !rivalry.sparesProtected()) {
             vain.add(search, wanted);
         }
         found.ifPresent(result -> {
@@ -404,6 +412,20 @@ public final class Preemption {
     }
 
     private EvictionSearch.Result find(PendingJob wanted, int alike, Optional<SpareOffers> known) {
+        if (running.anyProtected()) {
+            EvictionSearch.Result sparing =
+                    rivalry.sparingProtected(() -> findAmongRivals(wanted, alike, known));
+            // Offers are left for the next job only by the first search, so none of them is
+            // protected.
+            return sparing instanceof EvictionSearch.Result.Found
+                    ? sparing
+                    : findAmongRivals(wanted, 0, Optional.empty());
+        }
+        return findAmongRivals(wanted, alike, known);
+    }
+
+    private EvictionSearch.Result findAmongRivals(
+            PendingJob wanted, int alike, Optional<SpareOffers> known) {
         EvictionSearch search = newSearch(wanted);
         EvictionSearch.Result result = search.find(view.isPlain() ? alike : 0, known);
         steps += search.steps();
@@ -416,8 +438,9 @@ public final class Preemption {
     }
 
     private EvictionSearch newSearch(PendingJob job) {
-        return new EvictionSearch(
-                free, running, placer, rivalry, job, gangOf(job), now, MOST_STEPS - steps);
+        // The search among all gangs that may follow needs steps too.
+        int maxSteps = (MOST_STEPS - steps) / (rivalry.sparesProtected() ? 2 : 1);
+        return new EvictionSearch(free, running, placer, rivalry, job, gangOf(job), now, maxSteps);
     }
 
     private void take(PendingJob wanted, long lead, EvictionSearch.Result.Found found) {
@@ -426,7 +449,10 @@ public final class Preemption {
             evictions.add(new Eviction(victim.jobId(), victim.epoch(), rivalry.why(victim), lead));
             leadOf.put(victim.jobId(), lead);
             rivalry.stopped(victim);
-            displaced.add(victim);
+            // Evicted pods may never be made again, so nobody makes room for them yet.
+            if (!victim.job().spec().workload().standsForPods()) {
+                displaced.add(victim);
+            }
             claimed.stops(victim);
             steps += victim.held().size();
         }

@@ -46,8 +46,8 @@ public final class QuotaScreen {
         if (preemption.defersQuotaSearches()) {
             return Result.FAILS_WITH_LATER;
         }
-        Map<Integer, VictimBound> bounds = lane.victimBounds();
-        int key = 2 * job.priority() + (job.progress().endedAt() == 0 ? 0 : 1);
+        Map<Long, VictimBound> bounds = lane.victimBounds();
+        long key = 2L * job.priority() + (job.progress().endedAt() == 0 ? 0 : 1);
         VictimBound known = bounds.get(key);
         if (known != null
                 && (known.job() == job || !rivalry.isAhead(job, known.job()))

@@ -2,6 +2,7 @@ package io.stoker.scheduler.preemption;
 
 import io.stoker.model.Eviction;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.GangOrder;
 import io.stoker.scheduler.job.PendingJob;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Whose place a waiting job may take, and who goes first among those.
@@ -65,6 +67,7 @@ final class Rivalry {
     private final Optional<ReclaimRule> quotas;
     private Set<Long> reclaimable = Collections.emptySet();
     private boolean read;
+    private boolean sparesProtected;
     private final Map<Long, PendingJob> rankedAs = new TreeMap<>();
 
     /// The gangs of each queue that the last [#challenger] may reclaim from.
@@ -141,8 +144,21 @@ final class Rivalry {
                         mostPriority(wanted),
                         queues(running, wanted),
                         mayReclaim,
-                        reclaimable),
+                        reclaimable,
+                        sparesProtected),
                 now);
+    }
+
+    /// {@return the result of a search that may stop no gang which a disruption budget protects}
+    <T> T sparingProtected(Supplier<T> search) {
+        sparesProtected = true;
+        T result = search.get();
+        sparesProtected = false;
+        return result;
+    }
+
+    boolean sparesProtected() {
+        return sparesProtected;
     }
 
     /// Offers other borrowers to the last [#challenger], after those of the lowest priority left no
@@ -337,6 +353,7 @@ final class Rivalry {
                 && holder.leaving().isEmpty()
                 && !stopped.contains(holder.epoch())
                 && holder.job().spec().preemption().preemptible()
+                && !(sparesProtected && PodJob.isProtected(holder.job().spec()))
                 && holder.mayStopAt() <= now;
     }
 }

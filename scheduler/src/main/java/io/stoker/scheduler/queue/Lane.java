@@ -85,7 +85,7 @@ public final class Lane {
     private @Nullable Run sample;
     private long minRunMillis = -1;
 
-    private final Map<Integer, VictimBound> victimBounds = new LinkedHashMap<>();
+    private final Map<Long, VictimBound> victimBounds = new LinkedHashMap<>();
 
     Lane(Key key) {
         this.key = key;
@@ -114,7 +114,7 @@ public final class Lane {
     }
 
     /// {@return a cache for preemption, which is dropped when the order or policy changes}
-    public Map<Integer, VictimBound> victimBounds() {
+    public Map<Long, VictimBound> victimBounds() {
         return victimBounds;
     }
 

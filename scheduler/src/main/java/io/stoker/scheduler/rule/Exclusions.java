@@ -93,7 +93,8 @@ public final class Exclusions {
         return Optional.empty();
     }
 
-    private static String roleOf(JobSpec job, int rank) {
+    /// {@return the name of a rank's role; empty for a gang without roles}
+    public static String roleOf(JobSpec job, int rank) {
         int end = 0;
         for (Role role : job.roles()) {
             end += role.workers();

@@ -3,6 +3,7 @@ package io.stoker.scheduler.rule;
 import io.stoker.model.Allocation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
+import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.SetAside;
 import io.stoker.scheduler.job.RunningGang;
@@ -73,7 +74,8 @@ public final class Rules {
 
     /// {@return a text that is equal for jobs which no rule tells apart}
     public static String scope(JobSpec job) {
-        String scope = "";
+        // A job that may preempt must get its own try after one that may not.
+        String scope = PodJob.neverPreempts(job) ? "never preempts\n" : "";
         for (int i = 0; i < ALL.size(); i++) {
             Function<JobSpec, String> of = ALL.get(i).scope();
             String part = of == null ? "" : of.apply(job);

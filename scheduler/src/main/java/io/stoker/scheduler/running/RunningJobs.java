@@ -5,6 +5,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.Roster;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.job.ChangeLog;
 import io.stoker.scheduler.job.Endings;
 import io.stoker.scheduler.job.GangOrder;
@@ -75,6 +76,8 @@ public final class RunningJobs {
     private final Map<Kind, Integer> kinds = new LinkedHashMap<>();
 
     private boolean keepsKinds;
+
+    private int liveProtected;
 
     /// Kept once [#ofQueue] or [#longestGraceMillis] was asked.
     private @Nullable GangGroups groups;
@@ -152,6 +155,7 @@ public final class RunningJobs {
 
     /// Counts a live gang under its priority, or does so no more.
     private void rank(RunningGang gang, int change) {
+        liveProtected += PodJob.isProtected(gang.job().spec()) ? change : 0;
         if (keepsPriorities
                 && liveByPriority.merge(gang.job().priority(), change, Integer::sum) == 0) {
             liveByPriority.remove(gang.job().priority());
@@ -194,6 +198,20 @@ public final class RunningJobs {
                         gang.setNextRank(worker.rank() + 1);
                         hold(gang, worker);
                     }
+                });
+    }
+
+    /// One of its workers holds another place of the same size.
+    public void relocated(long epoch, Allocation from, Allocation to) {
+        keepNodes();
+        change(
+                epoch,
+                gang -> {
+                    drop(byNode.get(from.nodeId()), gang, from.rank());
+                    moved(from);
+                    gang.relocate(to);
+                    nodeLimit = Math.max(nodeLimit, to.nodeId() + 1);
+                    stand(gang, to);
                 });
     }
 
@@ -466,6 +484,11 @@ public final class RunningJobs {
         return groups().ofQueue(queue).byUser.getOrDefault(user, Collections.emptySet());
     }
 
+    /// {@return whether a disruption budget protects a live gang}
+    public boolean anyProtected() {
+        return liveProtected > 0;
+    }
+
     /// {@return whether a gang of the queue has a minimum run time}
     public boolean anyMinRun(String queue) {
         return groups().ofQueue(queue).withMinRun > 0;
@@ -482,6 +505,8 @@ public final class RunningJobs {
     public int lowestPriority() {
         if (!keepsPriorities) {
             keepsPriorities = true;
+            liveProtected = 0; // Counted again below.
+
             for (RunningGang gang : byEpoch.all()) {
                 if (stoppingAt(gang.epoch()) < 0) {
                     rank(gang, 1);

@@ -8,6 +8,7 @@ import io.stoker.model.DecommissionCommand;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
+import io.stoker.model.PodCommand;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.PriceCommand;
 import io.stoker.model.QueueSpec;
@@ -106,6 +107,7 @@ final class CommandRules {
                     Command.StepClock _,
                     UserCommand.SetUserGroups _,
                     RightSizeCommand _,
+                    PodCommand _,
                     RecoveryCommand _,
                     PoolCommand.UpdatePool _,
                     PoolCommand.ReportPoolCall _,

@@ -5,6 +5,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.Event;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
+import io.stoker.model.PodEvent;
 import io.stoker.model.Replacement;
 import io.stoker.model.ReplacementEvent.ReplacementCancelled;
 import io.stoker.model.ReplacementEvent.ReplacementPlaced;
@@ -194,6 +195,8 @@ final class PrivateFields {
         return switch (event) {
             case Event.JobSubmitted e ->
                     new Event.JobSubmitted(e.jobId(), hidden(e.spec()), e.pausedUntil());
+            case PodEvent.JobReshaped e ->
+                    new PodEvent.JobReshaped(e.jobId(), hidden(e.spec()), e.queueBefore());
             case Event.WorkerExited e ->
                     new Event.WorkerExited(e.jobId(), e.epoch(), e.rank(), hidden(e.exit()));
             case Event.AttemptEnded e ->

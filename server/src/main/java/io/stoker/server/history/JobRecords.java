@@ -94,7 +94,10 @@ final class JobRecords {
     }
 
     private static JobImage withoutText(JobImage job) {
-        return job.withSpec(withText(job.spec(), BLANK));
+        return job.withSpec(
+                withText(
+                        job.spec(),
+                        BLANK.withWorkload(job.spec().workload().blankedAs(BLANK.workload()))));
     }
 
     private static JobSpec withText(JobSpec job, JobSpec text) {

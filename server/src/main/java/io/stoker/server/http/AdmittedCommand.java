@@ -138,6 +138,12 @@ public final class AdmittedCommand {
     }
 
     private JobSpec reservedNames(JobSpec job) {
+        if (JobFeature.standsForPods(job)) {
+            throw new ProblemException(
+                    Problem.of(
+                            ProblemCode.INVALID_FIELD,
+                            "executor: pods is reserved for jobs that stand for Kubernetes pods; create the pods in Kubernetes instead"));
+        }
         warnings.addAll(JobFeature.malformed(job));
         return job;
     }

@@ -13,6 +13,7 @@ import io.stoker.model.GpuSpec;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeImage;
+import io.stoker.model.PodEvent;
 import io.stoker.model.Replacement;
 import io.stoker.model.ReplacementEvent;
 import io.stoker.model.Roster;
@@ -109,6 +110,11 @@ final class JobMetrics implements Views.EventListener {
             case Event.TaskDiverged e -> diverged(e);
             case Event.QueueOfJobChanged e when jobs.get(e.jobId()) instanceof JobTrack job ->
                     job.queue = e.queue();
+            case PodEvent.JobReshaped e when jobs.get(e.jobId()) instanceof JobTrack job ->
+                    job.queue = e.spec().queue();
+            case PodEvent.WorkerMoved e
+                    when attempts.get(e.epoch()) instanceof AttemptTrack attempt ->
+                    attempt.holds.put(e.to().rank(), hold(e.to()));
             case Event.DeadlineAtRisk e -> {
                 JobTrack job = jobs.get(e.jobId());
                 if (job != null) {

@@ -9,6 +9,7 @@ import io.stoker.model.GeneratorSpec;
 import io.stoker.model.HeldName;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
+import io.stoker.model.PodEvent;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.PriceEvent;
@@ -115,6 +116,10 @@ final class StateImages {
                 state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
                 e.joining().forEach(worker -> touchedNodes.add(worker.nodeId()));
             }
+            case PodEvent.JobReshaped e ->
+                    touchedQueues.addAll(List.of(e.queueBefore(), e.spec().queue()));
+            case PodEvent.WorkerMoved e ->
+                    touchedNodes.addAll(List.of(e.fromNodeId(), e.to().nodeId()));
             case Event.QueueOfJobChanged _ -> touchedQueues.addAll(queues.keySet());
             case Event.CheckpointReported _, Event.JobFinished _ ->
                     state.queueOf(event.jobId()).ifPresent(touchedQueues::add);

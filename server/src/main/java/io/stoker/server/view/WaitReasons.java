@@ -9,6 +9,7 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.Pool;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.WorkerImage;
+import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.cost.BetterHours;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,9 @@ record WaitReasons(Views views, MovingJobs moving, Map<String, QueueSpec> queues
         }
         if (!job.heldBy().isEmpty()) {
             return new PendingReason.Held(job.heldBy());
+        }
+        if (PodJob.waits(job.spec())) {
+            return PodJob.waitReason(job.spec()).orElseThrow();
         }
         if (job.pausedUntil() != 0) {
             boolean backoff = job.cause().isPresent();

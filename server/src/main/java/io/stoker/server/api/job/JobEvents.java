@@ -9,6 +9,7 @@ import io.stoker.model.CheckpointReport;
 import io.stoker.model.Checkpoints;
 import io.stoker.model.Event;
 import io.stoker.model.JobState;
+import io.stoker.model.PodEvent;
 import io.stoker.model.Promise;
 import io.stoker.model.ReplacementEvent;
 import io.stoker.model.SaveReason;
@@ -63,6 +64,7 @@ final class JobEvents {
                     EventText.of(
                             "%s changes %s: %s", job, e.size().changesFrom(e.before()), e.reason());
             case Event.RecoveryChosen e -> recovery(job, e);
+            case PodEvent e -> PodEvents.describe(job, e, views);
             case Event.JobScaled e -> scaled(job, e);
             case Event.DependenciesChanged e -> dependencies(job, e);
             case Event.GangClaimed e -> claimed(job, e.workers());

@@ -7,6 +7,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.NodeLease;
+import io.stoker.model.PodEvent;
 import io.stoker.server.api.resource.EventShape;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
@@ -71,6 +72,7 @@ final class NodeEvents {
     static IntStream affected(Event event, Views views) {
         return switch (event) {
             case Event.GangPlaced e -> e.workers().stream().mapToInt(Allocation::nodeId);
+            case PodEvent.WorkerMoved e -> IntStream.of(e.fromNodeId(), e.to().nodeId());
             case Event.GangGrown e -> e.joining().stream().mapToInt(Allocation::nodeId);
             case Event.AllocationReleased e ->
                     views.job(e.jobId()).stream()

@@ -1,0 +1,43 @@
+package io.stoker.server.api.job;
+
+import io.stoker.model.PodEvent;
+import io.stoker.model.feature.PodJob;
+import io.stoker.server.api.resource.EventText;
+import io.stoker.server.api.resource.Names;
+import io.stoker.server.view.Views;
+
+/// The texts of [PodEvent]s.
+final class PodEvents {
+    private PodEvents() {}
+
+    static EventText describe(String job, PodEvent event, Views views) {
+        return switch (event) {
+            case PodEvent.JobReshaped e ->
+                    EventText.of(
+                                    "%s changed with its pods%s",
+                                    job,
+                                    PodJob.waitReason(e.spec())
+                                            .map(reason -> ", and waits: " + reason.message())
+                                            .orElse(""))
+                            .with("workers", e.spec().workers())
+                            .with("queue", e.spec().queue());
+            case PodEvent.WorkerLeft e ->
+                    EventText.of("%s goes on without rank %d", job, e.rank())
+                            .with("epoch", e.epoch())
+                            .with("rank", e.rank());
+            case PodEvent.WorkerMoved e ->
+                    EventText.of(
+                                    "rank %d of %s moved from node %s to %s before its start",
+                                    e.to().rank(),
+                                    job,
+                                    Names.node(views, e.fromNodeId()),
+                                    Names.node(views, e.to().nodeId()))
+                            .with("epoch", e.epoch())
+                            .with("rank", e.to().rank());
+            case PodEvent.ProtectionChanged e ->
+                    EventText.of(
+                            "%s is %s by a disruption budget",
+                            job, e.value() ? "protected" : "no longer protected");
+        };
+    }
+}
