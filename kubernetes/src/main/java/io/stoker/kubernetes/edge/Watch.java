@@ -1,7 +1,6 @@
 package io.stoker.kubernetes.edge;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.fabric8.kubernetes.client.http.AsyncBody;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import java.io.ByteArrayOutputStream;
@@ -10,6 +9,7 @@ import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -28,33 +28,64 @@ final class Watch<T> implements AutoCloseable {
     private static final int WATCH_SECONDS = 60;
     private static final long ABSENT_MILLIS = 15_000;
 
+    /// How long an optional kind may leave a request unanswered before Stoker goes on without it.
+    private static final long PATIENCE_MILLIS = 5_000;
+
     private final ApiServer api;
-    private final String path;
+    private final List<String> paths;
+    private final long absentMillis;
     private final boolean optional;
     private final Function<JsonNode, T> read;
     private final Listener<T> listener;
     private final Thread thread = Thread.ofVirtual().name("kubernetes-watch").unstarted(this::run);
     private volatile String version = "";
     private String problem = "";
+    private String path;
+
+    /// Whether the listener may have objects from an earlier list.
+    private boolean listed;
 
     interface Listener<T> {
         void listed(List<T> all);
 
         void changed(T object, boolean deleted);
 
-        /// @param current whether changes arrive
+        /// @param current whether changes arrive; also true while an optional kind is away, because
+        ///   nothing waits for that
         void current(boolean current);
     }
 
-    /// @param optional whether Stoker goes on when the kind is not installed or may not be read
+    /// @param path may list versions, as in `/apis/group/{v1,v1beta1}/things`; the first that is
+    ///   served is used
+    /// @param optional whether Stoker goes on, with the objects that it knows, when the kind cannot
+    ///   be read
     Watch(
             ApiServer api,
             String path,
             boolean optional,
             Function<JsonNode, T> read,
             Listener<T> listener) {
+        this(api, path, optional, read, listener, ABSENT_MILLIS);
+    }
+
+    /// @param absentMillis the pause before asking again for a kind that is missing or forbidden
+    Watch(
+            ApiServer api,
+            String path,
+            boolean optional,
+            Function<JsonNode, T> read,
+            Listener<T> listener,
+            long absentMillis) {
+        String[] parts = path.split("[{}]");
         this.api = api;
-        this.path = path;
+        this.paths =
+                parts.length == 1
+                        ? List.of(path)
+                        : Arrays.stream(parts[1].split(","))
+                                .map(one -> parts[0] + one + parts[2])
+                                .toList();
+        this.path = paths.getFirst();
+        this.absentMillis = absentMillis;
         this.optional = optional;
         this.read = read;
         this.listener = listener;
@@ -71,7 +102,7 @@ final class Watch<T> implements AutoCloseable {
                 long began = System.nanoTime();
                 try {
                     if (version.isEmpty() && !list()) {
-                        Thread.sleep(ABSENT_MILLIS);
+                        Thread.sleep(absentMillis);
                         continue;
                     }
                     follow();
@@ -80,7 +111,7 @@ final class Watch<T> implements AutoCloseable {
                         | TimeoutException
                         | RuntimeException failed) {
                     report(String.valueOf(Objects.requireNonNullElse(failed.getMessage(), failed)));
-                    listener.current(false);
+                    listener.current(optional);
                     // A list is a consistent view at once; a resumed watch would be behind for a
                     // while.
                     version = "";
@@ -105,30 +136,60 @@ final class Watch<T> implements AutoCloseable {
 
     /// {@return false when an optional kind cannot be had}
     private boolean list() throws IOException, InterruptedException, ExecutionException {
-        List<T> all = new ArrayList<>();
-        JsonNode metadata = MissingNode.getInstance();
-        do {
-            String next =
-                    URLEncoder.encode(metadata.path("continue").asText(), StandardCharsets.UTF_8);
-            ApiServer.Response response =
-                    api.send("GET", path + "?limit=500&continue=" + next, null).get();
-            if (optional && (response.status() == 404 || response.status() == 403)) {
-                report(response.status() == 403 ? response.reply().message() : "");
+        ApiServer.Response response = firstPage();
+        if (optional && (response.status() == 404 || response.status() == 403)) {
+            report(response.status() == 403 ? response.reply().message() : "");
+            if (!listed) {
                 listener.listed(List.of());
-                listener.current(true);
-                return false;
             }
-            if (response.status() != 200) {
-                Thread.sleep(response.retryMillis());
-                throw new IOException(response.reply().message());
-            }
+            // A starting apiserver may not know a custom kind yet, so only a second 404 means that
+            // it was removed.
+            listed &= response.status() == 403;
+            listener.current(true);
+            return false;
+        }
+        List<T> all = new ArrayList<>();
+        while (response.status() == 200) {
             JsonNode page = response.json();
             page.path("items").forEach(item -> all.add(read.apply(item)));
-            metadata = page.path("metadata");
-        } while (!metadata.path("continue").asText().isEmpty());
-        version = metadata.path("resourceVersion").asText();
-        listener.listed(all);
-        return true;
+            String next = page.at("/metadata/continue").asText();
+            if (next.isEmpty()) {
+                version = page.at("/metadata/resourceVersion").asText();
+                listed = true;
+                listener.listed(all);
+                return true;
+            }
+            response = page(next);
+        }
+        listener.current(optional);
+        Thread.sleep(response.retryMillis());
+        throw new IOException(response.reply().message());
+    }
+
+    private ApiServer.Response firstPage() throws InterruptedException, ExecutionException {
+        for (int i = 0; ; i++) {
+            path = paths.get(i);
+            ApiServer.Response response = page("");
+            if (response.status() != 404 || i == paths.size() - 1) {
+                return response;
+            }
+        }
+    }
+
+    private ApiServer.Response page(String next) throws InterruptedException, ExecutionException {
+        CompletableFuture<ApiServer.Response> response =
+                api.send(
+                        "GET",
+                        path
+                                + "?limit=500&continue="
+                                + URLEncoder.encode(next, StandardCharsets.UTF_8),
+                        null);
+        try {
+            return response.get(Math.min(PATIENCE_MILLIS, absentMillis), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException slow) {
+            listener.current(optional);
+            return response.get();
+        }
     }
 
     private void follow()
