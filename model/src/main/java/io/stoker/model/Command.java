@@ -244,8 +244,21 @@ public sealed interface Command
     }
 
     /// Says what pods of other schedulers use of a node, see [ForeignUse].
-    record ReportForeignUse(long at, int nodeId, int gpus, int cpuMilli, long memoryMib)
-            implements NodeCommand {}
+    ///
+    /// @param gpus those without a [GpuSpec#resource]; `named` counts the others
+    record ReportForeignUse(
+            long at,
+            int nodeId,
+            int gpus,
+            int cpuMilli,
+            long memoryMib,
+            long scratchMib,
+            NamedResources named)
+            implements NodeCommand {
+        public ReportForeignUse(long at, int nodeId, int gpus, int cpuMilli, long memoryMib) {
+            this(at, nodeId, gpus, cpuMilli, memoryMib, 0, NamedResources.NONE);
+        }
+    }
 
     /// Keeps new work off a node; its workers run on.
     record DrainNode(long at, int nodeId, String by, String reason) implements NodeCommand {}

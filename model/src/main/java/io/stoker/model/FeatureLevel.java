@@ -106,9 +106,10 @@ public final class FeatureLevel {
             case Command.PutQueue c when !c.queue().admission().isOpen() -> TEAMS;
             case Command.PutQueue c -> c.queue().limits().any() ? SIXTH : FIRST;
 
-            case Command.RegisterNode c when !c.spec().named().isEmpty() -> RULES;
             case Command.RegisterNode c ->
-                    c.spec().gpus().stream().mapToInt(FeatureLevel::of).max().orElse(FIRST);
+                    c.spec().gpus().stream()
+                            .mapToInt(FeatureLevel::of)
+                            .reduce(c.spec().named().featureLevel(), Math::max);
             case Command.CancelJob _,
                     Command.HoldJob _,
                     Command.ReleaseJob _,
@@ -157,6 +158,7 @@ public final class FeatureLevel {
             case Command.SetWitnesses _, Command.AnnounceStop _, Command.LoseWorkers _ -> WITNESSES;
             case IssuerUserCommand.LinkIssuerUser _, IssuerUserCommand.UnlinkIssuerUser _ ->
                     ISSUER_USERS;
+            case Command.ReportForeignUse c when c.scratchMib() > 0 || !c.named().isEmpty() -> PODS;
             case PriceCommand.SetRate _, Command.ReportForeignUse _ -> SIXTH;
             case ServiceCommand.PutService c
                     when !c.spec().route().options().equals(RouteOptions.DEFAULT) ->
@@ -206,6 +208,12 @@ public final class FeatureLevel {
     }
 
     private static int of(JobSpec job) {
+        if (job.worker().named().featureLevel() == PODS
+                || !job.roles().isEmpty()
+                        && job.roles().stream()
+                                .anyMatch(role -> role.worker().named().featureLevel() == PODS)) {
+            return PODS;
+        }
         if (job.workload().standsForPods() && hasPodSettings(job)) {
             return PODS;
         }
@@ -253,6 +261,9 @@ public final class FeatureLevel {
     }
 
     private static int of(GpuSpec gpu) {
+        if (!gpu.resource().isEmpty()) {
+            return PODS;
+        }
         if (!gpu.listedMig() || !gpu.variant().isEmpty()) {
             return SIXTH;
         }

@@ -24,6 +24,8 @@ public record GpuSpec(
         List<MigDevice> slices,
         String variant) {
 
+    private static final String RESOURCE = "resource:";
+
     public GpuSpec {
         if (type.isBlank()) {
             throw new IllegalArgumentException("gpu.type: expected a name, found an empty text");
@@ -74,14 +76,31 @@ public record GpuSpec(
         return new GpuSpec(uuid, type, memoryMib, virtual, sharing, slices, value);
     }
 
-    /// {@return the type that names its variant alone, such as `H100-PCIe`}
+    /// {@return the same GPU as one that Kubernetes offers under another name than
+    /// `nvidia.com/gpu`} Kubernetes shows no ids of GPUs, so the id holds the name.
+    public GpuSpec withResource(String name) {
+        return new GpuSpec(RESOURCE + name, type, memoryMib, virtual, sharing, slices, variant);
+    }
+
+    /// {@return the name of [#withResource]; empty for other GPUs}
+    public String resource() {
+        return uuid.startsWith(RESOURCE) ? uuid.substring(RESOURCE.length()) : "";
+    }
+
+    /// {@return the type that names its variant or resource alone, such as `H100-PCIe`}
     public String exactType() {
+        if (!resource().isEmpty()) {
+            return resource();
+        }
         return variant.isEmpty() ? type : type + "-" + variant;
     }
 
-    /// {@return whether a request for these types may use it; none means any}
+    /// {@return whether a request for these types may use it; none means any without a [#resource]}
     public boolean isOneOf(List<String> types) {
-        return types.isEmpty() || types.contains(type) || types.contains(exactType());
+        return types.isEmpty()
+                ? resource().isEmpty()
+                : types.contains(type) && !NamedResources.isForPodsOnly(resource())
+                        || types.contains(exactType());
     }
 
     /// {@return whether it is given out in MIG slices alone}

@@ -16,6 +16,13 @@ public record NamedResources(SortedMap<String, Long> counts) {
     public static final int MAX_NAMES = 16;
     public static final long MAX_COUNT = 1_000_000_000;
 
+    /// The most that a Kubernetes node or a pod may name.
+    public static final int MAX_STORED_NAMES = 256;
+
+    /// Begins the names for pod slots, slices of GPUs and claimed devices on Kubernetes nodes.
+    public static final String PODS_ONLY = "k8s/";
+
+    private static final Pattern STORED = Pattern.compile("[\\w./-]{1,400}=\\d{1,16}");
     private static final Pattern NAME = Pattern.compile("[A-Za-z][\\w./-]{0,62}");
     private static final List<String> BUILT_IN =
             List.of(
@@ -63,6 +70,45 @@ public record NamedResources(SortedMap<String, Long> counts) {
         var counts = new TreeMap<String, Long>();
         entries.forEach((name, count) -> counts.put(name, checked(name, count)));
         return counts.isEmpty() ? NONE : new NamedResources(counts);
+    }
+
+    /// Reads what the journal holds. Kubernetes allows more and longer names, and larger counts,
+    /// than [#parse] does.
+    ///
+    /// @throws IllegalArgumentException that says what is wrong
+    public static NamedResources stored(String text) {
+        if (text.isEmpty()) {
+            return NONE;
+        }
+        var counts = new TreeMap<String, Long>();
+        for (String entry : text.split(",", MAX_STORED_NAMES)) {
+            if (!STORED.matcher(entry).matches()) {
+                return parse(text);
+            }
+            int sign = entry.indexOf('=');
+            counts.put(entry.substring(0, sign), Long.parseLong(entry.substring(sign + 1)));
+        }
+        return new NamedResources(counts);
+    }
+
+    /// {@return the feature level from which the journal may hold this}
+    int featureLevel() {
+        if (isEmpty()) {
+            return FeatureLevel.FIRST;
+        }
+        boolean parses =
+                counts.size() <= MAX_NAMES
+                        && counts.entrySet().stream()
+                                .allMatch(one ->
+                                        one.getValue() <= MAX_COUNT
+                                                && NAME.matcher(one.getKey()).matches()
+                                                && !BUILT_IN.contains(one.getKey()));
+        return parses ? FeatureLevel.RULES : FeatureLevel.PODS;
+    }
+
+    /// {@return whether Stoker's own jobs cannot have this resource of a Kubernetes node}
+    public static boolean isForPodsOnly(String name) {
+        return name.startsWith(PODS_ONLY);
     }
 
     private static long checked(String name, String count) {

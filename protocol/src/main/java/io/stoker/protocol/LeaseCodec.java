@@ -2,6 +2,7 @@ package io.stoker.protocol;
 
 import io.stoker.model.Command;
 import io.stoker.model.ForeignUse;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeLease;
 import io.stoker.protocol.proto.CommandRecord;
 import io.stoker.protocol.proto.ForeignUseRecord;
@@ -73,6 +74,8 @@ final class LeaseCodec {
                 .setGpus(c.gpus())
                 .setCpuMilli(c.cpuMilli())
                 .setMemoryMib(c.memoryMib())
+                .setScratchMib(c.scratchMib())
+                .setNamed(c.named().toString())
                 .build();
     }
 
@@ -87,7 +90,13 @@ final class LeaseCodec {
 
     static Command.ReportForeignUse decode(long at, ForeignUseRecord r) {
         return new Command.ReportForeignUse(
-                at, r.getNodeId(), r.getGpus(), r.getCpuMilli(), r.getMemoryMib());
+                at,
+                r.getNodeId(),
+                r.getGpus(),
+                r.getCpuMilli(),
+                r.getMemoryMib(),
+                r.getScratchMib(),
+                NamedResources.stored(r.getNamed()));
     }
 
     static ForeignUse decode(ForeignUseRecord r) {

@@ -53,7 +53,7 @@ final class ResourceCodec {
                 message.getNetworkMbps(),
                 message.getScratchMib(),
                 message.getPowerWatts(),
-                NamedResources.parse(message.getNamed()));
+                NamedResources.stored(message.getNamed()));
     }
 
     static Gpu encode(GpuSpec gpu) {

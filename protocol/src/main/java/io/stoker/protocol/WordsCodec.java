@@ -118,7 +118,7 @@ public final class WordsCodec {
                     message.getIslandsList(),
                     message.getNetworkMbps(),
                     message.getScratchMib(),
-                    NamedResources.parse(message.getNamed()));
+                    NamedResources.stored(message.getNamed()));
         } catch (IllegalArgumentException refused) {
             throw refusal("node", refused);
         }
@@ -154,7 +154,7 @@ public final class WordsCodec {
                 message.getScratchMib(),
                 message.getMigSlices(),
                 message.getPowerWatts(),
-                NamedResources.parse(message.getNamed()));
+                NamedResources.stored(message.getNamed()));
     }
 
     /// {@return the worker as a message}

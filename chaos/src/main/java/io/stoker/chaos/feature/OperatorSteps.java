@@ -15,11 +15,13 @@ import io.stoker.model.Command;
 import io.stoker.model.CronRule;
 import io.stoker.model.DecommissionCommand;
 import io.stoker.model.FaultKind;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.IssuerUser;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.Level;
+import io.stoker.model.NamedResources;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Pool;
 import io.stoker.model.PoolCommand;
@@ -180,7 +182,17 @@ final class OperatorSteps {
                         && known.spec().gpus().stream().noneMatch(GpuSpec::mig)) {
                     client.during(
                             step.number(2),
-                            at -> new Command.ReportForeignUse(at, node, 1, 8_000, 0),
+                            at ->
+                                    new Command.ReportForeignUse(
+                                            at,
+                                            node,
+                                            1,
+                                            8_000,
+                                            0,
+                                            0,
+                                            client.state().featureLevel() < FeatureLevel.PODS
+                                                    ? NamedResources.NONE
+                                                    : known.spec().named()),
                             at -> new Command.ReportForeignUse(at, node, 0, 0, 0));
                 }
             }

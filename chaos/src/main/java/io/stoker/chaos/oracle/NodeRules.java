@@ -32,7 +32,7 @@ public final class NodeRules {
             first += role.workers();
         }
         return job.realm() == node.realm()
-                && (Capability.neededBy(job) & Capability.lackedBy(node)) == 0
+                && (Capability.neededBy(job) & Capability.lackedBy(node, job.queue())) == 0
                 && matches(NodeSelector.of(job), node);
     }
 

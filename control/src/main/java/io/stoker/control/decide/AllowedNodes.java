@@ -131,7 +131,7 @@ final class AllowedNodes {
         int needed = old ? 0 : Capability.neededBy(part);
         List<Integer> missing =
                 selected(state, part)
-                        .map(node -> needed & Capability.lackedBy(node))
+                        .map(node -> needed & Capability.lackedBy(node, part.queue()))
                         .filter(mask -> mask != 0)
                         .toList();
         return selector.isEmpty() && missing.isEmpty()

@@ -60,10 +60,7 @@ final class NodeDecisions {
         }
         var events = new ArrayList<Event>();
         Predicate<Worker> gone;
-        boolean relabelled =
-                state.featureLevel() >= FeatureLevel.SIXTH
-                        && node.spec().differsInLabelsOnly(c.spec());
-        if (!relabelled && !node.spec().equals(c.spec())) {
+        if (!node.keepsWorkersAs(c.spec(), state.featureLevel()) && !node.spec().equals(c.spec())) {
             gone = _ -> true; // Other hardware: nothing held there can be carried over.
         } else if (!last.sameLife(registration)) {
             gone = NodeDecisions::ranOnce;

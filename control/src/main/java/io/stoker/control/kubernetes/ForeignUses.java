@@ -9,7 +9,9 @@ import io.stoker.model.Event;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.ForeignUse;
 import io.stoker.model.GpuRequest;
+import io.stoker.model.GpuSpec;
 import io.stoker.model.JobSpec;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.Realm;
 import io.stoker.model.feature.JobFeature;
@@ -32,21 +34,18 @@ public final class ForeignUses {
         long taken = 0;
         long cpuMilli = node.spec().cpuMilli();
         long memoryMib = node.spec().memoryMib();
+        long scratchMib = node.spec().scratchMib();
+        NamedResources named = node.spec().named();
         for (Worker worker : node.holders()) {
+            scratchMib -= worker.allocation().scratchMib();
+            named = named.plus(worker.allocation().named(), -1);
             taken |= worker.allocation().gpuMask();
             cpuMilli -= worker.allocation().cpuMilli();
             memoryMib -= worker.allocation().memoryMib();
         }
         // The GPUs withheld so far come first, so that places which are kept for jobs stay valid.
         long kept = before == null ? 0 : before.held().gpuMask();
-        long mask = 0;
-        for (long from : new long[] {kept, ~taken}) {
-            for (int gpu = node.spec().gpus().size() - 1;
-                    gpu >= 0 && Long.bitCount(mask) < c.gpus();
-                    gpu--) {
-                mask |= from & 1L << gpu;
-            }
-        }
+        long mask = withheld(node.spec().gpus(), c, kept, ~taken & ~kept);
         var held =
                 new Allocation(
                         0,
@@ -54,11 +53,37 @@ public final class ForeignUses {
                         mask,
                         mask == 0 ? 0 : GpuRequest.WHOLE_MILLI,
                         Math.clamp(c.cpuMilli(), 0, (int) cpuMilli),
-                        Math.clamp(c.memoryMib(), 0, memoryMib));
-        var use = new ForeignUse(c.gpus(), c.cpuMilli(), c.memoryMib(), held);
+                        Math.clamp(c.memoryMib(), 0, memoryMib),
+                        0,
+                        Math.clamp(c.scratchMib(), 0, scratchMib),
+                        0,
+                        0,
+                        c.named().within(named));
+        var use =
+                new ForeignUse(
+                        mask == 0 ? c.gpus() : Math.max(c.gpus(), Long.bitCount(mask)),
+                        c.cpuMilli(),
+                        c.memoryMib(),
+                        held);
         return use.equals(before)
                 ? List.of()
                 : List.of(new Event.ForeignUseChanged(node.id(), use));
+    }
+
+    private static long withheld(
+            List<GpuSpec> gpus, Command.ReportForeignUse c, long... candidates) {
+        var left = new TreeMap<>(c.named().counts());
+        left.put("", (long) c.gpus());
+        long mask = 0;
+        for (long from : candidates) {
+            for (int gpu = gpus.size() - 1; gpu >= 0; gpu--) {
+                if ((from >>> gpu & 1) != 0
+                        && left.merge(gpus.get(gpu).resource(), -1L, Long::sum) >= 0) {
+                    mask |= 1L << gpu;
+                }
+            }
+        }
+        return mask;
     }
 
     /// {@return the job with a selector that keeps it off the Kubernetes nodes that cannot run it}

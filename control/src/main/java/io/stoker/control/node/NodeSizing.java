@@ -164,6 +164,7 @@ public record NodeSizing(JobSpec job, String warning) {
                                 job.topology(),
                                 NodeSelector.of(job),
                                 Capability.neededBy(job),
+                                state.free().lacking().isEmpty() ? "" : job.queue(),
                                 reserved));
     }
 

@@ -450,11 +450,15 @@ public final class Evolver {
             state.free.addNode(node.id, e.spec());
             node.spec = e.spec();
         } else if (!node.spec.equals(e.spec())) {
-            Invariant.require(
-                    node.holders().isEmpty(), "I1: node %d changed while held", node.id, 0);
-            state.foreign.drop(state, node.id);
-            state.free.removeNode(node.id);
-            state.free.addNode(node.id, e.spec());
+            if (node.keepsWorkersAs(e.spec(), state.featureLevel)) {
+                state.foreign.grow(state, node, e.spec());
+            } else {
+                Invariant.require(
+                        node.holders().isEmpty(), "I1: node %d changed while held", node.id, 0);
+                state.foreign.drop(state, node.id);
+                state.free.removeNode(node.id);
+                state.free.addNode(node.id, e.spec());
+            }
             if (node.state != NodeState.LOST) {
                 state.tally.went(at, node.spec);
                 state.tally.came(at, e.spec());

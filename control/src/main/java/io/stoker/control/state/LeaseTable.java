@@ -2,6 +2,7 @@ package io.stoker.control.state;
 
 import io.stoker.model.ForeignUse;
 import io.stoker.model.NodeLease;
+import io.stoker.model.NodeSpec;
 
 /// Witnesses and planned stops by node number. The nodes' events change them.
 public final class LeaseTable extends ResourceTable<Integer, NodeLease> {
@@ -30,6 +31,16 @@ public final class LeaseTable extends ResourceTable<Integer, NodeLease> {
             drop(state, use.held().nodeId());
             store(state, use);
             state.free.withhold(use.held(), 1);
+        }
+
+        /// Describes a node anew. What is withheld stays so, unless GPUs have gone.
+        void grow(ClusterState state, Node node, NodeSpec spec) {
+            ForeignUse use = get(node.id);
+            drop(state, node.id);
+            state.free.addNode(node.id, spec);
+            if (use != null && spec.gpus().size() >= node.spec.gpus().size()) {
+                evolve(state, use);
+            }
         }
 
         void drop(ClusterState state, int nodeId) {

@@ -1,12 +1,18 @@
 package io.stoker.control.state;
 
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.GpuRequest;
+import io.stoker.model.GpuSpec;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
+import io.stoker.model.feature.KubeNodes;
 import io.stoker.scheduler.capacity.FreeIndex;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.TreeMap;
 
 /// One node of the state. Changed by [Evolver] alone.
 public final class Node {
@@ -76,6 +82,45 @@ public final class Node {
 
     public NodeSpec spec() {
         return spec;
+    }
+
+    /// {@return whether its workers outlive this other description: labels may change, and a
+    /// Kubernetes node may grow}
+    public boolean keepsWorkersAs(NodeSpec next, int featureLevel) {
+        return featureLevel >= FeatureLevel.SIXTH && spec.differsInLabelsOnly(next)
+                || featureLevel >= FeatureLevel.PODS
+                        && KubeNodes.is(spec)
+                        && spec.islands().isEmpty()
+                        && !spec.equals(next)
+                        && grownTowards(next).equals(next);
+    }
+
+    /// {@return as much of a description as a Kubernetes node can take on while it has workers}
+    public NodeSpec grownTowards(NodeSpec next) {
+        var gpus = new ArrayList<GpuSpec>();
+        // Cost is booked by type, so no GPU changes while any is held.
+        if (holders().stream().anyMatch(worker -> worker.allocation().gpuMask() != 0)) {
+            gpus.addAll(spec.gpus());
+        }
+        var known = new ArrayList<>(gpus.stream().map(GpuSpec::resource).toList());
+        for (GpuSpec gpu : next.gpus()) {
+            if (!known.remove(gpu.resource()) && gpus.size() < GpuRequest.MAX_PER_NODE) {
+                gpus.add(gpu);
+            }
+        }
+        var named = new TreeMap<>(spec.named().counts());
+        next.named().counts().forEach((name, count) -> named.merge(name, count, Math::max));
+        return spec.toBuilder()
+                .labels(next.labels())
+                .gpus(gpus)
+                .cpuMilli(Math.max(spec.cpuMilli(), next.cpuMilli()))
+                .memoryMib(Math.max(spec.memoryMib(), next.memoryMib()))
+                .scratchMib(Math.max(spec.scratchMib(), next.scratchMib()))
+                .named(
+                        named.size() > NamedResources.MAX_STORED_NAMES
+                                ? spec.named()
+                                : new NamedResources(named))
+                .build();
     }
 
     public NodeState state() {

@@ -97,6 +97,16 @@ public enum Capability {
                 | (node.labels().containsKey(NodeSelector.TAINTED) ? UNTAINTED.bit() : 0);
     }
 
+    /// {@return the same for the jobs of one queue, whose pod template may tolerate more or select
+    /// less}
+    public static int lackedBy(NodeSpec node, String queue) {
+        int lacked = lackedBy(node);
+        if (lacked == 0 || !KubeNodes.is(node)) {
+            return lacked;
+        }
+        return KubeNodes.admits(node, queue) ? lacked & ~UNTAINTED.bit() : lacked | UNTAINTED.bit();
+    }
+
     /// {@return the node, marked as one whose workers are Kubernetes pods}
     public static NodeSpec withPods(NodeSpec node) {
         return withRuntime(node, POD);

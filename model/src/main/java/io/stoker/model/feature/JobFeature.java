@@ -11,12 +11,14 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.LostAfter;
 import io.stoker.model.MpiJob;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.OnePerNode;
 import io.stoker.model.Realm;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.ResultRules;
 import io.stoker.model.WholeNodes;
+import io.stoker.model.WorkerRequest;
 import io.stoker.model.WorkerRetries;
 import io.stoker.model.WorkerSize;
 import io.stoker.model.WorkerSplit;
@@ -26,6 +28,7 @@ import io.stoker.model.interactive.Interactive;
 import io.stoker.model.interactive.Notification;
 import io.stoker.model.route.EngineKey;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -227,13 +230,21 @@ public enum JobFeature {
     }
 
     private static boolean sharesGpus(JobSpec job) {
-        return isShare(job.worker().gpus())
+        return isShare(job.worker())
                 || !job.roles().isEmpty()
-                        && job.roles().stream().anyMatch(role -> isShare(role.worker().gpus()));
+                        && job.roles().stream().anyMatch(role -> isShare(role.worker()));
     }
 
-    private static boolean isShare(GpuRequest gpus) {
-        return gpus.fractional() || gpus.wantsMig();
+    private static boolean isShare(WorkerRequest worker) {
+        GpuRequest gpus = worker.gpus();
+        return gpus.fractional()
+                || gpus.wantsMig()
+                || anyForPodsOnly(gpus.types())
+                || anyForPodsOnly(worker.named().counts().keySet());
+    }
+
+    private static boolean anyForPodsOnly(Collection<String> names) {
+        return !names.isEmpty() && names.stream().anyMatch(NamedResources::isForPodsOnly);
     }
 
     private static boolean hasSeveralRanks(JobSpec job) {

@@ -40,6 +40,7 @@ public final class NodeClass {
     record Gpu(
             String type,
             String exactType,
+            String resource,
             long memoryMib,
             Isolation sharing,
             boolean atWill,
@@ -50,6 +51,7 @@ public final class NodeClass {
             return new Gpu(
                     gpu.type(),
                     gpu.exactType(),
+                    gpu.resource(),
                     gpu.memoryMib(),
                     gpu.sharing(),
                     gpu.virtual() && gpu.slices().isEmpty(),
@@ -59,6 +61,14 @@ public final class NodeClass {
                     exactMig && gpu.mig() && !gpu.slices().isEmpty()
                             ? gpu.slicedProfiles()
                             : profiles);
+        }
+
+        /// As [GpuSpec#isOneOf].
+        boolean is(Optional<String> wanted) {
+            return wanted.isEmpty()
+                    ? resource.isEmpty()
+                    : wanted.get().equals(exactType)
+                            || wanted.get().equals(type) && !NamedResources.isForPodsOnly(resource);
         }
 
         /// {@return whether such a worker may use it}
@@ -303,10 +313,7 @@ public final class NodeClass {
         long mask = 0;
         for (int i = 0; i < gpuCount(); i++) {
             Gpu gpu = key.gpus().get(i);
-            if (gpu.serves(gpus)
-                    && (type.isEmpty()
-                            || type.get().equals(gpu.type())
-                            || type.get().equals(gpu.exactType()))) {
+            if (gpu.serves(gpus) && gpu.is(type)) {
                 mask |= 1L << i;
             }
         }

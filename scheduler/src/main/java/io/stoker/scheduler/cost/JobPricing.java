@@ -52,9 +52,13 @@ public final class JobPricing {
     }
 
     private static List<String> types(List<String> wanted, List<String> cluster) {
-        // A variant such as H100-PCIe has the price of its type.
+        // A variant such as H100-PCIe has the price of its type. A resource such as amd.com/gpu may
+        // be of any.
         List<String> present =
                 wanted.isEmpty()
+                                || wanted.size() == 1
+                                        && wanted.getFirst().contains("/")
+                                        && !cluster.containsAll(wanted)
                         ? cluster
                         : wanted.stream()
                                 .flatMap(name ->

@@ -32,6 +32,7 @@ public final class NodeGroups {
             TopologyRules rules,
             String selector,
             int capabilities,
+            String queue,
             Optional<Set<String>> reserved) {}
 
     /// What each of some nodes has at least.
@@ -65,7 +66,7 @@ public final class NodeGroups {
             if (place.domain() != Domains.NONE
                     && place.segment() != Domains.NONE
                     && free.mostWorkersOn(node, query.worker()) > 0
-                    && (query.capabilities() & Capability.lackedBy(spec)) == 0
+                    && (query.capabilities() & Capability.lackedBy(spec, query.queue())) == 0
                     && query.reserved().map(names -> names.contains(spec.name())).orElse(true)
                     && selected.test(spec)) {
                 byGpus.computeIfAbsent(spec.gpus().size(), _ -> new LinkedHashMap<>())

@@ -3,10 +3,14 @@ package io.stoker.scheduler.reservation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.feature.Capability;
+import io.stoker.model.feature.KubeNodes;
 import io.stoker.scheduler.capacity.FreeIndex;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /// The nodes that jobs' selectors leave out, kept for as long as a job has that selector.
@@ -14,6 +18,11 @@ public final class Selections {
 
     private final FreeIndex free;
     private final TreeMap<String, Selection> used = new TreeMap<>();
+
+    private final TreeMap<String, Map<Integer, BitSet>> lackingByQueue = new TreeMap<>();
+    private BitSet cordoned = new BitSet();
+    private boolean anyTemplate;
+    private long labelsRoster = -1;
 
     private static final class Selection {
         int jobs;
@@ -60,6 +69,55 @@ public final class Selections {
             }
         }
         return selection.excluded;
+    }
+
+    /// {@return [FreeIndex#lacking] for the jobs of one queue; read only}
+    public Map<Integer, BitSet> lacking(String queue) {
+        readLabels();
+        return !anyTemplate
+                ? free.lacking()
+                : lackingByQueue.computeIfAbsent(
+                        queue,
+                        _ -> {
+                            var found = new TreeMap<Integer, BitSet>();
+                            forEachLacking((spec, node) ->
+                                    found.computeIfAbsent(
+                                                    Capability.lackedBy(spec, queue),
+                                                    _ -> new BitSet())
+                                            .set(node));
+                            return found;
+                        });
+    }
+
+    /// {@return the nodes with the label [KubeNodes#CORDONED]; read only}
+    public BitSet cordoned() {
+        readLabels();
+        return cordoned;
+    }
+
+    private void readLabels() {
+        if (labelsRoster == free.roster()) {
+            return;
+        }
+        labelsRoster = free.roster();
+        lackingByQueue.clear();
+        cordoned = new BitSet();
+        anyTemplate = false;
+        forEachLacking((spec, node) -> {
+            if (KubeNodes.is(spec)) {
+                cordoned.set(node, spec.labels().containsKey(KubeNodes.CORDONED));
+                anyTemplate =
+                        anyTemplate
+                                || spec.labels().keySet().stream()
+                                        .anyMatch(key -> key.startsWith(KubeNodes.TEMPLATE));
+            }
+        });
+    }
+
+    private void forEachLacking(BiConsumer<NodeSpec, Integer> action) {
+        for (BitSet nodes : free.lacking().values()) {
+            nodes.stream().forEach(node -> action.accept(free.spec(node).orElseThrow(), node));
+        }
     }
 
     /// {@return how many workers of a job the nodes that it may use would hold if they were empty}

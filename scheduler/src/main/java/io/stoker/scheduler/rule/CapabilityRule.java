@@ -25,8 +25,12 @@ record CapabilityRule(RuleContext context) implements Rule {
     @Override
     public void exclude(Run run, Exclusions out) {
         int needed = Capability.neededBy(run.spec());
-        context.free()
-                .lacking()
+        if (needed == 0) {
+            return;
+        }
+        context.windows()
+                .selections()
+                .lacking(run.spec().queue())
                 .forEach((lacked, nodes) -> {
                     if ((needed & lacked) != 0) {
                         out.nodes(nodes, new CapabilityMissing(needed & lacked));

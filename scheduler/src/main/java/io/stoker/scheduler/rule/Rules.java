@@ -49,7 +49,8 @@ public final class Rules {
                     new Entry(GpuBudgetRule::new, When.LIMITS, null),
                     new Entry(QuotaRule::new, When.QUOTAS, null),
                     new Entry(BorrowRule::new, When.RECLAIM, BorrowRule::scope),
-                    new Entry(PromisedLimitRule::new, When.PROMISES, null));
+                    new Entry(PromisedLimitRule::new, When.PROMISES, null),
+                    new Entry(CordonRule::new, When.MISSING_CAPABILITIES, null));
 
     private final RuleContext context;
     private final List<Rule> rules = new ArrayList<>(ALL.size());
