@@ -45,6 +45,8 @@ final class Cache {
 
     final Effects effects;
     final Usage usage = new Usage(this);
+    final Devices devices = new Devices(this);
+    final Templates templates = new Templates(this);
 
     /// Whether a kube-scheduler filters the nodes for each pod.
     boolean extender;

@@ -5,22 +5,19 @@ import io.stoker.control.kubernetes.ForeignUses;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
-import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.KubeNode;
-import io.stoker.kubernetes.object.Placement;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.feature.Capability;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongFunction;
-import java.util.stream.Collectors;
 
 /// Brings one node of the brain in line with its Kubernetes node, one command at a time.
 final class NodeStep {
@@ -29,12 +26,17 @@ final class NodeStep {
     private final Cache cache;
     private final Set<String> connected = new LinkedHashSet<>();
     private final Set<String> warned = new LinkedHashSet<>();
+    private int featureLevel;
 
     NodeStep(Cache cache) {
         this.cache = cache;
     }
 
     void step(ClusterState state, String name) {
+        if (featureLevel != state.featureLevel()) {
+            featureLevel = state.featureLevel();
+            cache.dirtyGangs.addAll(cache.gangs.values());
+        }
         if (!cache.proposing.containsKey(name)) {
             next(state, name)
                     .ifPresent(command ->
@@ -45,8 +47,11 @@ final class NodeStep {
     private Optional<LongFunction<Command>> next(ClusterState state, String name) {
         KubeNode real = cache.nodes.get(name);
         Node node = state.nodesByName().get(name);
+        cache.usage.shares.offer(
+                name, real, real == null ? Map.of() : new NodeCapacity(cache, real).milliEach);
         if (node == null) {
             connected.remove(name);
+            cache.usage.withoutSlots.remove(name);
             return real == null || state.decommissions().containsKey(name)
                     ? Optional.empty()
                     : register(described(state, real), List.of());
@@ -65,24 +70,32 @@ final class NodeStep {
                             ? at -> new Command.RemoveNode(at, id, Cache.ACTOR)
                             : at -> new Command.LoseNode(at, id, "it was deleted from Kubernetes"));
         }
-        // Any change but one of labels would end the node's workers, so it waits until they end.
+        return follow(state, node, real);
+    }
+
+    private Optional<LongFunction<Command>> follow(ClusterState state, Node node, KubeNode real) {
+        int id = node.id();
+        boolean grows = state.featureLevel() >= FeatureLevel.PODS;
+        // A change that would end the node's workers waits until they end.
         List<Worker> holders = node.holders();
         NodeSpec wanted = described(state, real);
         NodeSpec spec =
                 holders.isEmpty()
                         ? wanted
-                        : node.spec().toBuilder().labels(wanted.labels()).build();
+                        : grows
+                                ? node.grownTowards(wanted)
+                                : node.spec().toBuilder().labels(wanted.labels()).build();
         if (!spec.equals(node.spec()) || node.state() != NodeState.UP) {
             return register(spec, holders);
         }
-        if (connected.add(name)) {
+        if (connected.add(spec.name())) {
             cache.effects.tell(new Input.Connected(id));
         }
         if (!real.closed().isEmpty() && !node.drained()) {
             return Optional.of(
                     at -> new Command.DrainNode(at, id, Cache.ACTOR, DRAINED + real.closed()));
         }
-        LongFunction<Command> foreign = foreign(node, real);
+        LongFunction<Command> foreign = new NodeCapacity(cache, real).foreign(node, grows);
         if (!ForeignUses.report(state, (Command.ReportForeignUse) foreign.apply(cache.now))
                 .isEmpty()) {
             return Optional.of(foreign);
@@ -92,7 +105,16 @@ final class NodeStep {
                 : Optional.empty();
     }
 
-    private static NodeSpec described(ClusterState state, KubeNode node) {
+    private NodeSpec described(ClusterState state, KubeNode node) {
+        if (state.featureLevel() >= FeatureLevel.PODS) {
+            NodeSpec spec = new NodeCapacity(cache, node).spec();
+            return Capability.withPods(
+                    spec.toBuilder()
+                            .labels(
+                                    cache.templates.labels(
+                                            node, state.nodesByName().get(spec.name())))
+                            .build());
+        }
         return state.featureLevel() < FeatureLevel.RULES
                 ? node.spec()
                 : Capability.withPods(node.spec());
@@ -106,40 +128,5 @@ final class NodeStep {
                                         one.job().id(), one.attempt().epoch(), one.rank()))
                         .toList();
         return Optional.of(at -> new Command.RegisterNode(at, spec, Cache.ACTOR, running));
-    }
-
-    /// All that no worker accounts for: other pods, and what is no longer allocatable.
-    private LongFunction<Command> foreign(Node node, KubeNode real) {
-        NodeSpec spec = node.spec();
-        Collection<Tracked> pods = cache.on(spec.name());
-        Set<Placement> held =
-                node.holders().stream()
-                        .map(Placement::of)
-                        .collect(Collectors.toCollection(LinkedHashSet::new));
-        Amounts has = real.allocatable();
-        Amounts used =
-                Amounts.of(
-                        Math.max(0, spec.gpus().size() - has.get(Amounts.GPU)),
-                        Math.max(0, spec.cpuMilli() - has.get(Amounts.CPU)),
-                        Math.max(0, spec.memoryMib() - has.get(Amounts.MEMORY)),
-                        0);
-        for (Tracked one : pods) {
-            if (one.pod.placement().filter(held::remove).isEmpty()) {
-                used = used.plus(one.pod.requests());
-            }
-        }
-        // The brain counts no pods; a node that has its maximum looks full instead.
-        Amounts all =
-                pods.size() >= has.get(Amounts.PODS)
-                        ? used.max(Amounts.of(0, spec.cpuMilli(), 0, 0))
-                        : used;
-        int id = node.id();
-        return at ->
-                new Command.ReportForeignUse(
-                        at,
-                        id,
-                        all.count(Amounts.GPU),
-                        all.count(Amounts.CPU),
-                        all.get(Amounts.MEMORY));
     }
 }

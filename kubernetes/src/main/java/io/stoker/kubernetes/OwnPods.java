@@ -5,17 +5,25 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.Call;
+import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
+import io.stoker.kubernetes.object.QueueTemplate;
+import io.stoker.kubernetes.object.ResourceNames;
 import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
+import io.stoker.model.NodeSpec;
 import io.stoker.model.Order;
+import io.stoker.model.SigningKey;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.feature.JobFeature;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /// Makes the pods of Stoker's own jobs.
 final class OwnPods {
@@ -24,8 +32,10 @@ final class OwnPods {
     private final Cache cache;
     private final PodCalls calls;
     private final String ownNamespace;
+    private final Supplier<Optional<SigningKey>> key;
 
-    OwnPods(Cache cache, PodCalls calls, String ownNamespace) {
+    OwnPods(Cache cache, PodCalls calls, String ownNamespace, Supplier<Optional<SigningKey>> key) {
+        this.key = key;
         this.cache = cache;
         this.calls = calls;
         this.ownNamespace = ownNamespace;
@@ -33,8 +43,19 @@ final class OwnPods {
 
     /// {@return whether Stoker made a pod whose annotations name this job}
     boolean made(Job job, Pod pod) {
-        return pod.namespace().equals(ownNamespace)
+        return isTrusted(pod)
                 && pod.name().equals(pod.placement().orElseThrow().podName(job.submittedAt()));
+    }
+
+    private boolean isTrusted(Pod pod) {
+        return pod.namespace().equals(ownNamespace)
+                || pod.uid().isEmpty()
+                || pod.traits().labels().get(OwnJobs.SIGNATURE) instanceof String found
+                        && signature(pod).filter(found::equals).isPresent();
+    }
+
+    private Optional<String> signature(Pod pod) {
+        return key.get().map(one -> OwnJobs.signature(one, pod.namespace(), pod.name()));
     }
 
     void refused(Placement as, String why) {
@@ -43,6 +64,14 @@ final class OwnPods {
 
     /// The other pods are made once the first has an address, which they get as `MASTER_ADDR`.
     void create(ClusterState state, Job job, Map<Worker, String> unplaced, String master) {
+        QueueTemplate template = cache.templates.of(job).orElse(null);
+        if (template == null) {
+            return;
+        }
+        if (!template.namespace().isEmpty() && key.get().isEmpty()) {
+            cache.at(cache.now + 1_000, () -> cache.dirtyJobs.add(job.id()));
+            return;
+        }
         int missing = Capability.missingInPods(job.spec());
         Map<String, Amounts> used = new LinkedHashMap<>();
         for (var place : unplaced.entrySet()) {
@@ -70,31 +99,63 @@ final class OwnPods {
             if (waits || !(cache.orders.get(as) instanceof Order.StartWorker order)) {
                 continue;
             }
-            Allocation held = worker.allocation();
-            var pod =
-                    new Pod(
-                            ownNamespace,
-                            as.podName(job.submittedAt()),
-                            "",
-                            Amounts.of(held.gpuCount(), held.cpuMilli(), held.memoryMib(), 1),
-                            place.getValue(),
-                            Optional.empty(),
-                            Optional.of(as));
-            Optional<String> misfit = cache.usage.misfit(pod, OwnJobs.NODES::matches, used);
-            if (misfit.isPresent()) {
-                cache.exit(as, new WorkerExit(126, Cause.NODE, misfit.get()));
+            Pod pod = pod(state, worker, template);
+            if (!fits(pod, template, used)) {
                 return;
             }
             var tracked = new Tracked(pod);
             cache.pods.put(pod.key(), tracked);
-            calls.start(tracked, new Call.Create(pod, order, master), why -> refused(as, why));
+            calls.start(
+                    tracked,
+                    new Call.Create(pod, order, master, template.json(), signature(pod).orElse("")),
+                    why -> refused(as, why));
         }
+    }
+
+    private Pod pod(ClusterState state, Worker worker, QueueTemplate template) {
+        Allocation held = worker.allocation();
+        NodeSpec node = Objects.requireNonNull(state.node(held.nodeId())).spec();
+        var requests = new TreeMap<>(Usage.held(node, held).byName());
+        requests.replaceAll((name, amount) -> amount * ResourceNames.unit(name));
+        if (cache.nodes.get(node.name()) instanceof KubeNode real) {
+            template.extrasOf(held, node, real.allocatable())
+                    .byName()
+                    .forEach(requests::putIfAbsent);
+        }
+        Placement as = Placement.of(worker);
+        return new Pod(
+                template.namespace().isEmpty() ? ownNamespace : template.namespace(),
+                as.podName(worker.job().submittedAt()),
+                "",
+                new Amounts(requests),
+                node.name(),
+                Optional.empty(),
+                Optional.of(as));
+    }
+
+    /// {@return whether the pod can be on its node; else the attempt ends, at no cost to its
+    /// retries}
+    private boolean fits(Pod pod, QueueTemplate template, Map<String, Amounts> used) {
+        KubeNode node = cache.nodes.get(pod.node());
+        Optional<String> misfit =
+                cache.usage.misfit(
+                        pod,
+                        _ -> node != null && node.conditions().isEmpty() && template.suits(node),
+                        used);
+        if (misfit.isPresent()) {
+            // The node's step takes it out again unless slots are what it lacks.
+            cache.usage.withoutSlots.add(pod.node());
+            cache.dirtyNodes.add(pod.node());
+            cache.exit(
+                    pod.placement().orElseThrow(), new WorkerExit(126, Cause.NODE, misfit.get()));
+        }
+        return misfit.isEmpty();
     }
 
     /// The pod of Stoker's own job holds its log, and is deleted a day after it has ended.
     void ended(Tracked tracked) {
         Pod pod = tracked.pod;
-        if (pod.namespace().equals(ownNamespace)
+        if (isTrusted(pod)
                 && pod.placement()
                         .filter(as ->
                                 pod.name()

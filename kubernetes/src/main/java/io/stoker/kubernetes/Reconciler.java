@@ -44,7 +44,7 @@ public final class Reconciler {
         jobs = new GangJobs(cache);
         nodeStep = new NodeStep(cache);
         gangStep = new GangStep(cache, jobs, calls);
-        ownPods = new OwnPods(cache, calls, namespace);
+        ownPods = new OwnPods(cache, calls, namespace, state::signingKey);
         jobStep = new JobStep(cache, jobs, gangStep, calls, ownPods);
         for (Node node : state.nodes()) {
             if (KubeNode.is(node.spec())) {
@@ -198,6 +198,14 @@ public final class Reconciler {
                 related == null ? cache.related.remove(key) : cache.related.put(key, related))) {
             cache.relatedChanged(key);
         }
+    }
+
+    public Devices devices() {
+        return cache.devices;
+    }
+
+    public Templates templates() {
+        return cache.templates;
     }
 
     /// Acts on what has changed. Call it at least every 100 ms.

@@ -4,41 +4,114 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Pod;
+import io.stoker.kubernetes.object.ResourceNames;
+import io.stoker.model.Allocation;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuRequest;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.WorkerRequest;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Translates the resources of pods into those that the planner counts.
 final class Usage {
+    final GpuShares shares;
+
+    /// The nodes on which one of Stoker's own jobs found no pod slot, until they have one.
+    final Set<String> withoutSlots = new LinkedHashSet<>();
+
     private final Cache cache;
 
     Usage(Cache cache) {
         this.cache = cache;
+        shares = new GpuShares(cache);
     }
 
     /// A pod counts at least a thousandth of a core, so that a full node has no room for it.
     ///
     /// @throws IllegalArgumentException that says why the pod cannot be counted, or not yet
     WorkerRequest request(ClusterState state, Pod pod) {
-        Amounts wants = pod.requests();
+        boolean countsAll = state.featureLevel() >= FeatureLevel.PODS;
+        Amounts wants = countsAll ? cache.devices.requested(pod).planned(true) : pod.requests();
         return new WorkerRequest(
-                GpuRequest.whole(wants.count(Amounts.GPU)),
+                countsAll ? gpus(pod, wants) : GpuRequest.whole(wants.count(Amounts.GPU)),
                 Math.max(1, wants.count(Amounts.CPU)),
-                wants.get(Amounts.MEMORY));
+                wants.get(Amounts.MEMORY),
+                0,
+                countsAll ? wants.get(Amounts.DISK) : 0,
+                0,
+                countsAll
+                        ? wants.named(name -> isSliced(name, shares.milliEach(pod, name)))
+                        : NamedResources.NONE);
+    }
+
+    /// Slices are placed by their number, as a named resource; their share of a GPU is for limits
+    /// and cost.
+    static boolean isSliced(String resource, int milliEach) {
+        return milliEach < GpuRequest.WHOLE_MILLI || ResourceNames.isMig(resource);
+    }
+
+    /// A worker has GPUs of one kind, so of several the largest part counts.
+    private GpuRequest gpus(Pod pod, Amounts wants) {
+        var milli = new TreeMap<String, Long>();
+        wants.gpus()
+                .forEach(name ->
+                        milli.merge(
+                                ResourceNames.gpuResource(name),
+                                (long) wants.count(name) * shares.milliEach(pod, name),
+                                Long::sum));
+        if (milli.isEmpty()) {
+            return GpuRequest.NONE;
+        }
+        var most = Collections.max(milli.entrySet(), Map.Entry.comparingByValue());
+        return new GpuRequest(
+                Math.clamp(
+                        Math.ceilDiv(most.getValue(), GpuRequest.WHOLE_MILLI),
+                        1,
+                        Integer.MAX_VALUE),
+                Math.clamp(most.getValue(), 1, GpuRequest.WHOLE_MILLI),
+                0,
+                most.getKey().isEmpty() ? List.of() : List.of(most.getKey()));
+    }
+
+    /// {@return what a worker holds, by the names of Kubernetes and in the planner's units}
+    static Amounts held(NodeSpec node, Allocation held) {
+        var all = new TreeMap<String, Long>();
+        all.put(Amounts.CPU, (long) held.cpuMilli());
+        all.put(Amounts.MEMORY, held.memoryMib());
+        all.put(Amounts.DISK, held.scratchMib());
+        all.put(Amounts.PODS, 1L);
+        if (held.gpuMask() != 0) {
+            all.put(
+                    ResourceNames.original(
+                            node.gpus().get(Long.numberOfTrailingZeros(held.gpuMask())).resource()),
+                    (long) held.gpuCount());
+        }
+        held.named()
+                .counts()
+                .forEach((name, count) -> all.put(ResourceNames.original(name), count));
+        return new Amounts(all);
     }
 
     /// {@return the selector conditions for nodes that have a pod's kinds of resources}
     List<String> conditions(ClusterState state, Pod pod) {
+        if (state.featureLevel() >= FeatureLevel.PODS && pod.requests().gpus().size() < 2) {
+            return List.of();
+        }
         return pod.requests().others().stream().map(name -> KubeNode.HAS + name).toList();
     }
 
     /// {@return a resource of which the node has too little even when it is empty}
     Optional<String> exceeds(Pod pod, KubeNode node) {
-        return pod.requests().lacking(Amounts.NONE, node.allocatable());
+        return cache.devices.needed(pod).lacking(Amounts.NONE, cache.devices.offered(node));
     }
 
     /// The apiserver checks nothing, and the plan may be older than a pod of another scheduler.
@@ -64,9 +137,17 @@ final class Usage {
         return problem.map(why -> "node %s %s".formatted(pod.node(), why));
     }
 
+    /// {@return the pods on a node, and those for which another scheduler has made room there}
+    List<Pod> occupants(String node) {
+        return Stream.concat(
+                        cache.on(node).stream(),
+                        cache.nominated(node).stream()
+                                .filter(one -> !one.pod.deleting() && !one.pod.finished()))
+                .map(one -> one.pod)
+                .toList();
+    }
+
     private Amounts used(String node) {
-        return cache.on(node).stream()
-                .map(one -> one.pod.requests())
-                .reduce(Amounts.NONE, Amounts::plus);
+        return occupants(node).stream().map(Pod::requests).reduce(Amounts.NONE, Amounts::plus);
     }
 }

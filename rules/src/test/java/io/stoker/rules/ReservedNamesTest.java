@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.KubeNodes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,8 @@ class ReservedNamesTest {
                         List.of(
                                 NodeSelector.KUBERNETES,
                                 NodeSelector.TAINTED,
+                                KubeNodes.CORDONED,
+                                KubeNodes.TEMPLATE,
                                 NodeSelector.GPU_COUNT,
                                 Capability.RUNTIME));
         Stream.of(JobFeature.values()).forEach(one -> known.addAll(one.reservedNames()));

@@ -53,6 +53,11 @@ public enum Setting {
             "",
             Kind.TEXT,
             "namespace for the pods of jobs with an image; default that of the kubeconfig"),
+    KUBE_TEMPLATE_NAMESPACE(
+            "kubeTemplateNamespace",
+            "",
+            Kind.KUBE_NAMESPACE,
+            "namespace with the PodTemplates of queues, which only operators may write; default none"),
     KUBE_BINDING(
             "kubeBinding",
             "auto",
@@ -416,6 +421,7 @@ public enum Setting {
         LOG_FORMAT,
         KUBE_BINDING,
         KUBE_NAMES,
+        KUBE_NAMESPACE,
         RATE,
         SIZE,
         SHARING,

@@ -82,6 +82,7 @@ final class SettingCheck {
             case LEVEL -> oneOf(value, List.of("trace", "debug", "info", "warn", "error"));
             case LOG_FORMAT -> oneOf(value, List.of("text", "json"));
             case KUBE_BINDING -> oneOf(value, List.of("auto", "direct", "extender"));
+            case KUBE_NAMESPACE -> namespace(value);
             case KUBE_NAMES -> schedulerNames(value);
             case COUNTS -> NamedResources.parse(value);
             case LABELS -> {
@@ -166,6 +167,13 @@ final class SettingCheck {
         if (value.isBlank() || value.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException(
                     "expected a text, found an empty one or a control character");
+        }
+    }
+
+    private static void namespace(String value) {
+        if (!value.matches("[a-z0-9-]{0,63}")) {
+            throw new IllegalArgumentException(
+                    "expected at most 63 lower-case letters, digits and dashes, found " + value);
         }
     }
 

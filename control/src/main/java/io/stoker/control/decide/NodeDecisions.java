@@ -20,11 +20,13 @@ import io.stoker.model.FaultImage;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.Rejection;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerState;
+import io.stoker.model.feature.KubeNodes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -60,7 +62,16 @@ final class NodeDecisions {
         }
         var events = new ArrayList<Event>();
         Predicate<Worker> gone;
-        if (!node.keepsWorkersAs(c.spec(), state.featureLevel()) && !node.spec().equals(c.spec())) {
+        // A worker may have been placed since the description was proposed.
+        NodeSpec spec =
+                state.featureLevel() >= FeatureLevel.PODS
+                                && KubeNodes.is(node.spec())
+                                && KubeNodes.is(c.spec())
+                                && node.spec().islands().isEmpty()
+                                && !node.holders().isEmpty()
+                        ? node.grownTowards(c.spec())
+                        : c.spec();
+        if (!node.keepsWorkersAs(spec, state.featureLevel()) && !node.spec().equals(spec)) {
             gone = _ -> true; // Other hardware: nothing held there can be carried over.
         } else if (!last.sameLife(registration)) {
             gone = NodeDecisions::ranOnce;
@@ -69,7 +80,7 @@ final class NodeDecisions {
             gone = worker -> ranOnce(worker) && !known.contains(nameOf(worker));
         }
         loseWorkers(state, c.at(), node, gone, "the node came back without it", events);
-        events.add(new Event.NodeReturned(node.id(), c.spec(), registration.text()));
+        events.add(new Event.NodeReturned(node.id(), spec, registration.text()));
         for (FaultImage fault : state.openFaults().values()) {
             if (fault.nodeId() == node.id() && fault.report().gpu() < 0) {
                 events.add(new Event.FaultClosed(fault.id(), "recovery"));

@@ -117,7 +117,7 @@ public final class Node {
                 .memoryMib(Math.max(spec.memoryMib(), next.memoryMib()))
                 .scratchMib(Math.max(spec.scratchMib(), next.scratchMib()))
                 .named(
-                        named.size() > NamedResources.MAX_STORED_NAMES
+                        named.size() > NamedResources.MAX_STORED_NAMES - GpuRequest.MAX_PER_NODE
                                 ? spec.named()
                                 : new NamedResources(named))
                 .build();

@@ -344,7 +344,8 @@ public final class ClusterProcess implements AutoCloseable {
                                 settings.text(Setting.KUBECONFIG),
                                 settings.text(Setting.KUBE_NAMESPACE),
                                 settings.text(Setting.KUBE_BINDING),
-                                settings.text(Setting.KUBE_SCHEDULER_NAMES))));
+                                settings.text(Setting.KUBE_SCHEDULER_NAMES),
+                                settings.text(Setting.KUBE_TEMPLATE_NAMESPACE))));
     }
 
     private JournalMember member(Address raft, Address http, Address agents) throws IOException {

@@ -3,6 +3,7 @@ package io.stoker.kubernetes.edge;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.stoker.kubernetes.object.Amounts;
+import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.model.NodeSelector;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -13,7 +14,7 @@ import java.util.TreeMap;
 /// Reads quantities, and turns selectors and node affinity into conditions of a [NodeSelector].
 final class Constraints {
     private static final int MAX_CONDITIONS = 256;
-    private static final BigDecimal MAX_AMOUNT = BigDecimal.valueOf(1L << 50);
+    private static final BigDecimal MAX_AMOUNT = BigDecimal.valueOf(Amounts.MAX_AMOUNT);
 
     private Constraints() {}
 
@@ -43,7 +44,7 @@ final class Constraints {
 
     /// No label of Kubernetes has a colon in its value.
     static String value(String value) {
-        return value.isEmpty() ? "is:empty" : value;
+        return value.isEmpty() ? KubeNode.EMPTY : value;
     }
 
     /// {@return conditions that all hold where any of the terms does}

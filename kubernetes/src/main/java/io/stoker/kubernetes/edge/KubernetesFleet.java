@@ -35,6 +35,8 @@ public final class KubernetesFleet implements Fleet, NodeLogs, Extender {
     private final LiveShell shell;
     private final ApiServer api;
     private final String namespace;
+    private final String templateNamespace;
+    private final OwnNamespaces ownNamespaces;
     private final ScheduledExecutorService ticks =
             new ScheduledThreadPoolExecutor(
                     1, Thread.ofPlatform().daemon().name("kubernetes-tick").factory());
@@ -45,7 +47,18 @@ public final class KubernetesFleet implements Fleet, NodeLogs, Extender {
     private long term;
     private long startedAt;
 
-    private KubernetesFleet(LiveShell shell, ApiServer api, String namespace) {
+    private KubernetesFleet(
+            LiveShell shell, ApiServer api, String namespace, String templateNamespace) {
+        this.templateNamespace = templateNamespace;
+        ownNamespaces =
+                new OwnNamespaces(
+                        api,
+                        namespace,
+                        () ->
+                                shell.views()
+                                        .access()
+                                        .signingKey()
+                                        .filter(_ -> !templateNamespace.isEmpty()));
         this.shell = shell;
         this.api = api;
         this.namespace = namespace;
@@ -63,7 +76,11 @@ public final class KubernetesFleet implements Fleet, NodeLogs, Extender {
         }
         var api = new ApiServer(settings.kubeconfig());
         var fleet =
-                new KubernetesFleet(shell, api, namespace.isEmpty() ? api.namespace() : namespace);
+                new KubernetesFleet(
+                        shell,
+                        api,
+                        namespace.isEmpty() ? api.namespace() : namespace,
+                        settings.templateNamespace());
         shell.attach((Fleet) fleet);
         shell.tellOfLead(_ -> fleet.followTerm());
         shell.views()
@@ -113,7 +130,8 @@ public final class KubernetesFleet implements Fleet, NodeLogs, Extender {
             }
             term = shell.term();
             startedAt = shell.now();
-            leadership = term == 0 ? null : new Leadership(shell, api, namespace);
+            leadership =
+                    term == 0 ? null : new Leadership(shell, api, namespace, templateNamespace);
         }
     }
 
@@ -162,12 +180,7 @@ public final class KubernetesFleet implements Fleet, NodeLogs, Extender {
         return shell.views()
                 .anyJob(as.jobId())
                 .filter(job -> !job.spec().launch().image().isEmpty())
-                .map(job ->
-                        api.send(
-                                "GET",
-                                Requests.path(namespace, as.podName(job.submittedAt()))
-                                        + PodLogs.query(),
-                                null))
+                .map(job -> ownNamespaces.log(as.podName(job.submittedAt())))
                 .orElseGet(() ->
                         CompletableFuture.completedFuture(
                                 new ApiServer.Response(

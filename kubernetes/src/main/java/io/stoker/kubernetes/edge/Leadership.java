@@ -7,6 +7,9 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.kubernetes.Effects;
 import io.stoker.kubernetes.Reconciler;
 import io.stoker.kubernetes.object.Call;
+import io.stoker.kubernetes.object.DeviceClaim;
+import io.stoker.kubernetes.object.DeviceClass;
+import io.stoker.kubernetes.object.DeviceSlice;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.model.Command;
 import io.stoker.model.JobState;
@@ -44,10 +47,11 @@ final class Leadership implements Effects, AutoCloseable {
     private final Set<String> behind = new LinkedHashSet<>();
     private @Nullable Reconciler reconciler;
 
-    Leadership(LiveShell shell, ApiServer api, String namespace) {
+    Leadership(LiveShell shell, ApiServer api, String namespace, String templateNamespace) {
         this.shell = shell;
         this.namespace = namespace;
         requests = new Requests(api);
+        watchResources(api, templateNamespace);
         watch(
                 api,
                 "/api/v1/pods",
@@ -76,6 +80,37 @@ final class Leadership implements Effects, AutoCloseable {
                         object -> Optional.of(ObjectReader.related(kind, object)),
                         Related::key,
                         Reconciler::related));
+    }
+
+    private void watchResources(ApiServer api, String templateNamespace) {
+        keyed(
+                api,
+                DeviceReader.API + "deviceclasses",
+                true,
+                DeviceReader::deviceClass,
+                DeviceClass::name,
+                (to, key, one) -> to.devices().deviceClass(key, one));
+        keyed(
+                api,
+                DeviceReader.API + "resourceslices",
+                true,
+                DeviceReader::slice,
+                DeviceSlice::name,
+                (to, key, one) -> to.devices().slice(key, one));
+        keyed(
+                api,
+                DeviceReader.API + "resourceclaims",
+                true,
+                DeviceReader::claim,
+                DeviceClaim::key,
+                (to, key, one) -> to.devices().claim(key, one));
+        if (!templateNamespace.isEmpty()) {
+            watches.add(
+                    TemplateReader.watch(
+                            api,
+                            templateNamespace,
+                            change -> post((to, _) -> change.accept(to.templates()))));
+        }
     }
 
     private interface Change<T> {

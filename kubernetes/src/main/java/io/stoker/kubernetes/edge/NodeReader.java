@@ -2,25 +2,29 @@ package io.stoker.kubernetes.edge;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.kubernetes.object.Amounts;
+import io.stoker.kubernetes.object.GpuLabels;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Taint;
 import io.stoker.model.GpuRequest;
-import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
-import io.stoker.spec.document.GpuNames;
 import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /// Reads a node.
 final class NodeReader {
     private static final int MAX_NAME = 128;
+
+    /// An instance has three or four layers; the last is nearest to it.
+    private static final String AWS_LAYER = "topology.k8s.aws/network-node-layer-";
 
     private NodeReader() {}
 
@@ -44,15 +48,18 @@ final class NodeReader {
                         Constraints.amounts(status.path("capacity"), RoundingMode.DOWN)
                                 .count(Amounts.GPU));
         List<Taint> taints = new ArrayList<>();
-        String closed = "";
-        for (JsonNode taint : node.path("spec").path("taints")) {
-            String key = taint.path("key").asText();
-            String effect = taint.path("effect").asText();
-            // These come and go with a node's condition; a drain changes no waiting job.
-            if (key.startsWith("node.kubernetes.io/") && !effect.equals("PreferNoSchedule")) {
-                closed = "tainted " + key;
-            } else if (!effect.equals("PreferNoSchedule")) {
-                taints.add(new Taint(key, taint.path("value").asText(), effect));
+        Set<Taint> conditions = new LinkedHashSet<>();
+        if (node.at("/spec/unschedulable").asBoolean()) {
+            conditions.add(KubeNode.CORDON);
+        }
+        for (JsonNode one : node.at("/spec/taints")) {
+            var taint =
+                    new Taint(
+                            one.path("key").asText(),
+                            one.path("value").asText(),
+                            one.path("effect").asText());
+            if (!taint.effect().equals("PreferNoSchedule")) {
+                (taint.key().startsWith("node.kubernetes.io/") ? conditions : taints).add(taint);
             }
         }
         var spec =
@@ -60,35 +67,39 @@ final class NodeReader {
                         name,
                         Realm.REAL,
                         address(status, name),
-                        Collections.nCopies(gpus, gpu(given)),
+                        Collections.nCopies(gpus, GpuLabels.gpu(labels)),
                         0,
                         0,
-                        first(given, "stoker.io/block", "topology.kubernetes.io/zone"),
-                        first(
-                                given,
-                                "stoker.io/rack",
-                                "topology.kubernetes.io/rack",
-                                "nvidia.com/gpu.clique"),
+                        block(labels),
+                        rack(labels),
                         0,
                         labels);
+        Amounts allocatable = Constraints.amounts(status.path("allocatable"), RoundingMode.DOWN);
         return Optional.of(
-                KubeNode.of(
-                        spec,
-                        Constraints.amounts(status.path("allocatable"), RoundingMode.DOWN),
-                        taints,
-                        !ready(status)
-                                ? "not ready"
-                                : node.path("spec").path("unschedulable").asBoolean()
-                                        ? "cordoned"
-                                        : closed));
+                ready(status)
+                        ? KubeNode.of(spec, allocatable, taints, "")
+                                .withConditions(List.copyOf(conditions))
+                        : KubeNode.of(spec, allocatable, taints, "not ready"));
     }
 
-    private static String first(JsonNode labels, String... keys) {
-        return Stream.of(keys)
-                .map(key -> labels.path(key).asText())
-                .filter(value -> !value.isEmpty())
-                .findFirst()
-                .orElse("");
+    private static String block(Map<String, String> labels) {
+        return GpuLabels.first(
+                labels,
+                "stoker.io/block",
+                "cloud.google.com/gce-topology-block",
+                AWS_LAYER + (labels.containsKey(AWS_LAYER + 4) ? 3 : 2),
+                "topology.kubernetes.io/zone");
+    }
+
+    private static String rack(Map<String, String> labels) {
+        return GpuLabels.first(
+                labels,
+                "stoker.io/rack",
+                "topology.kubernetes.io/rack",
+                "nvidia.com/gpu.clique",
+                "cloud.google.com/gce-topology-subblock",
+                AWS_LAYER + 4,
+                AWS_LAYER + 3);
     }
 
     private static String address(JsonNode status, String name) {
@@ -98,16 +109,6 @@ final class NodeReader {
                 .map(one -> one.path("address").asText())
                 .findFirst()
                 .orElse(name);
-    }
-
-    private static GpuSpec gpu(JsonNode given) {
-        String product = given.path("nvidia.com/gpu.product").asText();
-        return new GpuSpec(
-                        "",
-                        GpuNames.shortName(product),
-                        Math.max(0, given.path("nvidia.com/gpu.memory").asLong()),
-                        false)
-                .withVariant(GpuNames.variant(product));
     }
 
     private static boolean ready(JsonNode status) {

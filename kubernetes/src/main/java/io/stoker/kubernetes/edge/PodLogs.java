@@ -40,7 +40,10 @@ final class PodLogs {
     }
 
     static String query() {
-        return "/log?timestamps=true&limitBytes=" + MAX_BYTES;
+        return "/log?container="
+                + PodManifest.CONTAINER
+                + "&timestamps=true&limitBytes="
+                + MAX_BYTES;
     }
 
     Controller.LogPiece piece(long offset, int maxBytes) {

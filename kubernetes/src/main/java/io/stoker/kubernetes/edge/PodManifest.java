@@ -16,10 +16,14 @@ import io.stoker.model.Order;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.ReplicaTemplate.Probe;
 import io.stoker.model.Workload;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.regex.Pattern;
 
 /// The pod for one worker of Stoker's own job.
 final class PodManifest {
@@ -28,42 +32,74 @@ final class PodManifest {
 
     private static final String ADDRESS_VARIABLE = "STOKER_POD_IP";
 
+    /// A container runtime gives a container the devices that these name.
+    private static final Pattern DEVICE_VARIABLE =
+            Pattern.compile(
+                    "(NVIDIA|AMD|HABANA|ASCEND|MELLANOX|AWS_NEURON)_VISIBLE_DEVICES|DOCKER_RESOURCE_.*"
+                            + "|NVIDIA_(IMEX_CHANNELS|MIG_(CONFIG|MONITOR)_DEVICES|GDS|GDRCOPY|MOFED|NVSWITCH)");
+
+    static final String CONTAINER = "worker";
+
     private PodManifest() {}
 
     static ObjectNode of(Call.Create call) {
         Pod pod = call.pod();
         JobSpec job = call.order().spec();
-        ObjectNode manifest =
-                ApiServer.JSON.createObjectNode().put("apiVersion", "v1").put("kind", "Pod");
-        ObjectNode metadata = manifest.putObject("metadata").put("name", pod.name());
-        metadata.putObject("labels")
+        ObjectNode manifest = template(call).put("apiVersion", "v1").put("kind", "Pod");
+        ObjectNode metadata =
+                manifest.withObjectProperty("metadata")
+                        .retain("labels", "annotations")
+                        .put("name", pod.name());
+        metadata.withObjectProperty("labels")
                 .put("app.kubernetes.io/managed-by", "stoker")
-                .put(PodReader.JOB, "" + call.order().jobId());
+                .put(PodReader.JOB, "" + call.order().jobId())
+                .put(OwnJobs.SIGNATURE, call.signature());
+        ObjectNode given = metadata.withObjectProperty("annotations");
         Requests.annotate(metadata, pod);
+        given.properties()
+                .forEach(one ->
+                        metadata.withObjectProperty("annotations")
+                                .putIfAbsent(one.getKey(), one.getValue()));
         ObjectNode spec =
-                manifest.putObject("spec")
+                manifest.withObjectProperty("spec")
                         .put("schedulerName", PodReader.SCHEDULER)
                         .put("nodeName", pod.node())
                         .put("restartPolicy", "Never")
-                        .put("automountServiceAccountToken", false)
-                        .put("enableServiceLinks", false)
                         .put(
                                 "terminationGracePeriodSeconds",
                                 Math.ceilDiv(job.stop().graceMillis(), 1_000));
+        spec.putIfAbsent("automountServiceAccountToken", spec.booleanNode(false));
+        spec.putIfAbsent("enableServiceLinks", spec.booleanNode(false));
         Taint.OWN.forEach(one ->
                 spec.withArrayProperty("tolerations")
                         .addObject()
                         .put("key", one.key())
                         .put("operator", "Exists"));
-        spec.putObject("securityContext").putObject("seccompProfile").put("type", "RuntimeDefault");
-        // The default of 64 MiB is too little for NCCL and for data loaders.
-        spec.putArray("volumes")
-                .addObject()
-                .put("name", "shm")
-                .putObject("emptyDir")
-                .put("medium", "Memory");
-        container(call, spec);
+        spec.withObject("/securityContext/seccompProfile")
+                .putIfAbsent("type", spec.textNode("RuntimeDefault"));
+        ObjectNode container = spec.withObject("/containers/0");
+        sharedMemory(spec, container);
+        container(call, container);
         return manifest;
+    }
+
+    private static ObjectNode template(Call.Create call) {
+        try {
+            return (ObjectNode) ApiServer.JSON.readTree(call.template());
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
+    /// The default of 64 MiB is too little for NCCL and for data loaders.
+    private static void sharedMemory(ObjectNode spec, ObjectNode container) {
+        ArrayNode mounts = container.withArrayProperty("volumeMounts");
+        ArrayNode volumes = spec.withArrayProperty("volumes");
+        if (!mounts.findValuesAsText("mountPath").contains("/dev/shm")) {
+            String name = volumes.findValuesAsText("name").contains("shm") ? "stoker-shm" : "shm";
+            mounts.addObject().put("name", name).put("mountPath", "/dev/shm");
+            volumes.addObject().put("name", name).putObject("emptyDir").put("medium", "Memory");
+        }
     }
 
     /// A kubelet would replace `$(NAME)` and `$$`.
@@ -84,11 +120,15 @@ final class PodManifest {
         if (wanted.get(Amounts.GPU) > 0) {
             limits.put(Amounts.GPU, wanted.get(Amounts.GPU));
         }
+        wanted.others()
+                .forEach(name ->
+                        (name.equals(Amounts.DISK) ? requests : limits)
+                                .put(name, wanted.get(name)));
     }
 
     private static SortedMap<String, String> variables(Call.Create call, boolean replica) {
         Order.Gang gang = call.order().gang();
-        int gpus = call.order().allocation().gpuCount();
+
         // Each pod sees its own GPUs only, as a worker on real devices does.
         var environment =
                 new WorkerEnvironment(
@@ -111,11 +151,10 @@ final class PodManifest {
                                                 gang.ranks())),
                         System.currentTimeMillis());
         variables.keySet().removeIf(name -> name.startsWith("STOKER_TOPOLOGY_"));
-        if (gpus == 0) {
+        variables.keySet().removeIf(DEVICE_VARIABLE.asMatchPredicate());
+        if (call.pod().requests().get(Amounts.GPU) == 0) {
             // CUDA images ask for all GPUs of the node unless they are told otherwise.
             variables.put("NVIDIA_VISIBLE_DEVICES", "void");
-        } else {
-            variables.remove("NVIDIA_VISIBLE_DEVICES");
         }
         if (replica) {
             Map<String, String> labels = call.order().spec().labels();
@@ -138,20 +177,23 @@ final class PodManifest {
                 .put("failureThreshold", probe.failures());
     }
 
-    private static void container(Call.Create call, ObjectNode spec) {
+    private static void container(Call.Create call, ObjectNode container) {
         Pod pod = call.pod();
         JobSpec job = call.order().spec();
-        ObjectNode container =
-                spec.putArray("containers")
-                        .addObject()
-                        .put("name", "worker")
-                        .put("image", job.launch().image().replaceFirst("^docker://", ""));
         container
-                .putArray("volumeMounts")
-                .addObject()
-                .put("name", "shm")
-                .put("mountPath", "/dev/shm");
-        container.putObject("securityContext").put("allowPrivilegeEscalation", false);
+                .remove(
+                        List.of(
+                                "command",
+                                "args",
+                                "readinessProbe",
+                                "livenessProbe",
+                                "startupProbe"))
+                .put("name", CONTAINER)
+                .put("image", job.launch().image().replaceFirst("^docker://", ""));
+        ObjectNode security = container.withObjectProperty("securityContext");
+        security.putIfAbsent(
+                "allowPrivilegeEscalation",
+                security.booleanNode(security.path("privileged").asBoolean()));
         job.workingDirectory().ifPresent(directory -> container.put("workingDir", directory));
         resources(container.putObject("resources"), pod.requests());
         Optional<Probe> readiness =
@@ -168,7 +210,8 @@ final class PodManifest {
                                             : word.replace("${PORT}", "" + OwnJobs.PORT)
                                                     .replace("$PORT", "" + OwnJobs.PORT)));
         }
-        ArrayNode env = container.putArray("env");
+        // Of two variables with one name the later counts, so the template gives defaults.
+        ArrayNode env = container.withArrayProperty("env");
         env.addObject()
                 .put("name", ADDRESS_VARIABLE)
                 .putObject("valueFrom")

@@ -263,7 +263,7 @@ final class PodReader {
                 : what + " is not supported; remove it, or use another scheduler";
     }
 
-    private static List<Taint> tolerations(JsonNode spec) {
+    static List<Taint> tolerations(JsonNode spec) {
         return spec.path("tolerations")
                 .valueStream()
                 .map(one ->

@@ -1,19 +1,38 @@
 package io.stoker.kubernetes.object;
 
+import io.stoker.model.NamedResources;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Quantities by resource name: CPU in thousandths, memory in MiB, all else in its own unit.
-public record Amounts(SortedMap<String, Long> byName) {
+///
+/// @param claims keys of resource claims, see [DeviceClaim]; a sum has each once
+public record Amounts(SortedMap<String, Long> byName, List<String> claims) {
     public static final String GPU = "nvidia.com/gpu";
     public static final String CPU = "cpu";
     public static final String MEMORY = "memory";
     public static final String PODS = "pods";
+    public static final String DISK = "ephemeral-storage";
     public static final Amounts NONE = new Amounts(new TreeMap<>());
+
+    public static final long MAX_AMOUNT = 1L << 50;
+
+    private static final int MAX_NAMED = 128;
+    private static final List<String> BUILT_IN = List.of(CPU, MEMORY, DISK);
+
+    public Amounts(SortedMap<String, Long> byName) {
+        this(byName, List.of());
+    }
+
+    public static Amounts of(String name, long amount) {
+        return new Amounts(new TreeMap<>(Map.of(name, amount)));
+    }
 
     public static Amounts of(long gpus, long cpuMilli, long memoryMib, long pods) {
         return new Amounts(
@@ -40,7 +59,47 @@ public record Amounts(SortedMap<String, Long> byName) {
     private Amounts merged(Amounts other, BinaryOperator<Long> merge) {
         var all = new TreeMap<>(byName);
         other.byName.forEach((name, amount) -> all.merge(name, amount, merge));
-        return new Amounts(all);
+        return new Amounts(
+                all,
+                other.claims.isEmpty()
+                        ? claims
+                        : Stream.concat(claims.stream(), other.claims.stream())
+                                .distinct()
+                                .toList());
+    }
+
+    /// {@return the resources that count as GPUs, of which there is any}
+    public List<String> gpus() {
+        return byName.keySet().stream()
+                .filter(name -> get(name) > 0 && ResourceNames.isGpu(name))
+                .toList();
+    }
+
+    /// {@return the same in the planner's units}
+    ///
+    /// @param roundUp for requests and not for capacity, so that a node is never overbooked
+    public Amounts planned(boolean roundUp) {
+        var all = new TreeMap<>(byName);
+        all.replaceAll((name, amount) ->
+                roundUp
+                        ? Math.ceilDiv(amount, ResourceNames.unit(name))
+                        : amount / ResourceNames.unit(name));
+        return new Amounts(all, claims);
+    }
+
+    /// {@return those that the planner counts by name}
+    ///
+    /// @param sliced says which GPUs are among them
+    public NamedResources named(Predicate<String> sliced) {
+        var counts = new TreeMap<String, Long>();
+        byName.forEach((name, amount) -> {
+            if (amount > 0
+                    && counts.size() < MAX_NAMED
+                    && (ResourceNames.isGpu(name) ? sliced.test(name) : !BUILT_IN.contains(name))) {
+                counts.put(ResourceNames.named(name), Math.min(amount, MAX_AMOUNT));
+            }
+        });
+        return new NamedResources(counts);
     }
 
     /// {@return a resource of which this does not fit beside `used`}
@@ -50,7 +109,7 @@ public record Amounts(SortedMap<String, Long> byName) {
                 .findFirst();
     }
 
-    /// {@return the resources that the brain does not count, of which there is any}
+    /// {@return the resources besides NVIDIA's GPUs, CPU, memory and pods, of which there is any}
     public List<String> others() {
         return byName.keySet().stream()
                 .filter(name -> get(name) > 0 && !List.of(GPU, CPU, MEMORY, PODS).contains(name))

@@ -13,7 +13,10 @@ public sealed interface Call {
     /// Makes the pod of one worker of Stoker's own job.
     ///
     /// @param master address of the gang's first pod; empty for that pod itself
-    record Create(Pod pod, Order.StartWorker order, String master) implements Call {}
+    /// @param template see [QueueTemplate#json]
+    record Create(
+            Pod pod, Order.StartWorker order, String master, String template, String signature)
+            implements Call {}
 
     /// Deletes a pod with its own grace period.
     ///

@@ -1,5 +1,6 @@
 package io.stoker.dist.verb.admin;
 
+import io.stoker.chaos.journal.Group;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
@@ -163,6 +164,7 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.NOTIFY_COMMAND,
                 Setting.KUBECONFIG,
                 Setting.KUBE_NAMESPACE,
+                Setting.KUBE_TEMPLATE_NAMESPACE,
                 Setting.KUBE_RELEASE,
                 Setting.HISTORY_RETENTION,
                 Setting.HISTORY_MAX_SIZE,
