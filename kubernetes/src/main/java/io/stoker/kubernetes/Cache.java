@@ -1,14 +1,24 @@
 package io.stoker.kubernetes;
 
 import io.stoker.control.Outcome;
+import io.stoker.control.decide.Decider;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.KubeNode;
+import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Taint;
+import io.stoker.kubernetes.object.Traits;
 import io.stoker.model.Command;
+import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
+import io.stoker.model.PodCommand;
+import io.stoker.model.Rejection;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.feature.PodJob;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -51,12 +61,33 @@ final class Cache {
     /// Whether a kube-scheduler filters the nodes for each pod.
     boolean extender;
 
+    /// Grows with each change of a Kubernetes node.
+    long nodeVersion;
+
+    /// Grows with each change of the brain's nodes, queues or users.
+    long version;
+
+    /// When the watches were last behind. Timeouts count from then at the earliest.
+    long behindAt;
+
+    /// When a kube-scheduler last called; 0 for never.
+    long filteredAt;
+
+    /// Bound pods with required anti-affinity.
+    final Set<Tracked> avoiders = new LinkedHashSet<>();
+
+    /// Other schedulers' bound pods of negative priority.
+    final Set<Tracked> placeholders = new LinkedHashSet<>();
+
     long now;
     int proposals;
 
     private final Map<String, Set<Tracked>> byNode = new LinkedHashMap<>();
     private final Map<String, Set<Tracked>> byNominated = new LinkedHashMap<>();
     private final Map<Long, Set<Tracked>> byJob = new LinkedHashMap<>();
+    private final Map<String, Set<Tracked>> byGroup = new LinkedHashMap<>();
+    private final Map<String, Set<Tracked>> placedByNamespace = new LinkedHashMap<>();
+    private final Map<Object, Long> reminders = new LinkedHashMap<>();
     private final Map<String, Set<Gang>> readers = new LinkedHashMap<>();
     private final TreeMap<Long, List<Runnable>> timers = new TreeMap<>();
 
@@ -77,6 +108,16 @@ final class Cache {
         return byNominated.getOrDefault(node, Set.of());
     }
 
+    /// {@return all pods that name a gang, also bound ones and those with a job of their own}
+    Collection<Tracked> group(Gang gang) {
+        return byGroup.getOrDefault(gang.key(), Set.of());
+    }
+
+    /// {@return the pods of a namespace that Stoker has bound and that still use their node}
+    Collection<Tracked> placedIn(String namespace) {
+        return placedByNamespace.getOrDefault(namespace, Set.of());
+    }
+
     Gang gang(String namespace, String name) {
         return gangs.computeIfAbsent(namespace + "/" + name, _ -> new Gang(namespace, name));
     }
@@ -88,41 +129,132 @@ final class Cache {
 
     /// Changes a pod, and its place in the indexes.
     void update(Tracked tracked, Runnable change) {
-        remove(byNode, tracked.pod.node(), tracked);
-        remove(byNominated, tracked.pod.traits().nominated(), tracked);
-        tracked.pod.placement().ifPresent(as -> remove(byJob, as.jobId(), tracked));
-        mark(tracked);
-        if (tracked.gang != null) {
-            tracked.gang.waiting.remove(tracked);
+        index(tracked, false);
+        Gang before = tracked.gang;
+        if (before != null) {
+            before.waiting.remove(tracked);
             tracked.gang = null;
         }
         change.run();
         Pod pod = tracked.pod;
-        if (tracked.usesNode()) {
-            byNode.computeIfAbsent(pod.node(), _ -> new LinkedHashSet<>()).add(tracked);
-        }
-        if (!tracked.gone && !pod.traits().nominated().isEmpty()) {
-            byNominated
-                    .computeIfAbsent(pod.traits().nominated(), _ -> new LinkedHashSet<>())
-                    .add(tracked);
-        }
-        // A pod that is gone stays until its job has taken note of how it ended.
-        pod.placement()
-                .ifPresent(as ->
-                        byJob.computeIfAbsent(as.jobId(), _ -> new LinkedHashSet<>()).add(tracked));
         if (pod.waits() && !tracked.gone) {
-            String alone = "pod/" + pod.uid();
-            String named = tracked.needs().member().gang();
-            Gang gang =
-                    gang(
-                            pod.namespace(),
-                            named.isEmpty() || gangs.containsKey(pod.namespace() + "/" + alone)
-                                    ? alone
-                                    : named);
+            String alone = Gang.ALONE + pod.uid();
+            Needs.Member member = tracked.needs().member();
+            boolean apart =
+                    member.gang().isEmpty()
+                            || member.first()
+                            || gangs.containsKey(pod.namespace() + "/" + alone);
+            Gang gang = gang(pod.namespace(), apart ? alone : member.gang());
             gang.waiting.add(tracked);
+            gang.traits = pod.traits();
             tracked.gang = gang;
         }
+        if (tracked.gang != before) {
+            tracked.place = null;
+        }
+        if (!tracked.seen.node().isEmpty()) {
+            tracked.release(new Extender.Answer(Extender.Kind.NODE, tracked.seen.node()));
+        } else if (tracked.gone || tracked.place == null && tracked.unconfirmed == null) {
+            tracked.release(Extender.Answer.error("the pod has lost its place"));
+        }
+        index(tracked, true);
+    }
+
+    private void index(Tracked tracked, boolean in) {
+        Pod pod = tracked.pod;
+        Traits traits = pod.traits();
+        boolean uses = in && tracked.usesNode();
+        boolean there = in && !tracked.gone;
+        String group = pod.namespace() + "/" + traits.member().gang();
+        set(byNode, pod.node(), tracked, uses && !tracked.displaced);
+        set(byNominated, traits.nominated(), tracked, there && !traits.nominated().isEmpty());
+        set(byGroup, group, tracked, there && !traits.member().gang().isEmpty());
+        set(placedByNamespace, pod.namespace(), tracked, uses && pod.placement().isPresent());
+        // A pod that is gone stays until its job has taken note of how it ended.
+        pod.placement().ifPresent(as -> set(byJob, as.jobId(), tracked, in));
+        avoiders.remove(tracked);
+        placeholders.remove(tracked);
+        if (uses && !traits.avoids().isEmpty()) {
+            avoiders.add(tracked);
+        }
+        if (uses && traits.priority() < 0 && pod.placement().isEmpty()) {
+            placeholders.add(tracked);
+        }
+        if (gangs.get(group) instanceof Gang gang) {
+            mark(gang);
+        }
         mark(tracked);
+    }
+
+    private static <K> void set(Map<K, Set<Tracked>> index, K key, Tracked tracked, boolean in) {
+        if (in) {
+            index.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(tracked);
+        } else {
+            remove(index, key, tracked);
+        }
+    }
+
+    void mark(Gang gang) {
+        dirtyGangs.add(gang);
+        if (gang.jobId != 0) {
+            dirtyJobs.add(gang.jobId);
+        }
+    }
+
+    void markAt(long time, Gang gang) {
+        once(gang, time, () -> mark(gang));
+    }
+
+    /// {@return whether a timeout has passed; else the gang is looked at again when it does}
+    boolean expired(Gang gang, long since, long millis) {
+        long end = Math.max(since, behindAt) + millis;
+        if (now < end) {
+            markAt(end, gang);
+        }
+        return now >= end;
+    }
+
+    /// Gives a waiting pod a job of its own.
+    void separate(Tracked one) {
+        update(one, () -> gang(one.pod.namespace(), Gang.ALONE + one.pod.uid()));
+    }
+
+    /// Ends a gang's attempt. Its job keeps its id and age, and preempts nobody before it is
+    /// checked again.
+    ///
+    /// @param keepsTurn whether it may be placed before its pods are back
+    void requeue(ClusterState state, Job job, String why, boolean keepsTurn) {
+        if (!GangJobs.canChange(state)) {
+            cancel(job.id(), why);
+            return;
+        }
+        String text = new Waits(why).why();
+        JobSpec waiting = GangJobs.labelled(job.spec(), PodJob.WAITS, text);
+        JobSpec ready = GangJobs.labelled(job.spec(), PodJob.NEVER_PREEMPTS, "true");
+        boolean fits =
+                keepsTurn
+                        && Decider.decide(
+                                        state,
+                                        new PodCommand.ReshapeJob(now, job.id(), ready, text))
+                                .rejection()
+                                .isEmpty();
+        proposeForJob(
+                job.id(),
+                at -> new PodCommand.ReshapeJob(at, job.id(), fits ? ready : waiting, text));
+    }
+
+    /// Sets a timer, unless its subject has one that is due no later.
+    void once(Object subject, long time, Runnable work) {
+        if (time < reminders.getOrDefault(subject, Long.MAX_VALUE)) {
+            reminders.put(subject, time);
+            at(
+                    time,
+                    () -> {
+                        if (reminders.remove(subject, time)) {
+                            work.run();
+                        }
+                    });
+        }
     }
 
     private void mark(Tracked tracked) {
@@ -134,7 +266,7 @@ final class Cache {
         }
         tracked.pod.placement().ifPresent(as -> dirtyJobs.add(as.jobId()));
         if (tracked.gang != null) {
-            dirtyGangs.add(tracked.gang);
+            mark(tracked.gang);
         }
     }
 
@@ -154,8 +286,21 @@ final class Cache {
         return Optional.ofNullable(related.get(key));
     }
 
+    Related require(Gang gang, String key) throws Waits {
+        Related found =
+                read(gang, key)
+                        .orElseThrow(() ->
+                                new Waits(
+                                        "%s does not exist, or Stoker may not read it"
+                                                .formatted(key)));
+        if (!found.problem().isEmpty()) {
+            throw new Waits(key + ": " + found.problem());
+        }
+        return found;
+    }
+
     void relatedChanged(String key) {
-        dirtyGangs.addAll(readers.getOrDefault(key, Set.of()));
+        readers.getOrDefault(key, Set.of()).forEach(this::mark);
     }
 
     void at(long time, Runnable work) {
@@ -196,7 +341,10 @@ final class Cache {
                 command,
                 outcome -> {
                     proposals--;
-                    if (outcome.orElse(null) instanceof Outcome.Done) {
+                    // A job that has started meanwhile must not wait for its binds.
+                    if (outcome.orElse(null) instanceof Outcome.Done
+                            || outcome.orElse(null) instanceof Outcome.Refused refused
+                                    && refused.rejection() instanceof Rejection.WrongState) {
                         release.run();
                     } else {
                         at(now + 1_000, release);

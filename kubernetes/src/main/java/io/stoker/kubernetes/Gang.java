@@ -1,12 +1,18 @@
 package io.stoker.kubernetes;
 
+import io.stoker.kubernetes.object.Traits;
+import io.stoker.model.JobSpec;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The waiting pods that start together, and their job.
 final class Gang {
+    static final String ALONE = "pod/";
+
     final String namespace;
 
     /// A gang's name, or for a pod on its own `pod/` and its UID.
@@ -22,15 +28,47 @@ final class Gang {
 
     boolean explaining;
 
-    /// Why it has no job; empty when it has one, or is about to.
-    String problem = "";
+    /// Why it cannot be planned; null when it can.
+    @Nullable Waits problem;
 
-    /// The version of nodes and queues that refused its job; -1 when none did.
-    long refusedVersion = -1;
+    /// The version of nodes and queues at which the problem was found.
+    long problemVersion;
+
+    /// What its pods last asked for, without the changes of an operator.
+    @Nullable JobSpec applied;
+
+    /// Of one of its pods; null when this leader has seen none.
+    @Nullable Traits traits;
+
+    /// Until when it keeps its turn while its pods are made again.
+    long expectedUntil;
+
+    /// Until when a new leader leaves its job as it is, for want of kube-scheduler's offers.
+    long adoptedUntil;
+
+    /// Since when it has no pods, or runs with too few; else 0.
+    long shortSince;
+
+    long firstFilterAt;
+    long progressAt;
+    long displacedAt;
+
+    /// How often its pods have ruled out each other's nodes since it last ran.
+    int conflicts;
+
+    long pausedUntil;
+    String conflict = "";
+
+    /// Nodes of the domains in which it could not be kept together.
+    final Set<String> tried = new TreeSet<>();
 
     Gang(String namespace, String name) {
         this.namespace = namespace;
         this.name = name;
+    }
+
+    boolean alone() {
+        return name.startsWith(ALONE);
     }
 
     String key() {

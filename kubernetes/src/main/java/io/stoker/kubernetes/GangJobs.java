@@ -3,28 +3,31 @@ package io.stoker.kubernetes;
 import io.stoker.control.state.ClusterState;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Needs;
-import io.stoker.kubernetes.object.Related;
-import io.stoker.kubernetes.object.Taint;
 import io.stoker.model.FailureRules;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
+import io.stoker.model.OnePerNode;
 import io.stoker.model.QueueAdmission;
-import io.stoker.model.Realm;
 import io.stoker.model.RetryRules;
 import io.stoker.model.Role;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workload;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.PodJob;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The job that stands for a gang's waiting pods.
 final class GangJobs {
@@ -32,24 +35,27 @@ final class GangJobs {
     private static final RetryRules RETRIES = new RetryRules(0, 1_000, 30_000);
 
     private final Cache cache;
-    private long roster = -1;
-    private boolean agents;
+    private final PodNodes nodes;
+    private final NamespaceQueues queues;
 
-    /// Why a gang can have no job now.
-    static final class Waits extends Exception {
-        private static final long serialVersionUID = 1;
-
-        Waits(String why) {
-            super(why, null, false, false);
-        }
-
-        String why() {
-            return String.valueOf(getMessage());
+    /// What the pods of one role have in common.
+    record Shape(WorkerRequest request, Set<String> conditions) {
+        static Shape of(JobSpec job, Role role) {
+            Set<String> all =
+                    new TreeSet<>(
+                            NodeSelector.split(
+                                    NodeSelector.of(job)
+                                            + ","
+                                            + NodeSelector.of(job, role.name())));
+            all.remove("");
+            return new Shape(role.worker(), all);
         }
     }
 
-    GangJobs(Cache cache) {
+    GangJobs(Cache cache, PodNodes nodes) {
         this.cache = cache;
+        this.nodes = nodes;
+        queues = new NamespaceQueues(cache);
     }
 
     /// {@return the gang that a job stands for} The user is checked because a submitter cannot
@@ -66,7 +72,7 @@ final class GangJobs {
         return work.parameters().getOrDefault("namespace", "");
     }
 
-    private static String user(String namespace) {
+    static String user(String namespace) {
         return cut("k8s:" + namespace, 64);
     }
 
@@ -74,103 +80,171 @@ final class GangJobs {
         return text.substring(0, Math.min(length, text.length()));
     }
 
-    /// {@return whether the cluster has nodes outside Kubernetes; a change marks all gangs}
-    boolean agents(ClusterState state) {
-        if (roster != state.free().roster()) {
-            roster = state.free().roster();
-            boolean any =
-                    state.nodes().stream()
-                            .anyMatch(node ->
-                                    node.spec().realm() == Realm.REAL && !KubeNode.is(node.spec()));
-            if (any != agents) {
-                cache.dirtyGangs.addAll(cache.gangs.values());
-            }
-            agents = any;
-        }
-        return agents;
+    static JobSpec labelled(JobSpec job, String label, String value) {
+        var labels = new TreeMap<>(job.labels());
+        labels.put(label, value);
+        return job.withLabels(labels);
     }
 
-    /// {@return how many pods start together}
-    int size(Gang gang) throws Waits {
-        Needs.Member first = gang.waiting.iterator().next().needs().member();
-        if (gang.name.startsWith("pod/")) {
-            return 1;
+    /// {@return whether a job for pods can change} Until an upgrade is complete it is cancelled
+    /// instead.
+    static boolean canChange(ClusterState state) {
+        return state.featureLevel() >= FeatureLevel.PODS;
+    }
+
+    static boolean preempts(ClusterState state) {
+        return !state.policy().preemption().equals("off");
+    }
+
+    /// {@return whether a pod is planned before kube-scheduler asks, so that its first answer is a
+    /// node}
+    static boolean isPlain(Tracked one) {
+        return one.needs().filters().unsupported().isEmpty()
+                && !one.needs().filters().rejected()
+                && one.pod.traits().claims().isEmpty();
+    }
+
+    /// @param later see [PodNodes#allowed]
+    Shape shape(ClusterState state, Gang gang, Tracked one, boolean later) throws Waits {
+        if (!one.needs().problem().isEmpty()) {
+            throw new Waits("pod %s: %s".formatted(one.pod.name(), one.needs().problem()));
         }
+        if (!cache.extender) {
+            nodes.requireCheckable(gang, one);
+        }
+        try {
+            return new Shape(
+                    cache.usage.request(state, one.pod), nodes.allowed(state, gang, one, later));
+        } catch (IllegalArgumentException uncountable) {
+            throw new Waits("pod %s: %s".formatted(one.pod.name(), uncountable.getMessage()));
+        }
+    }
+
+    /// {@return the pods that start together}
+    List<Tracked> members(ClusterState state, Gang gang) throws Waits {
+        Group group = Group.of(cache, state, gang);
         for (Tracked one : gang.waiting) {
-            if (!one.needs().member().equals(first)) {
+            Needs.Member first = gang.waiting.iterator().next().needs().member();
+            if (!one.needs().problem().isEmpty()) {
+                throw new Waits("pod %s: %s".formatted(one.pod.name(), one.needs().problem()));
+            }
+            if (one.needs().member().size() != first.size()) {
                 throw new Waits(
                         "the pods of gang %s disagree about its size: found %d and %d; give all the same"
                                 .formatted(gang.name, first.size(), one.needs().member().size()));
             }
         }
-        return Math.max(
-                1, first.group().isEmpty() ? first.size() : related(gang, first.group()).size());
-    }
-
-    private Related related(Gang gang, String key) throws Waits {
-        Related found =
-                cache.read(gang, key)
-                        .orElseThrow(() ->
-                                new Waits(
-                                        "%s does not exist, or Stoker may not read it"
-                                                .formatted(key)));
-        if (!found.problem().isEmpty()) {
-            throw new Waits(key + ": " + found.problem());
-        }
-        return found;
-    }
-
-    JobSpec job(ClusterState state, Gang gang) throws Waits {
-        for (Tracked one : gang.waiting) {
-            if (!one.needs().problem().isEmpty()) {
-                throw new Waits("pod %s: %s".formatted(one.pod.name(), one.needs().problem()));
-            }
-        }
-        int size = size(gang);
-        if (gang.waiting.size() < size) {
+        int needed = Math.max(1, group.missing());
+        if (gang.waiting.size() < needed) {
             throw new Waits(
+                    Waits.INCOMPLETE,
                     "gang %s has %d of its %d pods"
-                            .formatted(gang.name, gang.waiting.size(), size));
+                            .formatted(gang.name, gang.waiting.size(), needed),
+                    false);
         }
+        if (gang.waiting.size() == needed) {
+            return gang.ranked();
+        }
+        // A further pod that fits nowhere must not hold back the minimum.
+        Map<Boolean, List<Tracked>> fitting =
+                gang.ranked().stream()
+                        .collect(Collectors.partitioningBy(one -> fitsSomewhere(state, gang, one)));
+        return Stream.of(true, false)
+                .flatMap(fits -> fitting.getOrDefault(fits, List.of()).stream())
+                .limit(needed)
+                .toList();
+    }
+
+    private boolean fitsSomewhere(ClusterState state, Gang gang, Tracked one) {
         try {
-            return job(state, gang, gang.ranked().subList(0, size));
+            return (one.offer != null || !one.needs().filters().rejected())
+                    && nodes.matching(shape(state, gang, one, false).conditions()).stream()
+                            .anyMatch(name ->
+                                    cache.nodes.get(name) instanceof KubeNode node
+                                            && cache.usage.exceeds(one.pod, node).isEmpty());
+        } catch (Waits unusable) {
+            return false;
+        }
+    }
+
+    /// @param later see [PodNodes#allowed]
+    JobSpec job(ClusterState state, Gang gang, List<Tracked> members, boolean later) throws Waits {
+        Map<Shape, Integer> shapes = new LinkedHashMap<>();
+        for (Tracked one : members) {
+            shapes.merge(shape(state, gang, one, later), 1, Integer::sum);
+        }
+        MemberRules rules =
+                MemberRules.of(
+                        members,
+                        () ->
+                                shapes.keySet().stream()
+                                        .flatMap(shape ->
+                                                nodes.matching(shape.conditions()).stream())
+                                        .distinct()
+                                        .map(name -> Objects.requireNonNull(cache.nodes.get(name)))
+                                        .toList());
+        JobSpec job;
+        try {
+            job = withRoles(state, plain(state, gang, members), shapes);
         } catch (IllegalArgumentException beyondLimits) {
             throw new Waits(String.valueOf(beyondLimits.getMessage()));
         }
+        if (rules.together().isPresent() && job.topology().required().isEmpty()) {
+            job = job.withTopology(job.topology().withRequired(rules.together().get()));
+        }
+        job = OnePerNode.with(job, rules.onePerNode() && OnePerNode.conflict(job).isEmpty());
+        boolean checked =
+                !cache.extender
+                        || !later
+                                && rules.planned()
+                                && rules.onePerNode() == OnePerNode.of(job)
+                                && gang.conflicts == 0
+                                && members.stream().allMatch(one -> one.offer != null);
+        if (checked && members.stream().noneMatch(one -> one.needs().neverPreempts())) {
+            return job;
+        }
+        if (!canChange(state) && preempts(state)) {
+            throw new Waits("preemptionPolicy: Never needs all controllers upgraded");
+        }
+        return canChange(state) ? labelled(job, PodJob.NEVER_PREEMPTS, "true") : job;
     }
 
-    private JobSpec job(ClusterState state, Gang gang, List<Tracked> members) throws Waits {
-        Needs first = members.getFirst().needs();
-        if (first.neverPreempts() && !state.policy().preemption().equals("off")) {
-            throw new Waits(
-                    "preemptionPolicy: Never is not supported while Stoker's policy preempts; use another PriorityClass");
+    private static JobSpec withRoles(
+            ClusterState state, JobSpec plain, Map<Shape, Integer> shapes) {
+        Set<String> common = new TreeSet<>();
+        shapes.keySet().forEach(shape -> common.addAll(shape.conditions()));
+        if (canChange(state)) {
+            shapes.keySet().forEach(shape -> common.retainAll(shape.conditions()));
         }
-        Map<WorkerRequest, Integer> shapes = new LinkedHashMap<>();
-        members.forEach(one -> shapes.merge(cache.usage.request(state, one.pod), 1, Integer::sum));
+        SortedMap<String, String> labels =
+                new TreeMap<>(Map.of(NodeSelector.LABEL, String.join(",", common)));
         List<Role> roles = new ArrayList<>();
-        shapes.forEach(
-                (shape, count) -> roles.add(new Role("shape-" + (roles.size() + 1), count, shape)));
-        SortedMap<String, String> labels = new TreeMap<>();
-        String selector = selector(state, gang, members);
-        if (!selector.isEmpty()) {
-            NodeSelector.parse(selector);
-            labels.put(NodeSelector.LABEL, selector);
-        }
-        String queue =
-                !first.queue().isEmpty()
-                        ? first.queue()
-                        : state.queues().containsKey(gang.namespace)
-                                ? gang.namespace
-                                : JobSpec.DEFAULT_QUEUE;
-        return JobSpec.named(
+        shapes.forEach((shape, count) -> {
+            roles.add(new Role("shape-" + (roles.size() + 1), count, shape.request()));
+            labels.put(
+                    NodeSelector.LABEL + "/" + roles.getLast().name(),
+                    shape.conditions().stream()
+                            .filter(one -> !common.contains(one))
+                            .collect(Collectors.joining(",")));
+        });
+        labels.values().removeIf(String::isEmpty);
+        labels.values().forEach(NodeSelector::parse);
+        return plain.toBuilder()
+                .worker(roles.getFirst().worker())
+                .roles(roles.size() > 1 ? roles : List.of())
+                .labels(labels)
+                .build();
+    }
+
+    private JobSpec plain(ClusterState state, Gang gang, List<Tracked> members) throws Waits {
+        Needs first = members.getFirst().needs();
+        String queue = queues.of(state, gang, first.queue());
+        return JobSpec.builder(
                         cut(members.size() == 1 ? members.getFirst().pod.name() : gang.name, 128))
-                .toBuilder()
                 .queue(queue)
                 .user(user(gang.namespace))
                 .priority(priority(state, queue, first))
                 .workers(members.size())
-                .worker(roles.getFirst().worker())
-                .roles(roles.size() > 1 ? roles : List.of())
                 .workload(
                         new Workload.Builtin(
                                 JobFeature.PODS_EXECUTOR,
@@ -180,35 +254,15 @@ final class GangJobs {
                 .topology(first.topology())
                 .retries(RETRIES)
                 .failures(FailureRules.USUAL)
-                .labels(labels)
                 .build();
     }
 
     /// A pod without a PriorityClass has the value 0, and its queue caps that default.
     private static int priority(ClusterState state, String queue, Needs pod) {
-        return pod.priority() == 0
-                ? QueueAdmission.of(queue, state.queues()::get).capped(JobSpec.NORMAL_PRIORITY)
-                : Math.clamp(
-                        (long) JobSpec.NORMAL_PRIORITY + pod.priority(), -1_000_000, 1_000_000);
-    }
-
-    /// {@return the nodes that suit every one of these pods}
-    String selector(ClusterState state, Gang gang, List<Tracked> members) throws Waits {
-        Set<String> all = new TreeSet<>();
-        for (Tracked one : members) {
-            Needs needs = one.needs();
-            all.addAll(needs.selector());
-            all.addAll(cache.usage.conditions(state, one.pod));
-            for (String claim : needs.claims()) {
-                all.addAll(related(gang, related(gang, claim).volume()).selector());
-            }
-            cache.taints.keySet().stream()
-                    .filter(taints -> !Taint.tolerated(taints, needs.tolerations()))
-                    .forEach(taints -> all.add("!" + KubeNode.TAINTS + "=" + Taint.label(taints)));
+        if (pod.priority() == 0) {
+            return QueueAdmission.of(queue, state.queues()::get).capped(JobSpec.NORMAL_PRIORITY);
         }
-        if (agents(state)) {
-            all.add(NodeSelector.KUBERNETES);
-        }
-        return String.join(",", all);
+        int priority = PodJob.priority(pod.priority());
+        return canChange(state) ? priority : Math.clamp(priority, -1_000_000, 1_000_000);
     }
 }

@@ -3,41 +3,40 @@ package io.stoker.kubernetes;
 import io.stoker.control.decide.Decider;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
-import io.stoker.kubernetes.object.Call;
+import io.stoker.kubernetes.object.Extender;
+import io.stoker.kubernetes.object.Needs;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
-import io.stoker.model.JobState;
-import io.stoker.model.NodeSelector;
-import io.stoker.model.PendingReason;
+import io.stoker.model.OnePerNode;
+import io.stoker.model.PodCommand;
+import io.stoker.model.QueueAdmission;
 import io.stoker.model.Rejection;
+import io.stoker.model.feature.PodJob;
 import io.stoker.server.http.StoredText;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/// Keeps one job in the brain for a gang whose pods are all there, and says on the pods why they
-/// wait.
+/// Keeps one job in the brain for a waiting gang, and changes that job as pods and nodes change.
 final class GangStep {
-    private static final long FIRST_EXPLANATION_MILLIS = 1_000;
-    private static final long REWORDED_MILLIS = 60_000;
-
-    /// The apiserver forgets an event after an hour.
-    private static final long REPEATED_MILLIS = 1_800_000;
-
-    /// A user's share frees up with any job's start, so such a refusal is always tried again.
-    private static final long NO_VERSION = Long.MAX_VALUE;
+    private static final int MAX_ROLES_EXPLAINED = 3;
 
     private final Cache cache;
     private final GangJobs jobs;
-    private final PodCalls calls;
+    private final PodNodes nodes;
+    private final Cancellations cancellations;
 
-    /// Grows with each change of nodes, queues or users.
-    long version;
-
-    GangStep(Cache cache, GangJobs jobs, PodCalls calls) {
+    GangStep(Cache cache, GangJobs jobs, PodNodes nodes, Cancellations cancellations) {
         this.cache = cache;
         this.jobs = jobs;
-        this.calls = calls;
+        this.nodes = nodes;
+        this.cancellations = cancellations;
     }
 
     void step(ClusterState state, Gang gang) {
@@ -45,131 +44,252 @@ final class GangStep {
             return;
         }
         Job job = state.jobs().get(gang.jobId);
-        if (job == null || job.state().terminal()) {
-            cache.gangOfJob.remove(gang.jobId);
-            gang.jobId = 0;
-            if (job != null
-                    && job.state() == JobState.CANCELLED
-                    && !job.message().startsWith("cancelled by " + Cache.ACTOR + ":")) {
-                List.copyOf(gang.waiting).forEach(calls::cancel);
-            }
-            if (gang.waiting.isEmpty()) {
-                cache.drop(gang);
-                return;
-            }
-            submit(state, gang);
-        } else if (job.state() == JobState.PENDING) {
-            outdated(state, gang, job.spec()).ifPresent(why -> cache.cancel(job.id(), why));
-        } else if (job.state() == JobState.RUNNING) {
-            latecomers(gang, job);
-        }
-        if (!gang.waiting.isEmpty() && !gang.explaining) {
-            explainLater(gang, FIRST_EXPLANATION_MILLIS);
-        }
-    }
-
-    private Optional<String> outdated(ClusterState state, Gang gang, JobSpec job) {
-        gang.problem = "";
-        if (gang.waiting.isEmpty()) {
-            return Optional.of("its pods are gone; new pods become a new job");
-        }
-        try {
-            JobSpec now = jobs.job(state, gang);
-            return now.workers() == job.workers()
-                            && now.worker().equals(job.worker())
-                            && now.roles().equals(job.roles())
-                            && NodeSelector.of(now).equals(NodeSelector.of(job))
-                    ? Optional.empty()
-                    : Optional.of(
-                            "its pods, or the nodes that suit them, have changed; a new job follows");
-        } catch (GangJobs.Waits waits) {
-            return Optional.of(waits.why());
-        }
-    }
-
-    /// A group's size is a minimum: once that many pods run, each further one is a job of its own.
-    private void latecomers(Gang gang, Job job) {
-        gang.problem =
-                "gang %s runs with its %d pods already, as job %d"
-                        .formatted(gang.name, job.spec().workers(), job.id());
-        for (Tracked one : List.copyOf(gang.waiting)) {
-            if (!one.needs().member().group().isEmpty()) {
-                cache.update(one, () -> cache.gang(gang.namespace, "pod/" + one.pod.uid()));
-            }
-        }
-    }
-
-    private void submit(ClusterState state, Gang gang) {
-        JobSpec spec;
-        try {
-            spec = jobs.job(state, gang);
-        } catch (GangJobs.Waits waits) {
-            gang.problem = waits.why();
-
+        if (job != null && job.liveAttempt() != null) {
             return;
         }
-        // Tried first, because a job that is too large would stay on record each time.
-        LongFunction<Command> submit = at -> new Command.SubmitJob(at, spec, Optional.empty());
-        Optional<Rejection> refusal = Decider.decide(state, submit.apply(cache.now)).rejection();
-        gang.problem = refusal.map(Rejection::message).map(StoredText::plain).orElse("");
-        gang.refusedVersion =
-                refusal.map(why -> why instanceof Rejection.ShareExceeded ? NO_VERSION : version)
-                        .orElse(-1L);
-        if (refusal.isEmpty()) {
-            cache.propose(gang, submit, () -> cache.dirtyGangs.add(gang));
+        if (job == null || job.state().terminal()) {
+            if (job != null) {
+                cancellations.follow(job);
+            }
+            cache.gangOfJob.remove(gang.jobId);
+            gang.jobId = 0;
+            gang.applied = null;
+            job = null;
+        }
+        for (Tracked one : gang.waiting) {
+            one.place = null;
+            one.release(Extender.Answer.error("its gang is placed again"));
+        }
+        regroup(state, gang);
+        if (job == null && gang.waiting.isEmpty()) {
+            cache.drop(gang);
+        } else if (job != null && isAbandoned(gang, job)) {
+            cache.cancel(job.id(), "its pods are gone; new pods become a new job");
+        } else {
+            plan(state, gang, job);
         }
     }
 
-    private void explainLater(Gang gang, long millis) {
-        gang.explaining = true;
-        cache.at(
-                cache.now + millis,
-                () -> {
-                    gang.explaining = false;
-                    if (gang.waiting.isEmpty()) {
-                        return;
-                    }
-                    if (!gang.problem.isEmpty()) {
-                        explain(gang, gang.problem, gang.problem);
-                    } else if (gang.jobId != 0
-                            && cache.effects.reason(gang.jobId) instanceof PendingReason why
-                            && !(why instanceof PendingReason.NotEvaluated)) {
-                        explain(
-                                gang,
-                                why.code(),
-                                "job %d waits (%s): %s"
-                                        .formatted(
-                                                gang.jobId,
-                                                why.code(),
-                                                StoredText.plain(why.message())));
-                    }
-                    if (gang.jobId == 0
-                            && gang.refusedVersion >= 0
-                            && gang.refusedVersion != version) {
-                        cache.dirtyGangs.add(gang);
-                    }
-                    // At most about 200 gangs a second, however many wait.
-                    explainLater(gang, Math.max(2_000, 5L * cache.gangs.size()));
-                });
+    /// Pods that got jobs of their own while the gang ran must not start without it.
+    private void regroup(ClusterState state, Gang gang) {
+        try {
+            Group group = Group.of(cache, state, gang);
+            boolean separate =
+                    group.size() <= 1
+                            && group.onFailure() == Needs.OnFailure.CONTINUE
+                            && gang.jobId == 0
+                            && gang.waiting.size() > 1;
+            for (Tracked one : List.copyOf(cache.group(gang))) {
+                if (separate && one.gang == gang) {
+                    cache.separate(one);
+                } else if (group.missing() > 1
+                        && one.gang instanceof Gang own
+                        && own.alone()
+                        && !one.needs().member().first()
+                        && !cache.proposing.containsKey(own)
+                        && !(state.jobs().get(own.jobId) instanceof Job job
+                                && (job.holds() || !job.heldBy().isEmpty()))) {
+                    cache.update(one, () -> cache.drop(own));
+                }
+            }
+        } catch (Waits missing) {
+            gang.problem = missing;
+        }
     }
 
-    /// @param code changes with the reason, but not with the figures in its message
-    void explain(Gang gang, String code, String message) {
-        for (Tracked one : gang.waiting) {
-            long age = cache.now - one.toldAt;
-            if (!code.equals(one.toldCode)
-                    || age >= (message.equals(one.told) ? REPEATED_MILLIS : REWORDED_MILLIS)) {
-                one.told = message;
-                one.toldCode = code;
-                one.toldAt = cache.now;
-                cache.effects.call(
-                        new Call.Explain(one.pod, message),
-                        reply -> {
-                            if (!reply.ok() && !reply.refused()) {
-                                one.toldCode = "";
-                            }
-                        });
+    private boolean isAbandoned(Gang gang, Job job) {
+        if (!gang.waiting.isEmpty() || gang.shortSince == 0 || job.holds()) {
+            gang.shortSince = gang.waiting.isEmpty() && !job.holds() ? cache.now : 0;
+        }
+        if (!gang.waiting.isEmpty()) {
+            return false;
+        }
+        long millis = Group.returnMillis(cache, gang);
+        return millis == 0 || gang.shortSince != 0 && cache.expired(gang, gang.shortSince, millis);
+    }
+
+    private void plan(ClusterState state, Gang gang, @Nullable Job job) {
+        gang.problem = null;
+        gang.problemVersion = cache.version;
+        JobSpec wanted = job == null ? null : job.spec();
+        try {
+            List<Tracked> members = jobs.members(state, gang);
+            if (cache.extender
+                    && job != null
+                    && cache.now < gang.adoptedUntil
+                    && members.stream().anyMatch(one -> one.offer == null)) {
+                cache.markAt(gang.adoptedUntil, gang);
+                return;
             }
+            wanted = jobs.job(state, gang, members, false);
+            gang.problem = obstacle(state, gang, job, members, wanted);
+            if (gang.problem != null && cache.extender && cache.now >= gang.pausedUntil) {
+                wanted = widened(state, gang, job, members).orElse(wanted);
+            }
+        } catch (Waits waits) {
+            gang.problem = waits;
+            wanted = job == null ? null : job.spec();
+        }
+        if (wanted != null) {
+            apply(state, gang, job, wanted);
+        }
+    }
+
+    /// kube-scheduler offers no node whose port or device is in use. The gang waits for such nodes
+    /// in its turn, or smaller jobs would pass it for ever.
+    private Optional<JobSpec> widened(
+            ClusterState state, Gang gang, @Nullable Job job, List<Tracked> members) throws Waits {
+        if (members.stream().allMatch(one -> one.pod.traits().exclusive().isEmpty())
+                || members.stream()
+                        .anyMatch(one -> one.offer == null && !one.needs().filters().rejected())) {
+            return Optional.empty();
+        }
+        JobSpec wide = jobs.job(state, gang, members, true);
+        if (refusal(state, gang, job, wide).isPresent()) {
+            return Optional.empty();
+        }
+        gang.problem = null;
+        return Optional.of(wide);
+    }
+
+    /// {@return why the job exists but cannot be planned; null when it can}
+    ///
+    /// @throws Waits when its queue refuses it
+    private @Nullable Waits obstacle(
+            ClusterState state, Gang gang, @Nullable Job job, List<Tracked> members, JobSpec wanted)
+            throws Waits {
+        if (refusal(state, gang, job, wanted).orElse(null) instanceof Rejection refusal) {
+            if (!refusal.code().equals("gang_too_large")) {
+                // A user's share frees up with any job's start, so that refusal is always tried
+                // again.
+                gang.problemVersion =
+                        refusal instanceof Rejection.ShareExceeded ? -1 : cache.version;
+                throw new Waits(StoredText.plain(refusal.message()));
+            }
+            if (!gang.tried.isEmpty()) {
+                gang.tried.clear();
+                cache.mark(gang);
+            }
+            String why = tooFewNodes(state, gang, members, wanted);
+            return new Waits(why, why, true);
+        }
+        if (cache.now < gang.pausedUntil) {
+            cache.markAt(gang.pausedUntil, gang);
+            return new Waits("Conflict", gang.conflict, true);
+        }
+        boolean early = job == null || job.attemptCount() == 0 || cache.now < gang.expectedUntil;
+        for (Tracked one : cache.extender ? members : List.<Tracked>of()) {
+            if (one.offer == null
+                    && !(early && GangJobs.isPlain(one))
+                    && !MemberRules.follows(one, members)) {
+                Needs.Filters filters = one.needs().filters();
+                return filters.rejected()
+                        ? new Waits(
+                                "Rejected",
+                                "kube-scheduler finds no node for pod %s: %s"
+                                        .formatted(
+                                                one.pod.name(),
+                                                StoredText.plain(filters.unschedulable())),
+                                false)
+                        : new Waits(
+                                Waits.UNFILTERED,
+                                "kube-scheduler has not offered nodes for all its pods yet",
+                                false);
+            }
+        }
+        return null;
+    }
+
+    private String tooFewNodes(ClusterState state, Gang gang, List<Tracked> members, JobSpec job) {
+        Map<String, String> podOf = new LinkedHashMap<>();
+        members.forEach(
+                one -> podOf.putIfAbsent(nodes.diagnosis(state, gang, one), one.pod.name()));
+        return "%s not fit even on empty nodes%s%s"
+                .formatted(
+                        members.size() == 1 ? "the pod does" : "the " + members.size() + " pods do",
+                        job.topology()
+                                .required()
+                                .map(level -> " of one " + level.name().toLowerCase(Locale.ROOT))
+                                .orElse(OnePerNode.of(job) ? ", one on each" : ""),
+                        podOf.entrySet().stream()
+                                .limit(MAX_ROLES_EXPLAINED)
+                                .map(one ->
+                                        "; nodes for %s: %s"
+                                                .formatted(one.getValue(), one.getKey()))
+                                .collect(Collectors.joining()));
+    }
+
+    private Optional<Rejection> refusal(
+            ClusterState state, Gang gang, @Nullable Job job, JobSpec wanted) {
+        return job != null && !GangJobs.canChange(state)
+                ? Optional.empty()
+                : Decider.decide(
+                                state,
+                                command(job, stored(state, gang, job, wanted)).apply(cache.now))
+                        .rejection();
+    }
+
+    private static LongFunction<Command> command(@Nullable Job job, JobSpec spec) {
+        return at ->
+                job == null
+                        ? new Command.SubmitJob(at, spec, Optional.empty())
+                        : new PodCommand.ReshapeJob(at, job.id(), spec, "");
+    }
+
+    /// An operator's priority and time limit stay until the pods ask for others.
+    private JobSpec stored(ClusterState state, Gang gang, @Nullable Job job, JobSpec wanted) {
+        if (job == null) {
+            return wanted.withHeld(cancellations.holds(gang));
+        }
+        JobSpec before = Objects.requireNonNullElse(gang.applied, wanted);
+        boolean stays = wanted.queue().equals(job.spec().queue());
+        return wanted.toBuilder()
+                .held(job.spec().held())
+                .priority(
+                        stays && before.priority() == wanted.priority()
+                                ? job.spec().priority()
+                                : wanted.priority())
+                .time(
+                        stays && before.time().equals(wanted.time())
+                                ? job.spec().time()
+                                : QueueAdmission.of(wanted.queue(), state.queues()::get)
+                                        .withDefaults(wanted)
+                                        .time())
+                .build();
+    }
+
+    private void apply(ClusterState state, Gang gang, @Nullable Job job, JobSpec wanted) {
+        Waits problem = gang.problem;
+        JobSpec spec = stored(state, gang, job, wanted);
+        if (!GangJobs.canChange(state) && (problem != null || job != null)) {
+            if (job != null
+                    && (problem != null
+                            || spec.workers() != job.spec().workers()
+                            || !spec.worker().equals(job.spec().worker())
+                            || !spec.roles().equals(job.spec().roles()))) {
+                cache.cancel(job.id(), "its pods have changed; a new job follows");
+            }
+            return;
+        }
+        if (problem != null) {
+            boolean unready =
+                    problem.code.equals(Waits.INCOMPLETE) || problem.code.equals(Waits.UNFILTERED);
+            if (unready && job != null && cache.now < gang.expectedUntil) {
+                cache.markAt(gang.expectedUntil, gang);
+                return;
+            }
+            if (unready && job == null) {
+                return;
+            }
+            spec = GangJobs.labelled(spec, PodJob.WAITS, problem.why());
+        }
+        if (job == null) {
+            gang.applied = wanted;
+            cache.propose(gang, command(null, spec), () -> cache.mark(gang));
+        } else if (!spec.equals(job.spec())
+                && !Decider.decide(state, command(job, spec).apply(cache.now)).events().isEmpty()) {
+            gang.applied = wanted == job.spec() ? gang.applied : wanted;
+            cache.proposeForJob(job.id(), command(job, spec));
         }
     }
 }

@@ -7,21 +7,17 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
-import io.stoker.kubernetes.object.Amounts;
-import io.stoker.kubernetes.object.Call;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.model.Cause;
-import io.stoker.model.Command;
-import io.stoker.model.GpuRequest;
 import io.stoker.model.JobKind;
-import io.stoker.model.NodeSelector;
+import io.stoker.model.JobState;
 import io.stoker.model.Order;
 import io.stoker.model.WorkerExit;
-import io.stoker.model.WorkerRequest;
 import io.stoker.model.WorkerState;
-import java.util.ArrayDeque;
+import io.stoker.model.feature.PodJob;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,24 +27,30 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Brings the pods of one job in line with its workers, and reports what the pods do. A worker's
 /// GPUs are given back only when its pod has ended or is gone.
 final class JobStep {
+    /// How long a gang that restarts holds all its places for its slowest pod.
+    private static final long STOP_TOGETHER_MILLIS = 60_000;
 
     private final Cache cache;
-    private final GangJobs jobs;
-    private final GangStep gangs;
     private final PodCalls calls;
     private final OwnPods ownPods;
+    private final RunningGangs gangs;
+    private final Cancellations cancellations;
 
-    JobStep(Cache cache, GangJobs jobs, GangStep gangs, PodCalls calls, OwnPods ownPods) {
+    JobStep(
+            Cache cache,
+            PodCalls calls,
+            OwnPods ownPods,
+            RunningGangs gangs,
+            Cancellations cancellations) {
         this.cache = cache;
-        this.jobs = jobs;
-        this.gangs = gangs;
         this.calls = calls;
         this.ownPods = ownPods;
+        this.gangs = gangs;
+        this.cancellations = cancellations;
     }
 
     void step(ClusterState state, long jobId) {
@@ -70,6 +72,9 @@ final class JobStep {
     private void step(ClusterState state, Job job, List<Tracked> pods) {
         Optional<String> namespace = GangJobs.pods(job.spec()).map(GangJobs::namespace);
         boolean own = namespace.isEmpty();
+        if (!own) {
+            cancellations.follow(job);
+        }
         // Anybody can write annotations, but only on pods of their own namespace.
         Set<Tracked> strays =
                 pods.stream()
@@ -79,95 +84,116 @@ final class JobStep {
                                         : one.pod.namespace().equals(namespace.get()))
                         .collect(Collectors.toCollection(LinkedHashSet::new));
         Map<String, Tracked> byWorker = new LinkedHashMap<>();
-        strays.forEach(one -> byWorker.putIfAbsent(placement(one) + one.pod.node(), one));
-        Map<Worker, String> unplaced = new LinkedHashMap<>();
-        String master = "";
+        // A pod that was replaced has the same annotations as its replacement.
+        strays.forEach(one ->
+                byWorker.merge(
+                        one.pod.placement().orElseThrow() + one.pod.node(),
+                        one,
+                        (a, b) -> a.usesNode() || Slot.succeeded(a) && !b.usesNode() ? a : b));
+        List<Slot> live = new ArrayList<>();
+        List<Slot> stopping = new ArrayList<>();
         for (Attempt attempt : job.attempts()) {
             for (Worker worker : attempt.workers()) {
-                if (!worker.holding()
-                        || !(state.node(worker.allocation().nodeId()) instanceof Node node)
-                        || !KubeNode.is(node.spec())) {
-                    continue;
-                }
-                Tracked tracked = byWorker.get(Placement.of(worker) + node.spec().name());
-                strays.remove(tracked);
-                if (tracked == null && worker.state() == WorkerState.ORDERED) {
-                    unplaced.put(worker, node.spec().name());
-                } else if (worker.state() == WorkerState.STOPPING) {
-                    stop(worker, tracked, own);
-                } else if (!worker.exited()) {
-                    follow(worker, tracked, own);
-                    master =
-                            worker.rank() == 0 && tracked != null
-                                    ? tracked.pod.status().address()
-                                    : master;
+                if (worker.holding()
+                        && state.node(worker.allocation().nodeId()) instanceof Node node
+                        && KubeNode.is(node.spec())) {
+                    var slot =
+                            new Slot(
+                                    worker,
+                                    node.spec().name(),
+                                    byWorker.get(Placement.of(worker) + node.spec().name()));
+                    strays.remove(slot.tracked());
+                    if (!worker.exited()) {
+                        (worker.state() == WorkerState.STOPPING ? stopping : live).add(slot);
+                    }
                 }
             }
         }
         strays.stream()
                 .filter(Tracked::usesNode)
                 .forEach(one -> calls.stop(one, own, "its attempt has ended"));
-        if (unplaced.isEmpty() || cache.proposing.containsKey(job.id())) {
-            return;
-        }
+        stop(job, stopping, own);
         if (own) {
-            ownPods.create(state, job, unplaced, master);
-        } else {
-            bind(state, job, unplaced);
+            followOwn(state, job, live);
+        } else if (!live.isEmpty() && cache.gangOfJob.get(job.id()) instanceof Gang gang) {
+            gangs.step(state, gang, job, live);
         }
     }
 
-    private static Placement placement(Tracked tracked) {
-        return tracked.pod.placement().orElseThrow();
-    }
-
-    private void stop(Worker worker, @Nullable Tracked tracked, boolean own) {
-        if (tracked == null || !tracked.usesNode()) {
-            exit(
-                    worker,
-                    new WorkerExit(
-                            143,
-                            Objects.requireNonNullElse(worker.attempt().cause(), Cause.NODE),
-                            "stopped"));
-        } else if (cache.orders.get(Placement.of(worker)) instanceof Order.StopWorker) {
-            calls.stop(
-                    tracked,
-                    own,
-                    "job %d has stopped: %s"
-                            .formatted(
-                                    worker.job().id(),
-                                    String.valueOf(worker.attempt().cause())
-                                            .toLowerCase(Locale.ROOT)));
-        }
-    }
-
-    private void follow(Worker worker, @Nullable Tracked tracked, boolean own) {
-        Placement as = Placement.of(worker);
-        Pod.Status status = tracked == null ? Pod.Status.PENDING : tracked.pod.status();
-        if (status.phase() == Pod.Phase.SUCCEEDED) {
-            exit(worker, WorkerExit.SUCCESS);
-        } else if (tracked == null || tracked.gone || tracked.pod.deleting()) {
-            String why =
-                    tracked == null
-                            ? "the pod of rank %d is gone".formatted(as.rank())
-                            : "pod %s was deleted".formatted(tracked.pod.name());
-            if (own) {
-                exit(worker, new WorkerExit(137, Cause.NODE, why));
-            } else if (!cache.proposing.containsKey(as.jobId())) {
-                cache.cancel(as.jobId(), why);
+    private void stop(Job job, List<Slot> slots, boolean own) {
+        boolean together = false;
+        if (!slots.isEmpty()
+                && job.state() == JobState.PENDING
+                && cache.gangOfJob.get(job.id()) instanceof Gang gang) {
+            // A victim without pods must not be placed, or preempt, once its last worker has left.
+            if (gang.waiting.isEmpty()
+                    && !job.spec().labels().containsKey(PodJob.WAITS)
+                    && gang.problem == null) {
+                together = true;
+                cache.markAt(cache.now + 100, gang);
             }
-        } else if (status.exit().isPresent() && (own || tracked.pod.finished())) {
-            exit(worker, status.exit().get());
-        } else if (status.phase() == Pod.Phase.PENDING) {
-            calls.repeat(tracked, why -> refused(as, own, why));
-        } else if (worker.state() == WorkerState.ORDERED) {
-            cache.proposeForJob(
-                    as.jobId(),
-                    at -> new Command.ReportWorkerStarted(at, as.jobId(), as.epoch(), as.rank()));
-        } else if (own && as.rank() == 0 && worker.job().spec().kind() == JobKind.SERVICE) {
+            // Else a smaller job would take the first place that is free.
+            if (cache.now < gang.expectedUntil
+                    && !cache.expired(
+                            gang,
+                            slots.getFirst().worker().attempt().endedAt(),
+                            STOP_TOGETHER_MILLIS)) {
+                gang.expectedUntil = cache.now + RunningGangs.EXPECTED_MILLIS;
+                cache.markAt(cache.now + 1_000, gang);
+                together |= slots.stream().anyMatch(Slot::occupied);
+            }
+        }
+        for (Slot slot : slots) {
+            Cause cause = Objects.requireNonNullElse(slot.worker().attempt().cause(), Cause.NODE);
+            if (slot.tracked() instanceof Tracked one && one.usesNode()) {
+                if (cache.orders.get(slot.as()) instanceof Order.StopWorker) {
+                    calls.stop(
+                            one,
+                            own,
+                            Cancellations.isFinal(job)
+                                    ? ""
+                                    : "job %d has stopped: %s"
+                                            .formatted(
+                                                    job.id(),
+                                                    cause.name().toLowerCase(Locale.ROOT)));
+                }
+            } else if (!together) {
+                cache.exit(slot.as(), new WorkerExit(143, cause, "stopped"));
+            }
+        }
+    }
+
+    private void followOwn(ClusterState state, Job job, List<Slot> slots) {
+        Map<Worker, String> unplaced = new LinkedHashMap<>();
+        String master = "";
+        for (Slot slot : slots) {
+            if (slot.unplaced()) {
+                unplaced.put(slot.worker(), slot.node());
+            } else {
+                followOwn(slot);
+                master = slot.as().rank() == 0 ? slot.status().address() : master;
+            }
+        }
+        if (!unplaced.isEmpty() && !cache.proposing.containsKey(job.id())) {
+            ownPods.create(state, job, unplaced, master);
+        }
+    }
+
+    private void followOwn(Slot slot) {
+        Placement as = slot.as();
+        Pod.Status status = slot.status();
+        if (status.phase() == Pod.Phase.SUCCEEDED) {
+            cache.exit(as, WorkerExit.SUCCESS);
+        } else if (slot.deleted()) {
+            cache.exit(as, new WorkerExit(137, Cause.NODE, slot.loss()));
+        } else if (status.exit().isPresent()) {
+            cache.exit(as, status.exit().get());
+        } else if (calls.awaitStart(slot, why -> ownPods.refused(as, why))
+                && as.rank() == 0
+                && slot.worker().job().spec().kind() == JobKind.SERVICE) {
             cache.effects.tell(
                     new Input.ReplicaProbed(
-                            worker.allocation().nodeId(),
+                            slot.worker().allocation().nodeId(),
                             new ReplicaProbe(
                                     as.jobId(),
                                     as.epoch(),
@@ -177,99 +203,5 @@ final class JobStep {
                                     status.ready() ? "" : "its pod is not ready",
                                     status.address())));
         }
-    }
-
-    private void exit(Worker worker, WorkerExit exit) {
-        exit(Placement.of(worker), exit);
-    }
-
-    private void exit(Placement as, WorkerExit exit) {
-        cache.proposeForJob(
-                as.jobId(),
-                at -> new Command.ReportWorkerExited(at, as.jobId(), as.epoch(), as.rank(), exit));
-    }
-
-    private void refused(Placement as, boolean own, String why) {
-        exit(
-                as,
-                new WorkerExit(
-                        126, own ? Cause.USER_ERROR : Cause.NODE, "Kubernetes refused: " + why));
-        if (cache.gangOfJob.get(as.jobId()) instanceof Gang gang) {
-            gangs.explain(
-                    gang,
-                    "Backoff",
-                    "job %d could not bind its pods: %s".formatted(as.jobId(), why));
-        }
-    }
-
-    /// Binds no pod unless each has its place: a bind cannot be undone.
-    private void bind(ClusterState state, Job job, Map<Worker, String> unplaced) {
-        Gang gang = cache.gangOfJob.get(job.id());
-        Map<WorkerRequest, ArrayDeque<Tracked>> byShape = new LinkedHashMap<>();
-        for (Tracked one : gang == null ? List.<Tracked>of() : gang.ranked()) {
-            if (one.needs().problem().isEmpty()
-                    && one.pod.requests().get(Amounts.GPU) <= GpuRequest.MAX_PER_NODE) {
-                byShape.computeIfAbsent(
-                                cache.usage.request(state, one.pod), _ -> new ArrayDeque<>())
-                        .add(one);
-            }
-        }
-        Map<Tracked, Worker> chosen = new LinkedHashMap<>();
-        for (Worker worker : unplaced.keySet()) {
-            Tracked next =
-                    byShape.getOrDefault(job.spec().workerOf(worker.rank()), new ArrayDeque<>())
-                            .poll();
-            if (next == null) {
-                cache.cancel(job.id(), "the pod of rank %d is gone".formatted(worker.rank()));
-                return;
-            }
-            chosen.put(next, worker);
-        }
-        NodeSelector selector;
-        try {
-            String text =
-                    jobs.selector(
-                            state, Objects.requireNonNull(gang), List.copyOf(chosen.keySet()));
-            selector = NodeSelector.parse(text.isEmpty() ? NodeSelector.KUBERNETES : text);
-        } catch (GangJobs.Waits | IllegalArgumentException changed) {
-            cache.cancel(job.id(), String.valueOf(changed.getMessage()));
-            return;
-        }
-        Map<String, Amounts> used = new LinkedHashMap<>();
-        Map<Tracked, Call> binds = new LinkedHashMap<>();
-        for (var pair : chosen.entrySet()) {
-            Pod pod =
-                    pair.getKey()
-                            .pod
-                            .boundTo(
-                                    Objects.requireNonNull(unplaced.get(pair.getValue())),
-                                    Optional.of(Placement.of(pair.getValue())));
-            if (!fits(pair.getValue(), pod, selector, used)) {
-                return;
-            }
-            binds.put(pair.getKey(), new Call.Bind(pod));
-        }
-        binds.forEach((tracked, call) ->
-                calls.start(
-                        tracked,
-                        call,
-                        why -> refused(call.pod().placement().orElseThrow(), false, why)));
-    }
-
-    /// The apiserver checks nothing, and the plan may be older than a pod of another scheduler.
-    ///
-    /// @return whether the pod has room; else the attempt ends, at no cost to its retries
-    private boolean fits(Worker worker, Pod pod, NodeSelector selector, Map<String, Amounts> used) {
-        Optional<String> problem = cache.usage.misfit(pod, selector::matches, used);
-        problem.ifPresent(why -> {
-            exit(worker, new WorkerExit(126, Cause.NODE, why));
-            if (cache.gangOfJob.get(worker.job().id()) instanceof Gang gang) {
-                gangs.explain(
-                        gang,
-                        "Backoff",
-                        "job %d is placed again: %s".formatted(worker.job().id(), why));
-            }
-        });
-        return problem.isEmpty();
     }
 }

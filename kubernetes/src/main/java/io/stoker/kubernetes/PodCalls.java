@@ -1,7 +1,11 @@
 package io.stoker.kubernetes;
 
 import io.stoker.kubernetes.object.Call;
+import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
+import io.stoker.model.Command;
+import io.stoker.model.WorkerState;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /// Sends the calls that start and stop pods: one at a time for a pod, and again until the watch
@@ -27,6 +31,24 @@ final class PodCalls {
                     tracked.failures = 0;
                 });
         repeat(tracked, refused);
+    }
+
+    /// Repeats the call that starts a worker's pod, and reports when the pod runs.
+    ///
+    /// @return whether the brain knows that it runs
+    boolean awaitStart(Slot slot, Consumer<String> refused) {
+        Placement as = slot.as();
+        if (slot.status().phase() == Pod.Phase.PENDING) {
+            repeat(Objects.requireNonNull(slot.tracked()), refused);
+            return false;
+        }
+        if (slot.worker().state() == WorkerState.ORDERED) {
+            cache.proposeForJob(
+                    as.jobId(),
+                    at -> new Command.ReportWorkerStarted(at, as.jobId(), as.epoch(), as.rank()));
+            return false;
+        }
+        return true;
     }
 
     /// @param refused hears of a call that has had no effect and will have none

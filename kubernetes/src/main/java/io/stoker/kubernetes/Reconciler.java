@@ -5,6 +5,7 @@ import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
+import io.stoker.kubernetes.object.Binding;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
@@ -15,6 +16,8 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
 import io.stoker.model.UserEvent;
+import io.stoker.model.feature.PodJob;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -27,9 +30,14 @@ import org.jspecify.annotations.Nullable;
 public final class Reconciler {
     private static final int MAX_PROPOSALS = 1_024;
     private static final long PAUSE_MILLIS = 1_000;
+    private static final long ADOPTED_MILLIS = 45_000;
 
     private final Cache cache;
-    private final GangJobs jobs;
+    private final Binding binding;
+    private final PodNodes nodes;
+    private final Budgets budgets;
+    private final Explanations explanations;
+    private final SchedulerCalls scheduler;
     private final NodeStep nodeStep;
     private final GangStep gangStep;
     private final JobStep jobStep;
@@ -38,17 +46,34 @@ public final class Reconciler {
     private long pausedUntil;
 
     /// @param namespace where the pods of Stoker's own jobs are made
-    public Reconciler(ClusterState state, Effects effects, String namespace) {
+    public Reconciler(ClusterState state, Effects effects, String namespace, Binding binding) {
+        this.binding = binding;
         cache = new Cache(effects);
         var calls = new PodCalls(cache);
-        jobs = new GangJobs(cache);
+        nodes = new PodNodes(cache);
+        budgets = new Budgets(cache);
+        var jobs = new GangJobs(cache, nodes);
+        var cancellations = new Cancellations(cache, calls);
+        var placeholders = new Placeholders(cache, jobs, nodes, calls, budgets);
+        explanations = new Explanations(cache, nodes, placeholders);
+        scheduler = new SchedulerCalls(cache, nodes, explanations);
+        var binder = new Binder(cache, jobs, nodes, calls, scheduler, explanations, placeholders);
         nodeStep = new NodeStep(cache);
-        gangStep = new GangStep(cache, jobs, calls);
+        gangStep = new GangStep(cache, jobs, nodes, cancellations);
         ownPods = new OwnPods(cache, calls, namespace, state::signingKey);
-        jobStep = new JobStep(cache, jobs, gangStep, calls, ownPods);
+        jobStep =
+                new JobStep(
+                        cache,
+                        calls,
+                        ownPods,
+                        new RunningGangs(cache, calls, binder),
+                        cancellations);
         for (Node node : state.nodes()) {
             if (KubeNode.is(node.spec())) {
                 cache.dirtyNodes.add(node.spec().name());
+                cache.extender |=
+                        binding != Binding.DIRECT
+                                && node.spec().labels().containsKey(KubeNode.EXTENDER);
                 node.holders().forEach(worker -> cache.dirtyJobs.add(worker.job().id()));
             }
         }
@@ -68,6 +93,9 @@ public final class Reconciler {
                                     GangJobs.namespace(work),
                                     work.parameters().getOrDefault("gang", ""));
                     cache.dirtyGangs.add(gang);
+                    if (PodJob.isProtected(spec)) {
+                        budgets.mark(gang.namespace);
+                    }
                     if (gang.jobId == 0) {
                         gang.jobId = jobId;
                         cache.gangOfJob.put(jobId, gang);
@@ -76,6 +104,10 @@ public final class Reconciler {
                                 jobId, "job %d stands for the same pods".formatted(gang.jobId));
                     }
                 });
+    }
+
+    public SchedulerCalls scheduler() {
+        return scheduler;
     }
 
     /// Takes an event of the brain, before the answer to the command that caused it.
@@ -94,14 +126,19 @@ public final class Reconciler {
                             .filter(name -> !state.nodesByName().containsKey(name))
                             .forEach(cache.dirtyNodes::add);
             case Event.NodeEvent e -> {
-                gangStep.version++;
+                cache.version++;
                 markNode(state, e.nodeId());
             }
-            case Event.FeatureLevelRaised _ -> cache.dirtyNodes.addAll(cache.nodes.keySet());
-            case Event.QueueEvent _, UserEvent _ -> gangStep.version++;
+            case Event.FeatureLevelRaised _ -> markAll();
+            case Event.QueueEvent _, UserEvent _ -> cache.version++;
             case Event.PolicyChanged _ -> cache.dirtyGangs.addAll(cache.gangs.values());
             default -> {}
         }
+    }
+
+    private void markAll() {
+        cache.dirtyNodes.addAll(cache.nodes.keySet());
+        cache.gangs.values().forEach(cache::mark);
     }
 
     private void markNode(ClusterState state, int nodeId) {
@@ -141,6 +178,14 @@ public final class Reconciler {
         boolean ends = pod.finished() && (before == null || !before.seen.finished());
         Tracked tracked = before == null ? new Tracked(pod) : before;
         cache.pods.put(pod.key(), tracked);
+        tracked.interrupted |= pod.deleting() && !pod.finished();
+        if (isRejected(pod) && !isRejected(tracked.seen)) {
+            tracked.offer = null;
+            if (tracked.place != null) {
+                tracked.place.rejected = true;
+            }
+        }
+        budgets.changed(pod);
         cache.update(
                 tracked,
                 () -> {
@@ -155,6 +200,10 @@ public final class Reconciler {
         if (ends) {
             ownPods.ended(tracked);
         }
+    }
+
+    private static boolean isRejected(Pod pod) {
+        return pod.needs().filter(needs -> needs.filters().rejected()).isPresent();
     }
 
     /// @param pod as it was last
@@ -172,13 +221,21 @@ public final class Reconciler {
                 .forEach(cache::gone);
     }
 
-    /// @param node null when it was deleted
-    public void node(String name, @Nullable KubeNode node) {
+    /// @param read null when it was deleted
+    public void node(String name, @Nullable KubeNode read) {
+        KubeNode node = read == null ? null : read.inMode(cache.extender);
         KubeNode before = node == null ? cache.nodes.remove(name) : cache.nodes.put(name, node);
         if (Objects.equals(before, node)) {
             return;
         }
         cache.dirtyNodes.add(name);
+        cache.nodeVersion++;
+        if (node == null) {
+            // A gang that can go on without these pods releases them before the node is lost.
+            cache.on(name)
+                    .forEach(one ->
+                            one.pod.placement().ifPresent(as -> cache.dirtyJobs.add(as.jobId())));
+        }
         boolean newTaints = node != null && cache.taints.merge(node.taints(), 1, Integer::sum) == 1;
         boolean oldTaints =
                 before != null
@@ -193,9 +250,15 @@ public final class Reconciler {
 
     /// @param related null when it was deleted
     public void related(String key, @Nullable Related related) {
-        if (!Objects.equals(
-                related,
-                related == null ? cache.related.remove(key) : cache.related.put(key, related))) {
+        Related before =
+                related == null ? cache.related.remove(key) : cache.related.put(key, related);
+        if (!Objects.equals(related, before)) {
+            if (before != null) {
+                budgets.changed(before, false);
+            }
+            if (related != null) {
+                budgets.changed(related, true);
+            }
             cache.relatedChanged(key);
         }
     }
@@ -214,15 +277,53 @@ public final class Reconciler {
     ///   not, nothing is bound and nothing is given up
     public void step(long now, ClusterState state, boolean current) {
         cache.now = now;
-        boolean agents = jobs.agents(state);
+        boolean agents = nodes.agents(state);
         if (!current || state.featureLevel() < FeatureLevel.SIXTH) {
+            cache.behindAt = now;
+            scheduler.refuseAll("Stoker cannot watch the apiserver, or not yet");
             if (!agents && !state.foreign().isEmpty() && now + PAUSE_MILLIS / 2 > pausedUntil) {
                 pausedUntil = now + PAUSE_MILLIS;
                 cache.effects.tell(new Input.PausePlanning(pausedUntil));
             }
             return;
         }
+        chooseMode(state);
+        if (!nodesKnown) {
+            cache.gangOfJob.values().forEach(gang -> gang.adoptedUntil = now + ADOPTED_MILLIS);
+        }
         cache.runTimers();
+        budgets.step(state);
+        scheduler.step(state);
+        reconcile(state);
+        scheduler.step(state);
+    }
+
+    /// Answers those calls of kube-scheduler that need no [#step].
+    public void answer(long now, ClusterState state) {
+        cache.now = now;
+        if (cache.extender) {
+            scheduler.step(state);
+        }
+    }
+
+    private void chooseMode(ClusterState state) {
+        if (!cache.extender
+                && GangJobs.canChange(state)
+                && (binding == Binding.EXTENDER
+                        || binding == Binding.AUTO && cache.filteredAt != 0)) {
+            cache.extender = true;
+            new LinkedHashMap<>(cache.nodes).forEach(this::node);
+            markAll();
+        }
+        if (!cache.extender) {
+            scheduler.refuseAll(
+                    binding == Binding.DIRECT
+                            ? "Stoker binds pods directly; set kubeBinding to extender"
+                            : "Stoker binds pods directly until all controllers are upgraded");
+        }
+    }
+
+    private void reconcile(ClusterState state) {
         // Jobs come first: a gang must not take the replacement of a failed pod for a latecomer.
         while (cache.proposals < MAX_PROPOSALS) {
             if (!cache.dirtyJobs.isEmpty()) {
@@ -232,7 +333,9 @@ public final class Reconciler {
             } else if ((nodesKnown || cache.proposals == 0) && !cache.dirtyGangs.isEmpty()) {
                 // At the start, a gang would be refused as too large for the nodes known so far.
                 nodesKnown = true;
-                gangStep.step(state, cache.dirtyGangs.removeFirst());
+                Gang gang = cache.dirtyGangs.removeFirst();
+                gangStep.step(state, gang);
+                explanations.follow(state, gang);
             } else {
                 return;
             }

@@ -1,8 +1,12 @@
 package io.stoker.kubernetes;
 
 import io.stoker.kubernetes.object.Call;
+import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Needs;
+import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
+import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A pod, and what is under way for it.
@@ -18,6 +22,10 @@ final class Tracked {
 
     @Nullable Gang gang;
     boolean gone;
+
+    /// Whether it was deleted before it had ended.
+    boolean interrupted;
+
     boolean calling;
     long callAt;
     @Nullable Class<?> lastCall;
@@ -26,6 +34,50 @@ final class Tracked {
     String toldCode = "";
     long toldAt;
 
+    /// Whether another scheduler's pod is to be preempted, so that its room counts as free.
+    boolean displaced;
+
+    /// Where the plan puts this waiting pod.
+    @Nullable Place place;
+
+    /// What kube-scheduler last said of it; null until it has offered nodes.
+    @Nullable Offer offer;
+
+    /// kube-scheduler's open `filter` call.
+    SchedulerCalls.@Nullable Filter filter;
+
+    /// kube-scheduler's open `bind` call.
+    @Nullable Consumer<Extender.Answer> held;
+
+    /// The last answer to `filter`; null before the first.
+    Extender.@Nullable Kind answered;
+
+    /// Whether kube-scheduler was told to try it again since that answer.
+    boolean woken;
+
+    /// A worker that is to get this pod.
+    static final class Place {
+        final Placement as;
+        final String node;
+        final long since;
+
+        /// Whether kube-scheduler got this node as an answer.
+        boolean accepted;
+
+        /// Whether kube-scheduler has found no node at all for the pod since it has this place.
+        boolean rejected;
+
+        Place(Placement as, String node, long since) {
+            this.since = since;
+            this.as = as;
+            this.node = node;
+        }
+    }
+
+    /// @param fingerprint of the offered nodes and of the cluster's nodes
+    /// @param refused the nodes that suit its labels and tolerations, but were not offered
+    record Offer(long fingerprint, List<String> refused) {}
+
     Tracked(Pod pod) {
         this.pod = pod;
         this.seen = pod;
@@ -33,6 +85,17 @@ final class Tracked {
 
     boolean usesNode() {
         return !gone && !pod.node().isEmpty() && !pod.finished();
+    }
+
+    boolean alive() {
+        return usesNode() && !pod.deleting();
+    }
+
+    void release(Extender.Answer answer) {
+        if (held != null) {
+            held.accept(answer);
+            held = null;
+        }
     }
 
     Needs needs() {

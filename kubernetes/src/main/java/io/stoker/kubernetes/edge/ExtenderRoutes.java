@@ -115,7 +115,7 @@ public final class ExtenderRoutes {
                                     "FailedAndUnresolvableNodes",
                                     Map.of(
                                             call.nodes().getFirst(),
-                                            "reason from Stoker: " + answer.text())));
+                                            Extender.REASON + answer.text())));
             case ERROR -> error(answer.text());
         };
     }

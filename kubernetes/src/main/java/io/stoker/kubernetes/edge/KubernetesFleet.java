@@ -35,8 +35,9 @@ public final class KubernetesFleet implements Fleet, NodeLogs, Extender {
     private final LiveShell shell;
     private final ApiServer api;
     private final String namespace;
-    private final String templateNamespace;
+
     private final OwnNamespaces ownNamespaces;
+    private final KubeSettings settings;
     private final ScheduledExecutorService ticks =
             new ScheduledThreadPoolExecutor(
                     1, Thread.ofPlatform().daemon().name("kubernetes-tick").factory());
@@ -48,8 +49,8 @@ public final class KubernetesFleet implements Fleet, NodeLogs, Extender {
     private long startedAt;
 
     private KubernetesFleet(
-            LiveShell shell, ApiServer api, String namespace, String templateNamespace) {
-        this.templateNamespace = templateNamespace;
+            LiveShell shell, ApiServer api, String namespace, KubeSettings settings) {
+        this.settings = settings;
         ownNamespaces =
                 new OwnNamespaces(
                         api,
@@ -58,7 +59,7 @@ public final class KubernetesFleet implements Fleet, NodeLogs, Extender {
                                 shell.views()
                                         .access()
                                         .signingKey()
-                                        .filter(_ -> !templateNamespace.isEmpty()));
+                                        .filter(_ -> !settings.templateNamespace().isEmpty()));
         this.shell = shell;
         this.api = api;
         this.namespace = namespace;
@@ -77,10 +78,7 @@ public final class KubernetesFleet implements Fleet, NodeLogs, Extender {
         var api = new ApiServer(settings.kubeconfig());
         var fleet =
                 new KubernetesFleet(
-                        shell,
-                        api,
-                        namespace.isEmpty() ? api.namespace() : namespace,
-                        settings.templateNamespace());
+                        shell, api, namespace.isEmpty() ? api.namespace() : namespace, settings);
         shell.attach((Fleet) fleet);
         shell.tellOfLead(_ -> fleet.followTerm());
         shell.views()
@@ -89,7 +87,7 @@ public final class KubernetesFleet implements Fleet, NodeLogs, Extender {
         fleet.ticks.scheduleWithFixedDelay(fleet::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
         LOG.info(
                 "Kubernetes: scheduling pods with schedulerName {}; jobs with an image run in namespace {}",
-                PodReader.SCHEDULER,
+                String.join(", ", settings.schedulerNames()),
                 fleet.namespace);
         return fleet;
     }
@@ -97,15 +95,17 @@ public final class KubernetesFleet implements Fleet, NodeLogs, Extender {
     @Override
     public CompletableFuture<Extender.Answer> filter(
             String podNamespace, String name, String uid, List<String> nodes) {
-        return CompletableFuture.completedFuture(
-                Extender.Answer.error("Stoker binds pods directly"));
+        return leadership instanceof Leadership current
+                ? current.filter(podNamespace + "/" + name, uid, nodes)
+                : CompletableFuture.completedFuture(Leadership.NOT_LEADER);
     }
 
     @Override
     public CompletableFuture<Extender.Answer> bind(
             String podNamespace, String name, String uid, String node) {
-        return CompletableFuture.completedFuture(
-                Extender.Answer.error("Stoker binds pods directly"));
+        return leadership instanceof Leadership current
+                ? current.bind(podNamespace + "/" + name, uid, node)
+                : CompletableFuture.completedFuture(Leadership.NOT_LEADER);
     }
 
     private void tick() {
@@ -114,7 +114,7 @@ public final class KubernetesFleet implements Fleet, NodeLogs, Extender {
                 ticking.set(false);
                 followTerm();
                 if (leadership instanceof Leadership current) {
-                    current.step(state);
+                    current.step(state, true);
                 }
             });
         }
@@ -130,8 +130,7 @@ public final class KubernetesFleet implements Fleet, NodeLogs, Extender {
             }
             term = shell.term();
             startedAt = shell.now();
-            leadership =
-                    term == 0 ? null : new Leadership(shell, api, namespace, templateNamespace);
+            leadership = term == 0 ? null : new Leadership(shell, api, namespace, settings);
         }
     }
 

@@ -6,10 +6,12 @@ import io.stoker.control.Outcome;
 import io.stoker.control.state.ClusterState;
 import io.stoker.kubernetes.Effects;
 import io.stoker.kubernetes.Reconciler;
+import io.stoker.kubernetes.object.Binding;
 import io.stoker.kubernetes.object.Call;
 import io.stoker.kubernetes.object.DeviceClaim;
 import io.stoker.kubernetes.object.DeviceClass;
 import io.stoker.kubernetes.object.DeviceSlice;
+import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.model.Command;
 import io.stoker.model.JobState;
@@ -21,7 +23,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -33,6 +38,8 @@ import org.slf4j.LoggerFactory;
 /// The watches, calls and [Reconciler] of one term as leader. The reconciler runs on the brain's
 /// thread, between two inputs, so it reads the state without a copy.
 final class Leadership implements Effects, AutoCloseable {
+    static final Extender.Answer NOT_LEADER = Extender.Answer.error("Stoker's leader is changing");
+
     private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
 
     private final LiveShell shell;
@@ -41,22 +48,30 @@ final class Leadership implements Effects, AutoCloseable {
     private final List<Watch<?>> watches = new ArrayList<>();
     private final Queue<BiConsumer<Reconciler, ClusterState>> inbox = new ConcurrentLinkedQueue<>();
 
+    private final Binding binding;
+    private final Set<CompletableFuture<Extender.Answer>> unanswered =
+            ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean hurrying = new AtomicBoolean();
     private volatile boolean closed;
+
+    /// While kube-scheduler waits for a decision, inputs do not wait for the next tick.
+    private volatile boolean awaited;
 
     // Owned by the brain's thread.
     private final Set<String> behind = new LinkedHashSet<>();
     private @Nullable Reconciler reconciler;
 
-    Leadership(LiveShell shell, ApiServer api, String namespace, String templateNamespace) {
+    Leadership(LiveShell shell, ApiServer api, String namespace, KubeSettings settings) {
+        binding = settings.binding();
         this.shell = shell;
         this.namespace = namespace;
         requests = new Requests(api);
-        watchResources(api, templateNamespace);
+        watchResources(api, settings.templateNamespace());
         watch(
                 api,
                 "/api/v1/pods",
                 false,
-                PodReader::read,
+                pod -> PodReader.read(pod, settings.schedulerNames()),
                 (to, pod, deleted) -> {
                     if (deleted) {
                         to.podDeleted(pod);
@@ -202,22 +217,77 @@ final class Leadership implements Effects, AutoCloseable {
     void post(BiConsumer<Reconciler, ClusterState> input) {
         if (!closed) {
             inbox.add(input);
+            if (awaited) {
+                hurry();
+            }
         }
     }
 
+    private void hurry() {
+        if (hurrying.compareAndSet(false, true)) {
+            shell.read(state -> {
+                hurrying.set(false);
+                step(state, false);
+            });
+        }
+    }
+
+    CompletableFuture<Extender.Answer> filter(String key, String uid, List<String> nodes) {
+        CompletableFuture<Extender.Answer> answer = answer();
+        post((to, _) -> to.scheduler().filter(shell.now(), key, uid, nodes, answer::complete));
+        hurry();
+        return answer;
+    }
+
+    CompletableFuture<Extender.Answer> bind(String key, String uid, String node) {
+        CompletableFuture<Extender.Answer> answer = answer();
+        post((to, _) -> {
+            Runnable drop = to.scheduler().bind(key, uid, node, answer::complete);
+            answer.whenComplete((_, cancelled) -> {
+                if (cancelled != null) {
+                    post((_, _) -> drop.run());
+                }
+            });
+        });
+        return answer;
+    }
+
+    private CompletableFuture<Extender.Answer> answer() {
+        var answer = new CompletableFuture<Extender.Answer>();
+        unanswered.add(answer);
+        answer.whenComplete((_, _) -> unanswered.remove(answer));
+        if (closed) {
+            answer.complete(NOT_LEADER);
+        }
+        return answer;
+    }
+
     /// Takes all that has come since the last step; commands of one step share a journal entry.
-    void step(ClusterState state) {
+    ///
+    /// @param tick false to stop once kube-scheduler has its answers
+    void step(ClusterState state, boolean tick) {
         if (closed) {
             return;
         }
         try {
             Reconciler to =
-                    reconciler == null ? new Reconciler(state, this, namespace) : reconciler;
+                    reconciler == null
+                            ? new Reconciler(state, this, namespace, binding)
+                            : reconciler;
             reconciler = to;
             for (var input = inbox.poll(); input != null; input = inbox.poll()) {
                 input.accept(to, state);
             }
-            to.step(shell.now(), state, behind.isEmpty());
+            if (behind.isEmpty()) {
+                to.answer(shell.now(), state);
+            }
+            if (tick || !to.scheduler().isIdle()) {
+                to.step(shell.now(), state, behind.isEmpty());
+            }
+            awaited = !to.scheduler().isIdle();
+            if (awaited && !inbox.isEmpty()) {
+                hurry();
+            }
         } catch (RuntimeException bug) {
             LOG.error(
                     "Kubernetes: scheduling pods failed, and starts again from fresh lists; please report it",
@@ -264,6 +334,7 @@ final class Leadership implements Effects, AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        unanswered.forEach(answer -> answer.complete(NOT_LEADER));
         watches.forEach(Watch::close);
         requests.close();
     }

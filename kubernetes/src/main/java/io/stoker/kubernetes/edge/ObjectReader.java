@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.kubernetes.object.Related;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Reads the objects that pods refer to.
 final class ObjectReader {
-    static final String JOB = "Job";
+    static final String KUBERNETES_GROUP = "Kubernetes PodGroup";
+    static final String BUDGET = "PodDisruptionBudget";
     static final String POD_GROUP = "PodGroup";
     static final String VOLCANO_GROUP = "Volcano PodGroup";
     static final String CLAIM = "PersistentVolumeClaim";
@@ -17,11 +19,24 @@ final class ObjectReader {
     /// Where each kind is listed.
     static final Map<String, String> PATHS =
             Map.of(
-                    JOB, "/apis/batch/v1/jobs",
-                    POD_GROUP, "/apis/scheduling.x-k8s.io/v1alpha1/podgroups",
-                    VOLCANO_GROUP, "/apis/scheduling.volcano.sh/v1beta1/podgroups",
-                    CLAIM, "/api/v1/persistentvolumeclaims",
-                    VOLUME, "/api/v1/persistentvolumes");
+                    Related.JOB,
+                    "/apis/batch/v1/jobs",
+                    Related.NAMESPACE,
+                    "/api/v1/namespaces",
+                    Related.CSI_NODE,
+                    "/apis/storage.k8s.io/v1/csinodes",
+                    BUDGET,
+                    "/apis/policy/v1/poddisruptionbudgets",
+                    KUBERNETES_GROUP,
+                    "/apis/scheduling.k8s.io/{v1,v1beta1,v1alpha3,v1alpha2}/podgroups",
+                    POD_GROUP,
+                    "/apis/scheduling.x-k8s.io/v1alpha1/podgroups",
+                    VOLCANO_GROUP,
+                    "/apis/scheduling.volcano.sh/v1beta1/podgroups",
+                    CLAIM,
+                    "/api/v1/persistentvolumeclaims",
+                    VOLUME,
+                    "/api/v1/persistentvolumes");
 
     private ObjectReader() {}
 
@@ -32,20 +47,35 @@ final class ObjectReader {
                 Related.key(
                         kind, metadata.path("namespace").asText(), metadata.path("name").asText());
         return switch (kind) {
-            case JOB ->
+            case Related.JOB -> job(key, spec, object.path("status"));
+            case KUBERNETES_GROUP ->
+                    Related.sized(
+                            key,
+                            spec.at("/schedulingPolicy/gang/minCount").asInt(1),
+                            !spec.path("schedulingPolicy").has("gang"));
+            case Related.CSI_NODE ->
+                    Related.sized(
+                            key,
+                            spec.path("drivers")
+                                    .valueStream()
+                                    .mapToInt(one ->
+                                            one.at("/allocatable/count").asInt(Integer.MAX_VALUE))
+                                    .min()
+                                    .orElse(Integer.MAX_VALUE),
+                            false);
+            case BUDGET ->
                     new Related(
                             key,
-                            Math.min(
-                                    spec.path("parallelism").asInt(1),
-                                    spec.path("completions").asInt(1)
-                                            - object.path("status").path("succeeded").asInt()
-                                            - count(
-                                                    object.path("status")
-                                                            .path("failedIndexes")
-                                                            .asText())),
+                            object.at("/status/disruptionsAllowed").asInt(),
                             "",
                             List.of(),
-                            "");
+                            "",
+                            false,
+                            Optional.of(
+                                    FilterReader.selector(
+                                            spec.path("selector"),
+                                            List.of(metadata.path("namespace").asText()),
+                                            "")));
             case CLAIM ->
                     new Related(
                             key,
@@ -53,7 +83,7 @@ final class ObjectReader {
                             Related.key(VOLUME, "", spec.path("volumeName").asText()),
                             List.of(),
                             !object.path("status").path("phase").asText().equals("Bound")
-                                    ? "it is not bound; Stoker does not support WaitForFirstConsumer"
+                                    ? "it is not bound; only an extender supports WaitForFirstConsumer"
                                     : spec.path("accessModes")
                                                     .toString()
                                                     .contains("ReadWriteOncePod")
@@ -62,6 +92,24 @@ final class ObjectReader {
             case VOLUME -> volume(key, spec.path("nodeAffinity").path("required"));
             default -> new Related(key, spec.path("minMember").asInt(1), "", List.of(), "");
         };
+    }
+
+    /// Indexes that cannot all run at once do not depend on each other.
+    private static Related job(String key, JsonNode spec, JsonNode status) {
+        int parallelism = spec.path("parallelism").asInt(1);
+        int completions = spec.path("completions").asInt(parallelism);
+        boolean ended =
+                status.path("conditions")
+                        .valueStream()
+                        .anyMatch(one ->
+                                List.of("Failed", "Complete").contains(one.path("type").asText())
+                                        && one.path("status").asText().equals("True"));
+        int left =
+                completions
+                        - status.path("succeeded").asInt()
+                        - count(status.path("failedIndexes").asText());
+        return Related.sized(
+                key, ended ? 0 : Math.min(parallelism, left), completions > parallelism);
     }
 
     /// {@return how many indexes a text such as `1,3-5` names}

@@ -5,17 +5,15 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
-import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Taint;
 import io.stoker.kubernetes.object.Traits;
 import io.stoker.model.Cause;
-import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
+import io.stoker.model.NodeSelector;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerExit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -27,7 +25,6 @@ final class PodReader {
     static final String EPOCH = "stoker.io/epoch";
     static final String RANK = "stoker.io/rank";
 
-    private static final String INDEX = "batch.kubernetes.io/job-completion-index";
     private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
     private static final List<String> CANNOT_START =
             List.of(
@@ -40,10 +37,29 @@ final class PodReader {
     private PodReader() {}
 
     static Pod read(JsonNode pod) {
+        return read(pod, List.of(SCHEDULER));
+    }
+
+    /// @param names the scheduler names that Stoker serves
+    static Pod read(JsonNode pod, List<String> names) {
         JsonNode metadata = pod.path("metadata");
         JsonNode spec = pod.path("spec");
         String node = spec.path("nodeName").asText();
-        boolean ours = spec.path("schedulerName").asText().equals(SCHEDULER);
+        String scheduler = spec.path("schedulerName").asText();
+        // Bound pods stay with their jobs when the list changes.
+        boolean ours =
+                names.contains(scheduler)
+                        || !node.isEmpty() && metadata.path("annotations").has(JOB);
+        Needs.Member member = Needs.Member.ALONE;
+        TopologyRules topology = TopologyRules.NONE;
+        String problem = "";
+        try {
+            member = ours ? MemberReader.read(pod) : member;
+            topology = topology(metadata.path("annotations").path("stoker.io/topology"));
+        } catch (IllegalArgumentException wrong) {
+            problem = String.valueOf(wrong.getMessage());
+        }
+        Traits traits = FilterReader.traits(pod, member, ours);
         JsonNode notes = metadata.path("annotations");
         var as =
                 new Placement(
@@ -59,20 +75,13 @@ final class PodReader {
                 RequestReader.requests(pod),
                 node,
                 metadata.has("deletionTimestamp"),
-                waits ? Optional.of(needs(metadata, spec)) : Optional.empty(),
+                waits ? Optional.of(needs(pod, traits, topology, problem)) : Optional.empty(),
                 ours && !node.isEmpty() && as.jobId() > 0 ? Optional.of(as) : Optional.empty(),
                 status(pod.path("status")),
-                new Traits(
-                        Needs.Member.ALONE,
-                        "",
-                        spec.path("priority").asInt(),
-                        Map.of(),
-                        ours || !node.isEmpty() ? "" : pod.at("/status/nominatedNodeName").asText(),
-                        List.of(),
-                        List.of()));
+                traits);
     }
 
-    private static long number(JsonNode text) {
+    static long number(JsonNode text) {
         return NUMBER.matcher(text.asText()).matches() ? Long.parseLong(text.asText()) : -1;
     }
 
@@ -138,21 +147,25 @@ final class PodReader {
         return text.substring(0, Math.min(text.length(), 500));
     }
 
-    private static Needs needs(JsonNode metadata, JsonNode spec) {
-        JsonNode notes = metadata.path("annotations");
-        Needs.Member member = Needs.Member.ALONE;
+    private static TopologyRules topology(JsonNode word) {
+        return word.isMissingNode()
+                ? TopologyRules.NONE
+                : TopologyRules.NONE.withRequired(
+                        Level.of(word.asText())
+                                .filter(List.of(Level.NODE, Level.RACK, Level.BLOCK)::contains)
+                                .orElseThrow(() ->
+                                        new IllegalArgumentException(
+                                                "stoker.io/topology: expected node, rack or block, found %.40s"
+                                                        .formatted(word.asText()))));
+    }
+
+    private static Needs needs(
+            JsonNode pod, Traits traits, TopologyRules topology, String problem) {
+        JsonNode metadata = pod.path("metadata");
+        JsonNode spec = pod.path("spec");
         List<String> selector = new ArrayList<>();
-        TopologyRules topology = TopologyRules.NONE;
-        String problem = unsupported(spec);
+        String unsupported = "";
         try {
-            member = member(metadata);
-            if (member.size() < 0
-                    || member.size() > JobSpec.MAX_WORKERS
-                    || member.size() == 0 && member.group().isEmpty()) {
-                problem =
-                        "expected its gang's size, 1 to %d, in the label stoker.io/gang-size or Kueue's annotation; found none or another"
-                                .formatted(JobSpec.MAX_WORKERS);
-            }
             spec.path("nodeSelector")
                     .properties()
                     .forEach(one ->
@@ -164,103 +177,26 @@ final class PodReader {
                     Constraints.of(
                             spec.path("affinity")
                                     .path("nodeAffinity")
-                                    .path("requiredDuringSchedulingIgnoredDuringExecution")));
-            if (notes.has("stoker.io/topology")) {
-                String word = notes.path("stoker.io/topology").asText();
-                topology =
-                        topology.withRequired(
-                                Level.of(word)
-                                        .filter(
-                                                List.of(Level.NODE, Level.RACK, Level.BLOCK)
-                                                        ::contains)
-                                        .orElseThrow(() ->
-                                                new IllegalArgumentException(
-                                                        "stoker.io/topology: expected node, rack or block, found %.40s"
-                                                                .formatted(word))));
+                                    .path(FilterReader.REQUIRED)));
+            if (!selector.isEmpty()) {
+                NodeSelector.parse(String.join(",", selector));
             }
         } catch (IllegalArgumentException refused) {
-            problem = String.valueOf(refused.getMessage());
+            selector.clear();
+            unsupported = String.valueOf(refused.getMessage());
         }
         return new Needs(
-                member,
-                (int) number(notes.path(INDEX)),
+                traits.member(),
+                (int) number(metadata.path("annotations").path(MemberReader.INDEX)),
                 metadata.path("labels").path("stoker.io/queue").asText(),
-                spec.path("priority").asInt(),
+                traits.priority(),
                 spec.path("preemptionPolicy").asText().equals("Never"),
                 1_000 * spec.path("activeDeadlineSeconds").asLong(),
                 topology,
                 selector,
                 tolerations(spec),
-                claims(metadata, spec),
+                FilterReader.filters(pod, traits, unsupported),
                 problem);
-    }
-
-    private static Needs.Member member(JsonNode metadata) {
-        JsonNode labels = metadata.path("labels");
-        JsonNode notes = metadata.path("annotations");
-        if (labels.has("stoker.io/gang")) {
-            return sized(labels.path("stoker.io/gang"), labels.path("stoker.io/gang-size"));
-        }
-        if (labels.has("kueue.x-k8s.io/pod-group-name")) {
-            return sized(
-                    labels.path("kueue.x-k8s.io/pod-group-name"),
-                    notes.path("kueue.x-k8s.io/pod-group-total-count"));
-        }
-        if (labels.has("scheduling.x-k8s.io/pod-group")) {
-            return grouped(
-                    ObjectReader.POD_GROUP, labels.path("scheduling.x-k8s.io/pod-group"), metadata);
-        }
-        if (notes.has("scheduling.k8s.io/group-name")) {
-            return grouped(
-                    ObjectReader.VOLCANO_GROUP,
-                    notes.path("scheduling.k8s.io/group-name"),
-                    metadata);
-        }
-        return metadata.path("ownerReferences")
-                .valueStream()
-                .filter(owner ->
-                        notes.has(INDEX) && owner.path("kind").asText().equals(ObjectReader.JOB))
-                .findFirst()
-                .map(owner -> grouped(ObjectReader.JOB, owner.path("name"), metadata))
-                .orElse(Needs.Member.ALONE);
-    }
-
-    private static Needs.Member sized(JsonNode name, JsonNode size) {
-        return new Needs.Member(name.asText(), Math.clamp(number(size), -1, Integer.MAX_VALUE), "");
-    }
-
-    private static Needs.Member grouped(String kind, JsonNode name, JsonNode metadata) {
-        if (!name.asText().matches("[a-z0-9.-]{1,253}")) {
-            throw new IllegalArgumentException(
-                    "expected the name of a %s, found something else".formatted(kind));
-        }
-        return new Needs.Member(
-                (kind.equals(ObjectReader.JOB) ? "job/" : "podgroup/") + name.asText(),
-                0,
-                Related.key(kind, metadata.path("namespace").asText(), name.asText()));
-    }
-
-    private static String unsupported(JsonNode spec) {
-        String required = "requiredDuringSchedulingIgnoredDuringExecution";
-        String what = "";
-        if (Stream.of("podAffinity", "podAntiAffinity")
-                .anyMatch(kind -> !spec.path("affinity").path(kind).path(required).isEmpty())) {
-            what = "required pod affinity or anti-affinity";
-        } else if (spec.path("topologySpreadConstraints")
-                .valueStream()
-                .anyMatch(one -> one.path("whenUnsatisfiable").asText().equals("DoNotSchedule"))) {
-            what = "a topology spread constraint with DoNotSchedule";
-        } else if (Stream.of("containers", "initContainers")
-                .flatMap(list -> spec.path(list).valueStream())
-                .flatMap(one -> one.path("ports").valueStream())
-                .anyMatch(port -> port.path("hostPort").asInt() != 0)) {
-            what = "a host port";
-        } else if (!spec.path("resourceClaims").isEmpty()) {
-            what = "a resource claim (DRA)";
-        }
-        return what.isEmpty()
-                ? ""
-                : what + " is not supported; remove it, or use another scheduler";
     }
 
     static List<Taint> tolerations(JsonNode spec) {
@@ -273,22 +209,6 @@ final class PodReader {
                                         ? Taint.ANY
                                         : one.path("value").asText(),
                                 one.path("effect").asText()))
-                .toList();
-    }
-
-    private static List<String> claims(JsonNode metadata, JsonNode spec) {
-        return spec.path("volumes")
-                .valueStream()
-                .filter(one -> one.has("persistentVolumeClaim") || one.has("ephemeral"))
-                .map(one ->
-                        one.path("persistentVolumeClaim")
-                                .path("claimName")
-                                .asText(
-                                        metadata.path("name").asText()
-                                                + "-"
-                                                + one.path("name").asText()))
-                .map(name ->
-                        Related.key(ObjectReader.CLAIM, metadata.path("namespace").asText(), name))
                 .toList();
     }
 }

@@ -25,7 +25,6 @@ final class Requests implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
     private static final int AT_ONCE = 16;
     private static final int MAX_WAITING_NOTES = 20_000;
-    private static final int MAX_MESSAGE = 1_000;
 
     private final ApiServer api;
     private final BlockingDeque<Runnable> waiting = new LinkedBlockingDeque<>();
@@ -82,28 +81,8 @@ final class Requests implements AutoCloseable {
         String path = path(pod.namespace(), pod.name());
         ObjectNode body = ApiServer.JSON.createObjectNode();
         switch (call) {
-            case Call.Bind _ -> {
-                // This subresource checks the UID; the older resource `bindings` does not.
-                body.put("apiVersion", "v1")
-                        .put("kind", "Binding")
-                        .putObject("target")
-                        .put("name", pod.node());
-                annotate(
-                        body.putObject("metadata").put("name", pod.name()).put("uid", pod.uid()),
-                        pod);
-                Call.Reply reply = request("POST", path + "/binding", body);
-                if (reply.ok()) {
-                    note(() ->
-                            event(
-                                    pod,
-                                    "Normal",
-                                    "Scheduled",
-                                    "job %d: assigned to %s"
-                                            .formatted(
-                                                    pod.placement().orElseThrow().jobId(),
-                                                    pod.node())));
-                }
-                return reply;
+            case Call.Bind(_, boolean announced) -> {
+                return bind(pod, path, announced);
             }
             case Call.Create create -> {
                 return request(
@@ -128,15 +107,55 @@ final class Requests implements AutoCloseable {
                 body.putObject("spec").put("activeDeadlineSeconds", 1);
                 return request("PATCH", path, body);
             }
-            case Call.Explain(_, String message) -> {
-                return explain(
-                        pod, path, message.substring(0, Math.min(message.length(), MAX_MESSAGE)));
+            case Call.Explain(_, String message, boolean nodesHelp) -> {
+                return explain(pod, path, nodesHelp ? "Unschedulable" : "Queued", message);
+            }
+            case Call.Wake _ -> {
+                return request(
+                        "PATCH",
+                        path + "/status",
+                        patch(
+                                pod,
+                                "stoker.io/Planned",
+                                "True",
+                                "PlanChanged",
+                                "at " + Instant.now()));
+            }
+            case Call.Suspend _ -> {
+                body.putObject("metadata").put("uid", pod.traits().owner().uid());
+                body.putObject("spec").put("suspend", true);
+                return request(
+                        "PATCH",
+                        "/apis/batch/v1/namespaces/%s/jobs/%s"
+                                .formatted(pod.namespace(), pod.traits().owner().name()),
+                        body);
             }
         }
     }
 
+    private Call.Reply bind(Pod pod, String path, boolean announced) {
+        ObjectNode body = ApiServer.JSON.createObjectNode();
+        // This subresource checks the UID; the older resource `bindings` does not.
+        body.put("apiVersion", "v1")
+                .put("kind", "Binding")
+                .putObject("target")
+                .put("name", pod.node());
+        annotate(body.putObject("metadata").put("name", pod.name()).put("uid", pod.uid()), pod);
+        Call.Reply reply = request("POST", path + "/binding", body);
+        if (reply.ok() && announced) {
+            note(() ->
+                    event(
+                            pod,
+                            "Normal",
+                            "Scheduled",
+                            "job %d: assigned to %s"
+                                    .formatted(pod.placement().orElseThrow().jobId(), pod.node())));
+        }
+        return reply;
+    }
+
     /// The pod may have been bound while this call waited, so it is read first.
-    private Call.Reply explain(Pod pod, String path, String message) {
+    private Call.Reply explain(Pod pod, String path, String reason, String message) {
         ApiServer.Response now = api.send("GET", path, null).join();
         try {
             if (now.status() != 200) {
@@ -147,7 +166,7 @@ final class Requests implements AutoCloseable {
                 return now.reply();
             }
             event(pod, "Warning", "FailedScheduling", message);
-            ObjectNode patch = patch(pod, "PodScheduled", "False", "Unschedulable", message);
+            ObjectNode patch = patch(pod, "PodScheduled", "False", reason, message);
             patch.withObjectProperty("metadata")
                     .set("resourceVersion", found.path("metadata").path("resourceVersion"));
             return request("PATCH", path + "/status", patch);

@@ -8,7 +8,8 @@ public sealed interface Call {
     /// {@return the pod; for [Bind] and [Create] as it is to be}
     Pod pod();
 
-    record Bind(Pod pod) implements Call {}
+    /// @param announced whether Stoker records the event; else kube-scheduler does
+    record Bind(Pod pod, boolean announced) implements Call {}
 
     /// Makes the pod of one worker of Stoker's own job.
     ///
@@ -27,7 +28,15 @@ public sealed interface Call {
     record Terminate(Pod pod) implements Call {}
 
     /// Shows why a pod waits, as a condition and an event.
-    record Explain(Pod pod, String message) implements Call {}
+    ///
+    /// @param nodesHelp whether an autoscaler should add nodes for it
+    record Explain(Pod pod, String message, boolean nodesHelp) implements Call {}
+
+    /// Changes a pod's status, so that kube-scheduler tries the pod again.
+    record Wake(Pod pod) implements Call {}
+
+    /// Suspends the Job that owns a pod, so that it makes no new pods.
+    record Suspend(Pod pod) implements Call {}
 
     /// @param status of HTTP; 0 when no answer came
     record Reply(int status, String message) {

@@ -5,6 +5,9 @@ import java.util.concurrent.CompletableFuture;
 
 /// The calls of a kube-scheduler that has Stoker as its extender. Only the leader can answer them.
 public interface Extender {
+    /// Stands before Stoker's part of the message of an unschedulable pod.
+    String REASON = "reason from Stoker: ";
+
     /// @param text the node's name, or why the pod waits
     record Answer(Kind kind, String text) {
         public static Answer error(String why) {

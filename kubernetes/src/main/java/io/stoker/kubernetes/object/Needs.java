@@ -8,8 +8,7 @@ import java.util.List;
 /// @param index its rank by its own account, -1 for none
 /// @param queue empty when it names none
 /// @param selector conditions of a [io.stoker.model.NodeSelector] that must all hold
-/// @param claims keys of its volume claims, see [Related]
-/// @param problem why Stoker cannot place it; empty when it can
+/// @param problem what is wrong with its manifest; empty for nothing
 public record Needs(
         Member member,
         int index,
@@ -20,13 +19,44 @@ public record Needs(
         TopologyRules topology,
         List<String> selector,
         List<Taint> tolerations,
-        List<String> claims,
+        Filters filters,
         String problem) {
+    /// What becomes of a running gang that loses a pod.
+    public enum OnFailure {
+        /// The other pods are deleted.
+        RESTART,
+        /// A new pod joins. The others are deleted only if the gang stays below its size.
+        REPLACE,
+        /// The other pods are never deleted.
+        CONTINUE
+    }
+
     /// @param gang empty for a pod on its own
     /// @param size 0 when `group` has it
     /// @param group key of a PodGroup or a Job, see [Related]; empty for none
-    public record Member(String gang, int size, String group) {
+    /// @param first whether its owner makes the other pods only after this one is bound
+    public record Member(String gang, int size, String group, OnFailure onFailure, boolean first) {
         public static final Member ALONE = new Member("", 1, "");
+
+        public Member(String gang, int size, String group) {
+            this(gang, size, group, OnFailure.RESTART, false);
+        }
+    }
+
+    /// What only kube-scheduler checks.
+    ///
+    /// @param unsupported why Stoker cannot bind the pod directly; empty when it can
+    /// @param seeks the pods that its required affinity means
+    /// @param spreads whether it has a required spread constraint
+    /// @param unschedulable the message of that condition from kube-scheduler; empty for none
+    public record Filters(
+            String unsupported, List<PodSelector> seeks, boolean spreads, String unschedulable) {
+        public static final Filters NONE = new Filters("", List.of(), false, "");
+
+        /// {@return whether no node passed} kube-scheduler then does not call its extender.
+        public boolean rejected() {
+            return !unschedulable.isEmpty() && !unschedulable.contains(Extender.REASON);
+        }
     }
 
     /// {@return the needs of a pod without constraints}
@@ -41,7 +71,22 @@ public record Needs(
                 TopologyRules.NONE,
                 List.of(),
                 List.of(),
-                List.of(),
+                Filters.NONE,
                 "");
+    }
+
+    public Needs with(Filters value) {
+        return new Needs(
+                member,
+                index,
+                queue,
+                priority,
+                neverPreempts,
+                limitMillis,
+                topology,
+                selector,
+                tolerations,
+                value,
+                problem);
     }
 }

@@ -38,8 +38,8 @@ public record Pod(
                 needs,
                 placement,
                 Status.PENDING,
-                needs.map(one -> Traits.of(one.member(), "", one.priority()))
-                        .orElse(Traits.of(Needs.Member.ALONE, "", 0)));
+                needs.map(one -> Traits.of(one.member(), Traits.Owner.NONE, one.priority()))
+                        .orElse(Traits.of(Needs.Member.ALONE, Traits.Owner.NONE, 0)));
     }
 
     public enum Phase {
@@ -79,6 +79,20 @@ public record Pod(
                 as,
                 status,
                 traits);
+    }
+
+    public Pod with(Needs newNeeds, Traits newTraits) {
+        return new Pod(
+                namespace,
+                name,
+                uid,
+                requests,
+                node,
+                deleting,
+                Optional.of(newNeeds),
+                placement,
+                status,
+                newTraits);
     }
 
     public Pod with(boolean isDeleting, Status newStatus) {

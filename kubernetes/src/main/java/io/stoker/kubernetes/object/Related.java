@@ -1,15 +1,38 @@
 package io.stoker.kubernetes.object;
 
 import java.util.List;
+import java.util.Optional;
 
-/// An object that a pod refers to: a PodGroup, an Indexed Job, a volume claim or a volume.
+/// An object that affects pods, such as a PodGroup, a Job, a volume or a disruption budget.
 ///
 /// @param key such as `Job train in ml`, see [#key(String, String, String)]
-/// @param size of a group's gang
+/// @param size a group's minimum, the disruptions that a budget allows, or the volumes that a node
+///   can attach
 /// @param volume key of a claim's volume; empty for none
 /// @param selector the nodes that reach a volume, as in [Needs]
-/// @param problem why its pods must wait; empty when they need not
-public record Related(String key, int size, String volume, List<String> selector, String problem) {
+/// @param problem why Stoker cannot bind its pods directly; empty when it can
+/// @param independent whether a group's pods go on without each other
+/// @param pods those of a disruption budget
+public record Related(
+        String key,
+        int size,
+        String volume,
+        List<String> selector,
+        String problem,
+        boolean independent,
+        Optional<PodSelector> pods) {
+    public static final String JOB = "Job";
+    public static final String NAMESPACE = "Namespace";
+    public static final String CSI_NODE = "CSINode";
+
+    public Related(String key, int size, String volume, List<String> selector, String problem) {
+        this(key, size, volume, selector, problem, false, Optional.empty());
+    }
+
+    public static Related sized(String key, int size, boolean independent) {
+        return new Related(key, size, "", List.of(), "", independent, Optional.empty());
+    }
+
     public static String key(String kind, String namespace, String name) {
         return kind + " " + name + (namespace.isEmpty() ? "" : " in " + namespace);
     }

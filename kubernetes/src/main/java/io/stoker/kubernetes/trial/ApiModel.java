@@ -70,7 +70,9 @@ public final class ApiModel {
             put(pod.boundTo(call.pod().node(), call.pod().placement()));
             return 201;
         }
-        if (call instanceof Call.Explain) {
+        if (call instanceof Call.Explain
+                || call instanceof Call.Wake
+                || call instanceof Call.Suspend) {
             return 200;
         }
         if (other) {

@@ -274,7 +274,7 @@ public final class PodTrial {
 
     int apply(Call call) {
         int status = api.apply(call);
-        if (call instanceof Call.Explain(Pod pod, String message)) {
+        if (call instanceof Call.Explain(Pod pod, String message, _)) {
             explained.put(pod.key(), message);
         }
         if (call instanceof Call.Bind && status == 201) {

@@ -8,6 +8,7 @@ import io.stoker.control.Outcome;
 import io.stoker.control.state.ClusterState;
 import io.stoker.kubernetes.Effects;
 import io.stoker.kubernetes.Reconciler;
+import io.stoker.kubernetes.object.Binding;
 import io.stoker.kubernetes.object.Call;
 import io.stoker.model.Command;
 import io.stoker.model.PendingReason;
@@ -37,7 +38,7 @@ final class SimulatedLeader implements Effects {
     SimulatedLeader(PodTrial trial, ClusterState state) {
         this.trial = trial;
         brain = new Brain(BrainConfig.DEFAULT, state);
-        reconciler = new Reconciler(state, this, "jobs");
+        reconciler = new Reconciler(state, this, "jobs", Binding.AUTO);
         tell(new Input.Lead());
         tick();
         list();

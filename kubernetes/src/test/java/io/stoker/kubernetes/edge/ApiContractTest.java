@@ -54,7 +54,8 @@ class ApiContractTest {
                                 ? new Call.Bind(
                                         pod.boundTo(
                                                 "no-such-node-" + draws.below(2),
-                                                Optional.of(new Placement(1 + step, 2, 3))))
+                                                Optional.of(new Placement(1 + step, 2, 3))),
+                                        true)
                                 : new Call.Delete(pod, "a test");
                 int status = model.apply(call);
                 assertThat(requests.send(call).status())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.kubernetes.object.Amounts;
+import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.model.Cause;
 import io.stoker.model.Draws;
@@ -23,7 +24,8 @@ class PodReaderTest {
     }
 
     private static String problem(String metadata, String spec) throws IOException {
-        return pod(metadata, spec, "").needs().orElseThrow().problem();
+        Needs needs = pod(metadata, spec, "").needs().orElseThrow();
+        return needs.problem() + needs.filters().unsupported();
     }
 
     @Test

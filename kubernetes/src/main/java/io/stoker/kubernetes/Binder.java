@@ -1,0 +1,351 @@
+package io.stoker.kubernetes;
+
+import io.stoker.control.kubernetes.PodMoves;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.kubernetes.object.Amounts;
+import io.stoker.kubernetes.object.Call;
+import io.stoker.kubernetes.object.Extender;
+import io.stoker.kubernetes.object.Placement;
+import io.stoker.kubernetes.object.Pod;
+import io.stoker.kubernetes.object.Traits;
+import io.stoker.model.Cause;
+import io.stoker.model.Command;
+import io.stoker.model.JobSpec;
+import io.stoker.model.NodeSelector;
+import io.stoker.model.Role;
+import io.stoker.model.WorkerExit;
+import io.stoker.server.http.StoredText;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+
+/// Gives waiting pods the places of their job's workers. A bind cannot be undone, so none is sent
+/// before every pod has passed all checks.
+final class Binder {
+    /// Longer than kube-scheduler's maximum backoff.
+    private static final long FILTER_MILLIS = 45_000;
+
+    /// Longer than kube-scheduler waits for volumes and devices.
+    private static final long PREPARE_MILLIS = 660_000;
+
+    /// The devices of a pod that has just ended are free a moment later.
+    private static final long DEALLOCATE_MILLIS = 3_000;
+
+    private final Cache cache;
+    private final GangJobs jobs;
+    private final PodNodes nodes;
+    private final PodCalls calls;
+    private final SchedulerCalls scheduler;
+    private final Explanations explanations;
+    private final Placeholders placeholders;
+
+    Binder(
+            Cache cache,
+            GangJobs jobs,
+            PodNodes nodes,
+            PodCalls calls,
+            SchedulerCalls scheduler,
+            Explanations explanations,
+            Placeholders placeholders) {
+        this.cache = cache;
+        this.jobs = jobs;
+        this.nodes = nodes;
+        this.calls = calls;
+        this.scheduler = scheduler;
+        this.explanations = explanations;
+        this.placeholders = placeholders;
+    }
+
+    /// Binds pods to all these workers, or to none.
+    void start(ClusterState state, Gang gang, Job job, List<Slot> slots) {
+        gang.shortSince = 0;
+        Map<Tracked, Slot> chosen = match(state, gang, job, slots);
+        if (chosen.size() < slots.size()) {
+            gang.problem =
+                    new Waits(
+                            Waits.INCOMPLETE,
+                            "gang %s has %d of its %d pods"
+                                    .formatted(gang.name, chosen.size(), slots.size()),
+                            false);
+            assign(gang, Map.of());
+            if (cache.now < gang.expectedUntil && gang.waiting.size() < slots.size()) {
+                cache.markAt(gang.expectedUntil, gang);
+            } else {
+                requeue(state, gang, job, "its pods have changed");
+            }
+            return;
+        }
+        assign(gang, chosen);
+        if (cache.extender && !allHeld(state, gang, job, chosen)) {
+            return;
+        }
+        if (misfit(state, gang, chosen).orElse(null) instanceof Map.Entry<Slot, String> misfit) {
+            // The attempt ends at no cost to its retries.
+            cache.exit(misfit.getKey().as(), new WorkerExit(126, Cause.NODE, misfit.getValue()));
+            explanations.backoff(
+                    gang, "job %d is placed again: %s".formatted(job.id(), misfit.getValue()));
+        } else if (placeholders.clear(gang, job, chosen)) {
+            chosen.forEach((one, slot) -> bind(gang, one, slot));
+            gang.conflicts = 0;
+            gang.expectedUntil = 0;
+            gang.tried.clear();
+        }
+    }
+
+    /// Binds replacements to the places of lost pods, each as soon as it can be.
+    ///
+    /// @return the pods that have such a place, or will have when its old pod has stopped
+    Map<Tracked, Slot> join(ClusterState state, Gang gang, Job job, List<Slot> slots) {
+        Map<Tracked, Slot> chosen = match(state, gang, job, slots);
+        chosen.entrySet()
+                .removeIf(pair ->
+                        !pair.getValue().occupied()
+                                && (refuses(pair.getKey(), pair.getValue())
+                                        || misfit(
+                                                        state,
+                                                        gang,
+                                                        Map.of(pair.getKey(), pair.getValue()))
+                                                .isPresent()));
+        Map<Tracked, Slot> vacant = new LinkedHashMap<>(chosen);
+        vacant.values().removeIf(Slot::occupied);
+        assign(gang, vacant);
+        vacant.forEach((one, slot) -> bind(gang, one, slot));
+        return chosen;
+    }
+
+    /// A pod keeps its worker. The others go to their role, else to a node that suits them, else to
+    /// any worker of their size.
+    private Map<Tracked, Slot> match(ClusterState state, Gang gang, Job job, List<Slot> slots) {
+        Map<Placement, Slot> open = new LinkedHashMap<>();
+        slots.forEach(slot -> open.put(slot.as(), slot));
+        Map<Tracked, Slot> chosen = new LinkedHashMap<>();
+        for (Tracked one : gang.waiting) {
+            if (one.place != null && open.remove(one.place.as) instanceof Slot slot) {
+                chosen.put(one, slot);
+            }
+        }
+        if (open.isEmpty()) {
+            return chosen;
+        }
+        Map<GangJobs.Shape, ArrayDeque<Tracked>> byShape = new LinkedHashMap<>();
+        for (Tracked one : gang.ranked()) {
+            try {
+                if (!chosen.containsKey(one)) {
+                    byShape.computeIfAbsent(
+                                    jobs.shape(state, gang, one, false), _ -> new ArrayDeque<>())
+                            .add(one);
+                }
+            } catch (Waits unusable) {
+                gang.problem = unusable;
+            }
+        }
+        JobSpec spec = job.spec();
+        List<GangJobs.Shape> byRank =
+                (spec.roles().isEmpty()
+                                ? List.of(new Role("all", spec.workers(), spec.worker()))
+                                : spec.roles())
+                        .stream()
+                                .flatMap(role ->
+                                        Collections.nCopies(
+                                                role.workers(), GangJobs.Shape.of(spec, role))
+                                                .stream())
+                                .toList();
+        for (int round = 0; round < 3; round++) {
+            for (Slot slot : List.copyOf(open.values())) {
+                GangJobs.Shape role = byRank.get(slot.worker().rank());
+                for (GangJobs.Shape shape : round == 0 ? Set.of(role) : byShape.keySet()) {
+                    if (shape.request().equals(role.request())
+                            && byShape.get(shape) instanceof ArrayDeque<Tracked> pods
+                            && !pods.isEmpty()
+                            && (round != 1
+                                    || nodes.matching(shape.conditions()).contains(slot.node()))) {
+                        chosen.put(pods.remove(), slot);
+                        open.remove(slot.as());
+                        break;
+                    }
+                }
+            }
+        }
+        return chosen;
+    }
+
+    private void assign(Gang gang, Map<Tracked, Slot> chosen) {
+        for (Tracked one : gang.waiting) {
+            Slot slot = chosen.get(one);
+            if (slot == null
+                    || one.place == null
+                    || !one.place.as.equals(slot.as())
+                    || !one.place.node.equals(slot.node())) {
+                one.release(Extender.Answer.error("the pod is placed again"));
+                one.place =
+                        slot == null ? null : new Tracked.Place(slot.as(), slot.node(), cache.now);
+                gang.progressAt = slot == null ? gang.progressAt : cache.now;
+            }
+            if (slot != null) {
+                explanations.wake(one);
+            }
+        }
+    }
+
+    private static boolean refuses(Tracked one, Slot slot) {
+        return one.filter != null && !one.filter.nodes().contains(slot.node());
+    }
+
+    /// {@return whether kube-scheduler waits to bind every pod} It counts those as on their nodes,
+    /// so it has checked the rules between them.
+    private boolean allHeld(ClusterState state, Gang gang, Job job, Map<Tracked, Slot> chosen) {
+        Tracked missing = null;
+        boolean preparing = false;
+        for (var pair : chosen.entrySet()) {
+            Tracked one = pair.getKey();
+            Tracked.Place place = Objects.requireNonNull(one.place);
+            if (refuses(one, pair.getValue())) {
+                move(state, gang, job, one, pair.getValue());
+                return false;
+            }
+            if (one.held != null || MemberRules.follows(one, chosen.keySet())) {
+                continue;
+            }
+            if (place.rejected
+                    && !place.accepted
+                    && cache.expired(gang, place.since, DEALLOCATE_MILLIS)) {
+                giveUp(
+                        state,
+                        gang,
+                        job,
+                        one,
+                        StoredText.plain(one.needs().filters().unschedulable()));
+                return false;
+            }
+            missing = one;
+            preparing |= place.accepted && !GangJobs.isPlain(one);
+        }
+        if (missing != null
+                && cache.expired(
+                        gang, gang.progressAt, preparing ? PREPARE_MILLIS : FILTER_MILLIS)) {
+            chosen.keySet().stream()
+                    .filter(one -> one.held == null)
+                    .forEach(one -> one.offer = null);
+            giveUp(state, gang, job, missing, "timeout");
+        }
+        return missing == null;
+    }
+
+    private void move(ClusterState state, Gang gang, Job job, Tracked one, Slot slot) {
+        List<String> offered = Objects.requireNonNull(one.filter).nodes();
+        Set<String> passed = new LinkedHashSet<>(offered);
+        Optional<LongFunction<Command>> move =
+                PodMoves.plan(
+                        state, cache.now, slot.worker(), node -> passed.contains(node.name()));
+        if (move.isPresent()) {
+            cache.proposeForJob(job.id(), move.get());
+        } else if (one.pod.traits().exclusive().contains(Traits.DEVICES)
+                && cache.now < Objects.requireNonNull(one.place).since + DEALLOCATE_MILLIS) {
+            scheduler.answer(
+                    one, Extender.Answer.error("waiting for the devices of node " + slot.node()));
+        } else {
+            if (!othersAccepted(gang, one)) {
+                nodes.offered(state, gang, one, offered);
+            } else if (!one.needs().filters().seeks().isEmpty()) {
+                gang.tried.addAll(offered);
+            }
+            giveUp(
+                    state,
+                    gang,
+                    job,
+                    one,
+                    "node %s does not pass, and those that do are full".formatted(slot.node()));
+        }
+    }
+
+    private static boolean othersAccepted(Gang gang, Tracked one) {
+        return gang.waiting.stream()
+                .anyMatch(other -> other != one && other.place != null && other.place.accepted);
+    }
+
+    private void giveUp(ClusterState state, Gang gang, Job job, Tracked one, String detail) {
+        boolean conflict = othersAccepted(gang, one);
+        gang.conflict =
+                "kube-scheduler did not accept pod %s%s: %s"
+                        .formatted(
+                                one.pod.name(), conflict ? " together with its gang" : "", detail);
+        if (conflict) {
+            // The same plan would fail in the same way, and holds GPUs each time.
+            gang.pausedUntil = cache.now + (1_000L << Math.min(gang.conflicts++, 6));
+            if (!one.needs().filters().seeks().isEmpty()) {
+                gang.waiting.stream()
+                        .flatMap(other -> Stream.ofNullable(other.place))
+                        .filter(place -> place.accepted)
+                        .forEach(place -> gang.tried.add(place.node));
+                cache.at(
+                        cache.now + FILTER_MILLIS,
+                        () -> {
+                            gang.tried.clear();
+                            cache.mark(gang);
+                        });
+            }
+        }
+        requeue(state, gang, job, gang.conflict);
+    }
+
+    private void requeue(ClusterState state, Gang gang, Job job, String why) {
+        gang.expectedUntil = 0;
+        gang.adoptedUntil = 0;
+        assign(gang, Map.of());
+        cache.requeue(state, job, why, false);
+    }
+
+    private Optional<Map.Entry<Slot, String>> misfit(
+            ClusterState state, Gang gang, Map<Tracked, Slot> chosen) {
+        Map<String, Amounts> used = new LinkedHashMap<>();
+        Map<String, List<Pod>> added = new LinkedHashMap<>();
+        for (var pair : chosen.entrySet()) {
+            Slot slot = pair.getValue();
+            Pod pod = pair.getKey().pod.boundTo(slot.node(), Optional.of(slot.as()));
+            List<Pod> beside = added.computeIfAbsent(slot.node(), _ -> new ArrayList<>());
+            beside.add(pod);
+            Optional<String> why =
+                    cache.usage
+                            .misfit(
+                                    pod,
+                                    NodeSelector.matcher(
+                                            String.join(
+                                                    ",",
+                                                    nodes.declared(state, gang, pair.getKey()))),
+                                    used)
+                            .or(() ->
+                                    cache.extender
+                                            ? Optional.empty()
+                                            : nodes.tooManyVolumes(slot.node(), beside));
+            if (why.isPresent()) {
+                return Optional.of(Map.entry(slot, why.get()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void bind(Gang gang, Tracked one, Slot slot) {
+        if (!cache.extender || one.held != null) {
+            calls.start(
+                    one,
+                    new Call.Bind(
+                            one.pod.boundTo(slot.node(), Optional.of(slot.as())), !cache.extender),
+                    why -> refused(gang, slot.as(), why));
+        }
+    }
+
+    void refused(Gang gang, Placement as, String why) {
+        cache.exit(as, new WorkerExit(126, Cause.NODE, "Kubernetes refused: " + why));
+        explanations.backoff(gang, "job %d could not bind its pods: %s".formatted(as.jobId(), why));
+    }
+}

@@ -1,0 +1,141 @@
+package io.stoker.kubernetes;
+
+import io.stoker.kubernetes.object.Amounts;
+import io.stoker.kubernetes.object.KubeNode;
+import io.stoker.kubernetes.object.PodSelector;
+import io.stoker.kubernetes.object.Traits;
+import io.stoker.model.Level;
+import io.stoker.model.NodeSpec;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// The rules between the pods of one gang, as far as the planner can follow them. kube-scheduler
+/// checks them only while the gang is being bound, which is after any preemption.
+///
+/// @param together the level of a domain that must hold all pods
+/// @param planned whether a plan meets all rules; else the gang must not preempt
+record MemberRules(boolean onePerNode, Optional<Level> together, boolean planned) {
+    static final MemberRules NONE = new MemberRules(false, Optional.empty(), true);
+
+    /// @param nodes those that any of the pods may use
+    static MemberRules of(List<Tracked> members, Supplier<List<KubeNode>> nodes) {
+        if (members.size() == 1
+                || members.stream()
+                        .allMatch(one -> one.needs().filters().unsupported().isEmpty())) {
+            return NONE;
+        }
+        List<KubeNode> allowed = nodes.get();
+        boolean planned = members.stream().noneMatch(one -> one.needs().filters().spreads());
+        boolean onePerNode = false;
+        Optional<Level> together = Optional.empty();
+        for (var port : holders(members, one -> one.pod.traits().exclusive()).entrySet()) {
+            if (!port.getKey().equals(Traits.DEVICES) && mayShare(port.getValue(), allowed)) {
+                onePerNode |= port.getValue().size() == members.size();
+                planned &= port.getValue().size() == members.size();
+            }
+        }
+        for (var term : holders(members, one -> one.pod.traits().avoids()).entrySet()) {
+            List<Tracked> meant = meant(members, term.getKey());
+            List<Tracked> both =
+                    Stream.concat(meant.stream(), term.getValue().stream()).distinct().toList();
+            boolean byNode = sameDomains(allowed, term.getKey(), NodeSpec::name);
+            if (!meant.isEmpty() && both.size() > 1 && (!byNode || mayShare(both, allowed))) {
+                boolean all =
+                        meant.size() == members.size() && term.getValue().size() == members.size();
+                onePerNode |= all;
+                planned &= all && byNode;
+            }
+        }
+        for (var term : holders(members, one -> one.needs().filters().seeks()).entrySet()) {
+            if (!meant(members, term.getKey()).isEmpty()
+                    && !sameDomains(allowed, term.getKey(), _ -> "all")) {
+                Optional<Level> level =
+                        term.getValue().size() < members.size() || together.isPresent()
+                                ? Optional.empty()
+                                : level(allowed, term.getKey());
+                together = together.or(() -> level);
+                planned &= level.isPresent();
+            }
+        }
+        return new MemberRules(onePerNode, together, planned);
+    }
+
+    /// {@return whether no node passes for a pod before another of its gang is bound}
+    static boolean follows(Tracked one, Collection<Tracked> members) {
+        return one.offer == null
+                && one.needs().filters().seeks().stream()
+                        .anyMatch(term ->
+                                !term.matches(one.pod)
+                                        && members.stream()
+                                                .anyMatch(other ->
+                                                        other.offer != null
+                                                                && term.matches(other.pod)));
+    }
+
+    private static <T> Map<T, List<Tracked>> holders(
+            List<Tracked> members, Function<Tracked, List<T>> rules) {
+        Map<T, List<Tracked>> holders = new LinkedHashMap<>();
+        members.forEach(one ->
+                rules.apply(one).stream()
+                        .distinct()
+                        .forEach(rule ->
+                                holders.computeIfAbsent(rule, _ -> new ArrayList<>()).add(one)));
+        return holders;
+    }
+
+    private static List<Tracked> meant(List<Tracked> members, PodSelector term) {
+        return members.stream().filter(one -> term.matches(one.pod)).toList();
+    }
+
+    /// Pods that each take more than half of a node's GPUs are apart anyway.
+    private static boolean mayShare(List<Tracked> pods, List<KubeNode> nodes) {
+        long gpus =
+                pods.stream()
+                        .mapToLong(one -> one.pod.requests().get(Amounts.GPU))
+                        .sorted()
+                        .limit(2)
+                        .sum();
+        return pods.size() > 1
+                && nodes.stream().anyMatch(node -> node.allocatable().get(Amounts.GPU) >= gpus);
+    }
+
+    private static Optional<Level> level(List<KubeNode> nodes, PodSelector term) {
+        if (sameDomains(nodes, term, NodeSpec::name)) {
+            return Optional.of(Level.NODE);
+        }
+        if (sameDomains(nodes, term, NodeSpec::rack)) {
+            return Optional.of(Level.RACK);
+        }
+        return Optional.of(Level.BLOCK).filter(_ -> sameDomains(nodes, term, NodeSpec::block));
+    }
+
+    /// {@return whether a term's topology key groups the nodes just as `domain` does}
+    private static boolean sameDomains(
+            List<KubeNode> nodes, PodSelector term, Function<NodeSpec, String> domain) {
+        List<List<String>> pairs =
+                nodes.stream()
+                        .map(KubeNode::spec)
+                        .map(node ->
+                                List.of(
+                                        node.labels().getOrDefault(term.topologyKey(), ""),
+                                        domain.apply(node)))
+                        .distinct()
+                        .toList();
+        return IntStream.of(0, 1)
+                .allMatch(side ->
+                        pairs.stream()
+                                        .map(pair -> pair.get(side))
+                                        .filter(name -> !name.isEmpty())
+                                        .distinct()
+                                        .count()
+                                == pairs.size());
+    }
+}

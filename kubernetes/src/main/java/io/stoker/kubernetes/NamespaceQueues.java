@@ -1,0 +1,58 @@
+package io.stoker.kubernetes;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.kubernetes.object.Related;
+import io.stoker.model.JobSpec;
+import io.stoker.model.QueueAdmission;
+import io.stoker.model.QueueSpec;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Which queue a namespace's pods wait in.
+final class NamespaceQueues {
+    private final Cache cache;
+    private final Map<String, String> defaults = new LinkedHashMap<>();
+    private long version;
+
+    NamespaceQueues(Cache cache) {
+        this.cache = cache;
+    }
+
+    /// @param named by the pod's label; empty for none
+    String of(ClusterState state, Gang gang, String named) throws Waits {
+        if (version != cache.version) {
+            version = cache.version;
+            defaults.clear();
+        }
+        if (named.isEmpty()) {
+            return defaults.computeIfAbsent(gang.namespace, namespace -> own(state, namespace));
+        }
+        // With members, admission decides. Binding directly, a queue without them is open to all.
+        String top = named.split("/", 2)[0];
+        if (cache.extender
+                && !top.equals(gang.namespace)
+                && !top.equals(JobSpec.DEFAULT_QUEUE)
+                && state.queues().containsKey(named)
+                && QueueAdmission.of(named, state.queues()::get).members().isEmpty()
+                && cache.read(gang, Related.key(Related.NAMESPACE, "", top)).isPresent()) {
+            throw new Waits(
+                    "stoker.io/queue: queue %s belongs to namespace %s; remove the label, or ask an operator to make %s a member of the queue"
+                            .formatted(named, top, GangJobs.user(gang.namespace)));
+        }
+        return named;
+    }
+
+    private static String own(ClusterState state, String namespace) {
+        if (state.queues().containsKey(namespace)) {
+            return namespace;
+        }
+        List<String> listing =
+                state.queues().values().stream()
+                        .filter(queue ->
+                                queue.admission().members().contains(GangJobs.user(namespace)))
+                        .map(QueueSpec::name)
+                        .toList();
+        return listing.size() == 1 ? listing.getFirst() : JobSpec.DEFAULT_QUEUE;
+    }
+}

@@ -1,0 +1,279 @@
+package io.stoker.kubernetes;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.kubernetes.object.KubeNode;
+import io.stoker.kubernetes.object.Pod;
+import io.stoker.kubernetes.object.Related;
+import io.stoker.kubernetes.object.Taint;
+import io.stoker.model.HostList;
+import io.stoker.model.NodeSelector;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.Realm;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The nodes that a waiting pod may use, as conditions of a [NodeSelector]. Labels and taints give
+/// a short text that outlasts changes of nodes; what else kube-scheduler refuses is listed by name.
+final class PodNodes {
+    private static final int MAX_REMEMBERED = 1_024;
+    private static final int MAX_REFUSED_NAMES = 1_000;
+
+    /// So many of the longest names fit into a selector.
+    private static final int MAX_ALLOWED_NAMES = 3_000;
+
+    private final Cache cache;
+    private final Map<Set<String>, Set<String>> matches = new LinkedHashMap<>();
+    private final Map<List<Object>, String> diagnoses = new LinkedHashMap<>();
+    private List<String> lastRefused = List.of();
+    private long nodeVersion;
+    private long roster = -1;
+    private boolean agents;
+
+    /// Stays set, so that an autoscaler's passing taints do not change every waiting job each time.
+    private boolean tainted;
+
+    PodNodes(Cache cache) {
+        this.cache = cache;
+    }
+
+    /// {@return whether the cluster has nodes outside Kubernetes; a change marks all gangs}
+    boolean agents(ClusterState state) {
+        if (roster != state.free().roster()) {
+            roster = state.free().roster();
+            boolean any =
+                    state.nodes().stream()
+                            .anyMatch(node ->
+                                    node.spec().realm() == Realm.REAL && !KubeNode.is(node.spec()));
+            if (any != agents) {
+                cache.dirtyGangs.addAll(cache.gangs.values());
+            }
+            agents = any;
+        }
+        return agents;
+    }
+
+    /// {@return the conditions that follow from a pod's manifest}
+    SortedSet<String> declared(ClusterState state, Gang gang, Tracked one) {
+        SortedSet<String> all = new TreeSet<>(one.needs().selector());
+        all.addAll(cache.usage.conditions(state, one.pod));
+        for (String claim : one.pod.traits().claims()) {
+            cache.read(gang, claim)
+                    .flatMap(found -> cache.read(gang, found.volume()))
+                    .ifPresent(volume -> all.addAll(volume.selector()));
+        }
+        SortedSet<String> tolerated = new TreeSet<>(List.of("!" + KubeNode.TAINTS));
+        for (List<Taint> taints : cache.taints.keySet()) {
+            tainted |= !taints.isEmpty();
+            if (!taints.isEmpty() && Taint.tolerated(taints, one.needs().tolerations())) {
+                tolerated.add(KubeNode.TAINTS + "=" + Taint.label(taints));
+            }
+        }
+        if (tainted) {
+            all.add(String.join("|", tolerated));
+        }
+        if (agents(state)) {
+            all.add(NodeSelector.KUBERNETES);
+        }
+        return all;
+    }
+
+    /// {@return the declared conditions, narrowed by kube-scheduler's last offer}
+    ///
+    /// @param later whether nodes count on which only a port or device in use may be the obstacle
+    SortedSet<String> allowed(ClusterState state, Gang gang, Tracked one, boolean later) {
+        SortedSet<String> declared = declared(state, gang, one);
+        Set<String> refused =
+                new TreeSet<>(
+                        one.offer != null
+                                ? one.offer.refused()
+                                : later && one.needs().filters().rejected()
+                                        ? matching(declared)
+                                        : List.of());
+        if (later) {
+            refused.removeIf(node -> isOccupied(one.pod, node));
+        }
+        refused.addAll(gang.tried);
+        if (refused.isEmpty()) {
+            return declared;
+        }
+        List<String> left =
+                matching(declared).stream().filter(node -> !refused.contains(node)).toList();
+        SortedSet<String> all = new TreeSet<>(declared);
+        if (left.isEmpty()) {
+            all.add("!" + NodeSelector.HOSTNAME);
+        } else if (refused.size() < Math.min(left.size(), MAX_REFUSED_NAMES)) {
+            hosts(List.copyOf(refused)).forEach(host -> all.add("!" + host));
+        } else {
+            all.add(
+                    String.join(
+                            "|", hosts(left.subList(0, Math.min(left.size(), MAX_ALLOWED_NAMES)))));
+        }
+        return all;
+    }
+
+    private static List<String> hosts(List<String> names) {
+        return NodeSelector.split(HostList.of(names)).stream()
+                .map(part -> NodeSelector.HOSTNAME + "=" + part)
+                .toList();
+    }
+
+    /// The planner does not choose such a node before a worker there has ended.
+    private boolean isOccupied(Pod pod, String node) {
+        return cache.on(node).stream()
+                        .anyMatch(other ->
+                                other.pod.placement().isPresent()
+                                        && !Collections.disjoint(
+                                                other.pod.traits().exclusive(),
+                                                pod.traits().exclusive()))
+                && cache.usage
+                        .misfit(
+                                pod.boundTo(node, Optional.empty()),
+                                _ -> true,
+                                new LinkedHashMap<>())
+                        .isPresent();
+    }
+
+    /// {@return the names of the nodes that meet these conditions, in order; read only}
+    Set<String> matching(Set<String> conditions) {
+        forgetOutdated();
+        return matches.computeIfAbsent(
+                conditions,
+                _ ->
+                        cache.nodes.values().stream()
+                                .map(KubeNode::spec)
+                                .filter(NodeSelector.matcher(String.join(",", conditions)))
+                                .map(NodeSpec::name)
+                                .sorted()
+                                .collect(Collectors.toCollection(LinkedHashSet::new)));
+    }
+
+    private void forgetOutdated() {
+        if (nodeVersion != cache.nodeVersion
+                || matches.size() + diagnoses.size() > MAX_REMEMBERED) {
+            nodeVersion = cache.nodeVersion;
+            matches.clear();
+            diagnoses.clear();
+        }
+    }
+
+    /// Takes the nodes that have passed kube-scheduler's filters.
+    ///
+    /// @return whether that changes the pod's nodes
+    boolean offered(ClusterState state, Gang gang, Tracked one, List<String> nodes) {
+        long fingerprint = cache.nodeVersion;
+        for (String node : nodes) {
+            long mixed = node.hashCode() * 0x9E3779B97F4A7C15L;
+            fingerprint += mixed * (mixed >>> 32);
+        }
+        Tracked.Offer before = one.offer;
+        if (before != null && before.fingerprint() == fingerprint) {
+            return false;
+        }
+        Set<String> passed = new LinkedHashSet<>(nodes);
+        // A closed node is drained anyway.
+        List<String> refused =
+                matching(declared(state, gang, one)).stream()
+                        .filter(name ->
+                                !passed.contains(name)
+                                        && cache.nodes.get(name) instanceof KubeNode node
+                                        && node.closed().isEmpty())
+                        .toList();
+        // Similar pods come in a row, and share one list.
+        lastRefused = refused.equals(lastRefused) ? lastRefused : refused;
+        one.offer = new Tracked.Offer(fingerprint, lastRefused);
+        return before == null || !before.refused().equals(refused);
+    }
+
+    /// {@return how many nodes suit a pod, and what rules out the others}
+    String diagnosis(ClusterState state, Gang gang, Tracked one) {
+        forgetOutdated();
+        List<String> refused = one.offer == null ? List.of() : one.offer.refused();
+        Set<String> declared = declared(state, gang, one);
+        List<Object> key =
+                List.of(declared, one.pod.requests(), one.needs().tolerations(), refused);
+        if (diagnoses.get(key) instanceof String known) {
+            return known;
+        }
+        Set<String> selected = matching(new TreeSet<>(one.needs().selector()));
+        Set<String> suited = matching(declared);
+        Map<String, Integer> counts = new TreeMap<>();
+        cache.nodes.forEach((name, node) ->
+                counts.merge(
+                        !selected.contains(name)
+                                ? "outside its nodeSelector or affinity"
+                                : obstacle(one, node)
+                                        .orElse(
+                                                !suited.contains(name)
+                                                        ? "without its volumes or devices"
+                                                        : Collections.binarySearch(refused, name)
+                                                                        >= 0
+                                                                ? "refused by kube-scheduler"
+                                                                : "suitable"),
+                        1,
+                        Integer::sum));
+        String text =
+                counts.entrySet().stream()
+                        .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
+                        .limit(6)
+                        .map(count -> count.getValue() + " " + count.getKey())
+                        .collect(Collectors.joining(", "));
+        diagnoses.put(key, text);
+        return text;
+    }
+
+    private Optional<String> obstacle(Tracked one, KubeNode node) {
+        return node.taints().stream()
+                .filter(taint -> !Taint.tolerated(List.of(taint), one.needs().tolerations()))
+                .findFirst()
+                .map(taint ->
+                        "with the taint %s%s:%s"
+                                .formatted(
+                                        taint.key(),
+                                        taint.value().isEmpty() ? "" : "=" + taint.value(),
+                                        taint.effect()))
+                .or(() -> cache.usage.exceeds(one.pod, node).map(name -> "with too little " + name))
+                .or(() -> Optional.of(node.closed()).filter(why -> !why.isEmpty()));
+    }
+
+    /// Without a kube-scheduler, refuses a pod that only its filters could place safely.
+    void requireCheckable(Gang gang, Tracked one) throws Waits {
+        String unsupported = one.needs().filters().unsupported();
+        if (!unsupported.isEmpty()) {
+            throw new Waits("pod %s: %s".formatted(one.pod.name(), unsupported));
+        }
+        for (String claim : one.pod.traits().claims()) {
+            cache.require(gang, cache.require(gang, claim).volume());
+        }
+        for (Tracked other : cache.avoiders) {
+            if (other.pod.traits().avoids().stream().anyMatch(term -> term.matches(one.pod))) {
+                cache.markAt(cache.now + 10_000, gang);
+                throw new Waits(
+                        "pod %s: the anti-affinity of a pod on node %s is not supported; run Stoker as an extender"
+                                .formatted(one.pod.name(), other.pod.node()));
+            }
+        }
+    }
+
+    /// {@return why a node may be unable to attach the volumes of these further pods}
+    Optional<String> tooManyVolumes(String node, List<Pod> pods) {
+        return Optional.ofNullable(cache.related.get(Related.key(Related.CSI_NODE, "", node)))
+                .filter(_ -> pods.stream().anyMatch(pod -> !pod.traits().claims().isEmpty()))
+                .filter(limit ->
+                        Stream.concat(cache.on(node).stream().map(one -> one.pod), pods.stream())
+                                        .flatMap(pod -> pod.traits().claims().stream())
+                                        .distinct()
+                                        .count()
+                                > limit.size())
+                .map(limit -> "node %s attaches at most %d volumes".formatted(node, limit.size()));
+    }
+}

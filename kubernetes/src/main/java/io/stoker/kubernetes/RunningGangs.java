@@ -1,0 +1,201 @@
+package io.stoker.kubernetes;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.kubernetes.object.KubeNode;
+import io.stoker.kubernetes.object.Needs;
+import io.stoker.kubernetes.object.Placement;
+import io.stoker.kubernetes.object.Pod;
+import io.stoker.model.Cause;
+import io.stoker.model.PodCommand;
+import io.stoker.model.WorkerExit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// Follows a placed gang whose pods others make: pods end, fail and are replaced one by one.
+final class RunningGangs {
+    /// How long a restarted gang keeps its turn without its pods. A Job waits 10 s after a failure.
+    static final long EXPECTED_MILLIS = 15_000;
+
+    /// How long a gang may run below its minimum.
+    private static final long REPLACEMENT_MILLIS = 30_000;
+
+    private final Cache cache;
+    private final PodCalls calls;
+    private final Binder binder;
+
+    RunningGangs(Cache cache, PodCalls calls, Binder binder) {
+        this.cache = cache;
+        this.calls = calls;
+        this.binder = binder;
+    }
+
+    void step(ClusterState state, Gang gang, Job job, List<Slot> slots) {
+        List<Slot> unplaced = new ArrayList<>();
+        List<Slot> lost = new ArrayList<>();
+        int alive = 0;
+        for (Slot slot : slots) {
+            Tracked one = slot.tracked();
+            gang.traits = gang.traits == null && one != null ? one.pod.traits() : gang.traits;
+            if (slot.unplaced()) {
+                unplaced.add(slot);
+            } else if (one != null && Slot.succeeded(one)) {
+                release(state, slot, WorkerExit.SUCCESS);
+            } else if (one == null || !one.alive() || !cache.nodes.containsKey(slot.node())) {
+                lost.add(slot);
+            } else {
+                alive++;
+                calls.awaitStart(slot, why -> binder.refused(gang, slot.as(), why));
+            }
+        }
+        gang.problem = null;
+        if (cache.proposing.containsKey(job.id())) {
+            return;
+        }
+        Group group;
+        try {
+            group = Group.of(cache, state, gang);
+        } catch (Waits missing) {
+            // Without its size, nothing says that the other pods must stop.
+            group = new Group(0, alive, 0, Needs.OnFailure.CONTINUE);
+        }
+        if (!lost.isEmpty()
+                && (alive == 0
+                        || group.onFailure() == Needs.OnFailure.RESTART
+                        || !GangJobs.canChange(state))) {
+            end(state, gang, job, lost, alive > 0);
+        } else if (!unplaced.isEmpty()
+                && (alive == 0
+                        || group.onFailure() == Needs.OnFailure.RESTART
+                        || gang.waiting.size() >= unplaced.size() && gang.shortSince == 0)) {
+            binder.start(state, gang, job, unplaced);
+        } else {
+            lost.addAll(unplaced);
+            replace(state, gang, job, group, lost);
+        }
+    }
+
+    private void release(ClusterState state, Slot slot, WorkerExit exit) {
+        Placement as = slot.as();
+        if (slot.worker().job().spec().workers() == 1 || !GangJobs.canChange(state)) {
+            cache.exit(as, exit);
+        } else {
+            cache.proposeForJob(
+                    as.jobId(),
+                    at ->
+                            new PodCommand.ReleaseWorker(
+                                    at, as.jobId(), as.epoch(), as.rank(), exit));
+        }
+    }
+
+    /// A pod's own failure ends the job with its exit code. After a deletion the job waits for new
+    /// pods.
+    private void end(ClusterState state, Gang gang, Job job, List<Slot> lost, boolean othersRun) {
+        gang.shortSince = 0;
+        for (Slot slot : lost) {
+            if (!slot.deleted() && slot.status().phase() == Pod.Phase.FAILED) {
+                cache.exit(slot.as(), slot.status().exit().orElseThrow());
+                return;
+            }
+        }
+        String why = lost.isEmpty() ? "it has too few pods" : lost.getFirst().loss();
+        // An operator deletes the workers when their launcher has succeeded.
+        boolean done = !othersRun && exits(job).anyMatch(Cause.SUCCESS::equals);
+        if (gang.waiting.isEmpty() && (done || Group.returnMillis(cache, gang) == 0)) {
+            cache.cancel(job.id(), why);
+            return;
+        }
+        boolean keepsTurn = othersRun || !gang.waiting.isEmpty();
+        gang.expectedUntil = keepsTurn ? cache.now + EXPECTED_MILLIS : 0;
+        cache.requeue(state, job, why, keepsTurn);
+    }
+
+    private static Stream<Cause> exits(Job job) {
+        return Objects.requireNonNull(job.liveAttempt()).workers().stream()
+                .flatMap(worker -> Stream.ofNullable(worker.exit()))
+                .map(WorkerExit::cause);
+    }
+
+    /// Below its minimum a gang keeps the places of lost pods for their replacements. Other pods
+    /// that come later are jobs of their own.
+    private void replace(ClusterState state, Gang gang, Job job, Group group, List<Slot> lost) {
+        // Succeeded pods may have been cleaned up.
+        long unseen =
+                Math.max(0, exits(job).filter(Cause.SUCCESS::equals).count() - group.succeeded());
+        long nodeless =
+                lost.stream()
+                        .filter(slot -> slot.tracked() instanceof Tracked one && one.alive())
+                        .count();
+        boolean below =
+                group.missing() + nodeless > unseen && group.onFailure() == Needs.OnFailure.REPLACE;
+        List<Slot> kept =
+                lost.stream()
+                        .filter(slot ->
+                                below
+                                        && cache.nodes.get(slot.node()) instanceof KubeNode node
+                                        && node.closed().isEmpty())
+                        .toList();
+        Map<Tracked, Slot> joining = binder.join(state, gang, job, kept);
+        for (Tracked one : List.copyOf(gang.waiting)) {
+            if (joining.containsKey(one)) {
+                gang.problem = new Waits("the pod that it replaces is still stopping");
+            } else if (one.needs().member().group().isEmpty()
+                    && (Group.isExact(one.needs().member()) || group.missing() <= 0)) {
+                gang.problem =
+                        new Waits(
+                                "gang %s runs with its %d pods already, as job %d"
+                                        .formatted(gang.name, job.spec().workers(), job.id()));
+            } else {
+                cache.separate(one);
+            }
+        }
+        // A replacement with other needs may need the room.
+        boolean othersWait =
+                !lost.isEmpty()
+                        && cache.group(gang).stream()
+                                .anyMatch(one -> one.gang != null && one.gang != gang);
+        for (Slot slot : lost) {
+            if ((!slot.occupied() || !cache.nodes.containsKey(slot.node()))
+                    && !joining.containsValue(slot)
+                    && (othersWait || !kept.contains(slot))) {
+                release(
+                        state,
+                        slot,
+                        slot.status()
+                                .exit()
+                                .filter(_ -> !slot.deleted())
+                                .orElse(
+                                        new WorkerExit(
+                                                143,
+                                                below ? Cause.REQUEUED : Cause.RESIZED,
+                                                slot.loss())));
+            }
+        }
+        // A minimum that was raised is no loss.
+        boolean damaged =
+                !lost.isEmpty()
+                        || exits(job)
+                                .anyMatch(
+                                        cause -> cause != Cause.SUCCESS && cause != Cause.RESIZED);
+        if (!below || !damaged) {
+            gang.shortSince = 0;
+            return;
+        }
+        // Many owners make the replacement only when the old pod is gone.
+        boolean stopping = kept.stream().anyMatch(Slot::occupied);
+        if (gang.shortSince == 0 || stopping) {
+            gang.shortSince = cache.now;
+        }
+        if (stopping) {
+            cache.markAt(cache.now + 1_000, gang);
+        }
+        if (cache.expired(gang, gang.shortSince, REPLACEMENT_MILLIS)
+                && !cache.proposing.containsKey(job.id())
+                && joining.keySet().stream().noneMatch(Tracked::usesNode)) {
+            end(state, gang, job, lost, true);
+        }
+    }
+}

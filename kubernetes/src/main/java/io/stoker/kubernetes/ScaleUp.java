@@ -1,0 +1,97 @@
+package io.stoker.kubernetes;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.model.JobSpec;
+import io.stoker.model.PendingReason;
+import io.stoker.model.QueueSpec;
+import io.stoker.scheduler.placement.TooFewNodes;
+import io.stoker.scheduler.reservation.SelectedNodesBusy;
+import io.stoker.scheduler.running.Tenants;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// Which gangs ask an autoscaler for nodes: those that lack room, up to the limits of their queue.
+final class ScaleUp {
+    private final Map<Gang, JobSpec> granted = new LinkedHashMap<>();
+
+    /// The granted jobs by queue, and by queue and user.
+    private final Map<List<String>, Total> totals = new LinkedHashMap<>();
+
+    private record Total(long jobs, long gpuMilli) {}
+
+    static boolean lacksRoom(PendingReason why) {
+        return switch (why) {
+            case PendingReason.NoNodes _,
+                    PendingReason.NoCapacityOfType _,
+                    PendingReason.Resources _,
+                    PendingReason.Fragmentation _,
+                    PendingReason.TopologyUnavailable _,
+                    PendingReason.RoleUnavailable _,
+                    PendingReason.DomainsExclusive _,
+                    PendingReason.MigUnavailable _,
+                    PendingReason.HostResources _,
+                    PendingReason.PreemptionSearchExpired _,
+                    PendingReason.Priority _,
+                    PendingReason.ReservedForOthers _,
+                    PendingReason.MaintenanceWindow _,
+                    SelectedNodesBusy _,
+                    TooFewNodes _ ->
+                    true;
+            default -> false;
+        };
+    }
+
+    /// {@return whether the job could start on new nodes, together with those granted before}
+    boolean grant(ClusterState state, Gang gang, Job job) {
+        withdraw(gang);
+        JobSpec spec = job.spec();
+        Tenants tenants = state.scheduling().running().tenants();
+        QueueSpec queue = tenants.spec(spec.queue());
+        granted.put(gang, spec);
+        count(spec, 1);
+        boolean allowed =
+                job.heldBy().isEmpty()
+                        && !state.queuePaused(spec.queue())
+                        && within(
+                                List.of(spec.queue()),
+                                tenants.held(spec.queue()),
+                                queue.maxJobsRunning(),
+                                queue.maxGpuMilli())
+                        && within(
+                                List.of(spec.queue(), spec.user()),
+                                tenants.held(spec.queue(), spec.user()),
+                                queue.maxJobsPerUser(),
+                                queue.maxGpuMilliPerUser());
+        if (!allowed) {
+            withdraw(gang);
+        }
+        return allowed;
+    }
+
+    void withdraw(Gang gang) {
+        if (granted.remove(gang) instanceof JobSpec spec) {
+            count(spec, -1);
+        }
+    }
+
+    private boolean within(List<String> key, Tenants.Held held, int maxJobs, long maxGpuMilli) {
+        Total total = Objects.requireNonNull(totals.get(key));
+        return (maxJobs == 0 || held.jobs() + total.jobs() <= maxJobs)
+                && (maxGpuMilli == 0 || held.gpuMilli() + total.gpuMilli() <= maxGpuMilli);
+    }
+
+    private void count(JobSpec job, int sign) {
+        for (List<String> key : List.of(List.of(job.queue()), List.of(job.queue(), job.user()))) {
+            totals.merge(
+                    key,
+                    new Total(sign, sign * job.totalGpuMilli()),
+                    (a, b) ->
+                            a.jobs() + b.jobs() == 0
+                                    ? null
+                                    : new Total(a.jobs() + b.jobs(), a.gpuMilli() + b.gpuMilli()));
+        }
+    }
+}

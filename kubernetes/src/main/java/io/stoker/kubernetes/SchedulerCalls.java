@@ -1,0 +1,174 @@
+package io.stoker.kubernetes;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.kubernetes.object.Extender;
+import io.stoker.kubernetes.object.Extender.Answer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Answers kube-scheduler. It handles one pod at a time, so `filter` waits only briefly, and only
+/// for a decision that is under way. Its `bind` calls run side by side and wait for the whole gang.
+public final class SchedulerCalls {
+    private static final long DECISION_MILLIS = 1_000;
+
+    /// How long a gang's first pod waits for the others. A refusal would cost a backoff.
+    private static final long GATHER_MILLIS = 200;
+
+    /// Shorter than the timeout of kube-scheduler's request.
+    private static final long HOLD_MILLIS = 50_000;
+
+    private final Cache cache;
+    private final PodNodes nodes;
+    private final Explanations explanations;
+    private final List<Filter> open = new ArrayList<>();
+
+    /// An open `filter` call.
+    record Filter(String key, String uid, List<String> nodes, long since, Consumer<Answer> done) {}
+
+    SchedulerCalls(Cache cache, PodNodes nodes, Explanations explanations) {
+        this.cache = cache;
+        this.nodes = nodes;
+        this.explanations = explanations;
+    }
+
+    /// @param key see [Pod#key]
+    public void filter(
+            long now, String key, String uid, List<String> offered, Consumer<Answer> done) {
+        cache.filteredAt = now;
+        open.add(new Filter(key, uid, offered, now, done));
+    }
+
+    /// @return what to run when the caller has disconnected
+    public Runnable bind(String key, String uid, String node, Consumer<Answer> done) {
+        Tracked one = find(key, uid);
+        if (one == null
+                || one.gang == null
+                || one.place == null
+                || !one.place.accepted
+                || !one.place.node.equals(node)) {
+            done.accept(Answer.error("the pod is placed again"));
+            return () -> {};
+        }
+        one.release(Answer.error("a later call replaces this one"));
+        one.held = done;
+        cache.mark(one.gang);
+        Runnable drop =
+                () -> {
+                    if (one.held == done) {
+                        one.release(
+                                Answer.error(
+                                        "the other pods of its gang are not ready to be bound"));
+                    }
+                };
+        cache.at(cache.now + HOLD_MILLIS, drop);
+        return drop;
+    }
+
+    private @Nullable Tracked find(String key, String uid) {
+        return cache.pods.get(key) instanceof Tracked one && one.pod.uid().equals(uid) ? one : null;
+    }
+
+    public boolean isIdle() {
+        return open.isEmpty();
+    }
+
+    void refuseAll(String why) {
+        for (Filter call : List.copyOf(open)) {
+            finish(call, find(call.key(), call.uid()), Answer.error(why));
+        }
+    }
+
+    /// Answers the open calls whose answer is known.
+    void step(ClusterState state) {
+        for (Filter call : List.copyOf(open)) {
+            Tracked one = find(call.key(), call.uid());
+            boolean late = cache.now >= call.since() + DECISION_MILLIS;
+            if (one != null && one.gang instanceof Gang gang) {
+                one.filter = call;
+                one.release(Answer.error("a later call replaces this one"));
+                decide(state, gang, one, call, late).ifPresent(answer -> finish(call, one, answer));
+            } else if (late
+                    || one != null
+                            && (one.answered != null
+                                    || !one.pod.node().isEmpty()
+                                    || one.pod.deleting())) {
+                finish(
+                        call,
+                        one,
+                        Answer.error(
+                                "the pod does not wait for Stoker; if it should, add its schedulerName to kubeSchedulerNames"));
+            }
+        }
+    }
+
+    private Optional<Answer> decide(
+            ClusterState state, Gang gang, Tracked one, Filter call, boolean late) {
+        Optional<Answer> undecided =
+                late
+                        ? Optional.of(Answer.error("Stoker has not planned the pod yet"))
+                        : Optional.empty();
+        if (one.place instanceof Tracked.Place place) {
+            if (call.nodes().contains(place.node)) {
+                gang.progressAt = place.accepted ? gang.progressAt : cache.now;
+                place.accepted = true;
+                return Optional.of(new Answer(Extender.Kind.NODE, place.node));
+            }
+            place.accepted = false;
+            cache.mark(gang);
+            return undecided;
+        }
+        gang.firstFilterAt = gang.firstFilterAt == 0 ? cache.now : gang.firstFilterAt;
+        boolean first = one.answered == null && !late;
+        Waits why = explanations.reason(state, gang);
+        boolean gathering =
+                why != null
+                        && why.code.equals(Waits.INCOMPLETE)
+                        && cache.now < gang.firstFilterAt + GATHER_MILLIS;
+        // A plain pod is being planned already, and its offer matters only if it has to wait.
+        if (first
+                && GangJobs.isPlain(one)
+                && (why == null || gathering || cache.dirtyGangs.contains(gang))) {
+            return undecided;
+        }
+        if (nodes.offered(state, gang, one, call.nodes())) {
+            cache.mark(gang);
+            // The offer may let it start or preempt, so no autoscaler is to act yet.
+            if (why == null
+                    || why.code.equals(Waits.UNFILTERED)
+                    || why.nodesHelp && GangJobs.preempts(state)) {
+                return first && !GangJobs.isPlain(one)
+                        ? undecided
+                        : Optional.of(Answer.error("Stoker has not planned the pod yet"));
+            }
+        }
+        if (why == null || first && cache.dirtyGangs.contains(gang)) {
+            return first
+                    ? undecided
+                    : Optional.of(Answer.error("Stoker has not planned the pod yet"));
+        }
+        // kube-scheduler tries a pod again when its message changes, so the message changes rarely.
+        explanations.tell(one, why);
+        return Optional.of(
+                new Answer(
+                        why.nodesHelp ? Extender.Kind.UNSCHEDULABLE : Extender.Kind.ERROR,
+                        one.told));
+    }
+
+    void answer(Tracked one, Answer answer) {
+        finish(Objects.requireNonNull(one.filter), one, answer);
+    }
+
+    private void finish(Filter call, @Nullable Tracked one, Answer answer) {
+        open.removeIf(other -> other == call);
+        if (one != null) {
+            one.filter = null;
+            one.answered = answer.kind();
+            one.woken = false;
+        }
+        call.done().accept(answer);
+    }
+}

@@ -1,0 +1,47 @@
+package io.stoker.kubernetes;
+
+import io.stoker.control.state.Worker;
+import io.stoker.kubernetes.object.Placement;
+import io.stoker.kubernetes.object.Pod;
+import io.stoker.model.WorkerState;
+import org.jspecify.annotations.Nullable;
+
+/// A worker that holds room on a Kubernetes node, and its pod if it has one.
+record Slot(Worker worker, String node, @Nullable Tracked tracked) {
+    /// A pod that exits with 0 because it was deleted has not done its work.
+    static boolean succeeded(Tracked one) {
+        return one.pod.status().phase() == Pod.Phase.SUCCEEDED && !one.interrupted;
+    }
+
+    Placement as() {
+        return Placement.of(worker);
+    }
+
+    Pod.Status status() {
+        return tracked == null ? Pod.Status.PENDING : tracked.pod.status();
+    }
+
+    boolean unplaced() {
+        return tracked == null && worker.state() == WorkerState.ORDERED;
+    }
+
+    boolean occupied() {
+        return tracked != null && tracked.usesNode();
+    }
+
+    boolean deleted() {
+        return tracked == null || tracked.gone || tracked.pod.deleting();
+    }
+
+    /// {@return why it has no running pod}
+    String loss() {
+        return tracked == null
+                ? "the pod of rank %d is gone".formatted(worker.rank())
+                : "pod %s %s"
+                        .formatted(
+                                tracked.pod.name(),
+                                deleted()
+                                        ? "was deleted"
+                                        : tracked.pod.finished() ? "failed" : "lost its node");
+    }
+}
