@@ -22,6 +22,7 @@ import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Plan;
 import io.stoker.model.PolicySpec;
@@ -290,6 +291,10 @@ final class Examples {
                         new Rate.Period(AT, Optional.of(new Curve(0, 3_600_000, 2.5, 1.25))),
                         "root"));
         all.put("ReportForeignUse", new Command.ReportForeignUse(AT, 3, 2, 1_500, 4_096));
+        all.put(
+                "ReportForeignUse.named",
+                new Command.ReportForeignUse(
+                        AT, 3, 2, 1_500, 4_096, 5, NamedResources.parse("efa=4")));
         all.put("UnlinkIssuerUser", new IssuerUserCommand.UnlinkIssuerUser(AT, "ada", "root"));
         all.put("DeletePowerBudget", new Command.DeletePowerBudget(AT, Level.CLUSTER, "", "ada"));
         all.put(

@@ -3,12 +3,29 @@ package io.stoker.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.WorkerRequest;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class NamedResourcesCodecTest {
+    @Test
+    void whatOnlyKubernetesAllowsNeedsItsFeatureLevel() throws MalformedException {
+        var named = NamedResources.stored("3.example.com/" + "x".repeat(63) + "=68719476736");
+        var command =
+                new Command.RegisterNode(
+                        1,
+                        NodeSpec.simulated("n", 1, "H100").toBuilder().named(named).build(),
+                        "a",
+                        List.of());
+
+        assertThat(CommandCodec.decodeOne(CommandCodec.encode(command))).isEqualTo(command);
+        assertThat(FeatureLevel.of(List.of(command))).isEqualTo(FeatureLevel.PODS);
+    }
+
     @Test
     void nodesRequestsAndAllocationsKeepThem() throws MalformedException {
         NamedResources named = NamedResources.parse("efa=4,fpga=1");
