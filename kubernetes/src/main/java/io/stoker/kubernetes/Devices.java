@@ -45,6 +45,7 @@ public final class Devices {
     }
 
     public void slice(String name, @Nullable DeviceSlice found) {
+        boolean none = slices.isEmpty();
         DeviceSlice before = found == null ? slices.remove(name) : slices.put(name, found);
         Set<String> drivers = new TreeSet<>(uncountable.keySet());
         if (before != null) {
@@ -53,7 +54,7 @@ public final class Devices {
         if (found != null) {
             index(found, 1);
         }
-        if (!drivers.equals(uncountable.keySet())) {
+        if (none != slices.isEmpty() || !drivers.equals(uncountable.keySet())) {
             markAll();
         }
     }
@@ -124,8 +125,22 @@ public final class Devices {
         return known(pod.requests()).map(this::wanted).reduce(pod.requests(), Amounts::plus);
     }
 
+    /// {@return a kind of device of which a node has too few for the claims that a pod adds}
+    Optional<String> lacking(Pod pod, Amounts others, KubeNode node) {
+        return known(pod.requests())
+                .filter(one -> !others.claims().contains(one.key()))
+                .map(this::wanted)
+                .reduce(Amounts::plus)
+                .flatMap(added -> added.lacking(held(others), offered(node)));
+    }
+
+    /// Without classes or slices the API may be away or forbidden, which must stop no pod.
+    private List<String> counted(Amounts requests) {
+        return classes.isEmpty() || slices.isEmpty() ? List.of() : requests.claims();
+    }
+
     private Stream<DeviceClaim> known(Amounts requests) {
-        return requests.claims().stream().flatMap(key -> Stream.ofNullable(claims.get(key)));
+        return counted(requests).stream().flatMap(key -> Stream.ofNullable(claims.get(key)));
     }
 
     /// {@return a waiting pod's requests with the devices that no other pod counts}
@@ -133,8 +148,7 @@ public final class Devices {
     /// @throws IllegalArgumentException while a claim is missing
     Amounts requested(Pod pod) {
         Amounts all = pod.requests();
-        // Without classes the API is away or forbidden, and claims would never be seen.
-        for (String key : classes.isEmpty() ? List.<String>of() : pod.requests().claims()) {
+        for (String key : counted(pod.requests())) {
             if (cache.pods.get(pod.key()) instanceof Tracked tracked
                     && tracked.gang instanceof Gang gang) {
                 cache.read(gang, key);

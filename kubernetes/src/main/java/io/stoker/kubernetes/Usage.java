@@ -131,6 +131,7 @@ final class Usage {
                                         ? Optional.of("has other labels or taints now")
                                         : pod.requests()
                                                 .lacking(before, node.allocatable())
+                                                .or(() -> cache.devices.lacking(pod, before, node))
                                                 .map(name ->
                                                         "has too little %s left".formatted(name));
         used.put(pod.node(), before.plus(pod.requests()));

@@ -1,0 +1,172 @@
+package io.stoker.kubernetes.edge;
+
+import static io.stoker.kubernetes.edge.ManifestCluster.yaml;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.kubernetes.object.Binding;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.GpuSpec;
+import io.stoker.model.NodeSpec;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What the plan counts of pods and nodes.
+class CountingTest {
+    private final ManifestCluster cluster =
+            new ManifestCluster(Binding.EXTENDER, FeatureLevel.NEWEST);
+
+    @ParameterizedTest
+    @CsvSource({
+        "amd.com/gpu: 8, amd.com/gpu: 4",
+        "vpc.amazonaws.com/efa: 32, vpc.amazonaws.com/efa: 16",
+        "hugepages-2Mi: 40Gi, hugepages-2Mi: 20Gi",
+        "ephemeral-storage: 2Ti, ephemeral-storage: 1Ti",
+        "sgx.intel.com/epc: 64Gi, sgx.intel.com/epc: 32Gi",
+        "nvidia.com/mig-3g.40gb: 6, nvidia.com/mig-3g.40gb: 3",
+        "nvidia.com/gpu: 80, nvidia.com/gpu: 40",
+        "pods: 2, cpu: 1"
+    })
+    void aResourceCountsInPlacementAndPreemption(String has, String half) {
+        cluster.node("a", has);
+        cluster.node("b", has);
+        cluster.pods("other", 1, half, "nodeName: a");
+        cluster.gang("low", 3, half, "");
+        assertThat(cluster.nodesOf("low")).containsExactly("a", "b", "b");
+
+        cluster.gang("large", 4, half, "priority: 10");
+        assertThat(cluster.nodesOf("low")).hasSize(3);
+
+        cluster.gang("high", 3, half, "priority: 20");
+        assertThat(cluster.nodesOf("high")).containsExactly("a", "b", "b");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "amd.com/gpu, '', 2",
+        "nvidia.com/mig-3g.40gb, '', 4",
+        "nvidia.com/gpu.shared, nvidia.com/gpu.replicas: 4, 8",
+        "nvidia.com/gpu, nvidia.com/gpu.replicas: 4, 8",
+        "nvidia.com/gpu, nvidia.com/gpu.product: A100-SXM4-40GB-MIG-3g.20gb, 4"
+    })
+    void aLimitOfTwoGpusHolds(String resource, String labels, int running) {
+        cluster.limit(2_000);
+        cluster.node("a", resource + ": 16", labels, "");
+        cluster.pods("p", 10, resource + ": 1", "");
+        assertThat(cluster.nodesOf("p")).hasSize(running);
+    }
+
+    @Test
+    void wholeGpusAndSlicesOfOneNodeAreKeptApart() {
+        cluster.node(
+                "a", "nvidia.com/gpu: 2, nvidia.com/mig-1g.10gb: 4, nvidia.com/mig-3g.40gb: 2");
+        cluster.node("b", "amd.com/gpu: 8");
+        cluster.pods("mixed", 3, "nvidia.com/mig-1g.10gb: 2, nvidia.com/mig-3g.40gb: 1", "");
+        cluster.pods("whole", 3, "nvidia.com/gpu: 1", "");
+        assertThat(cluster.nodesOf("mixed")).containsExactly("a", "a");
+        assertThat(cluster.nodesOf("whole")).containsExactly("a", "a");
+    }
+
+    @Test
+    void allOfEightyTimeSlicesAreUsedAndNoMore() {
+        cluster.node("a", "nvidia.com/gpu: 80", "nvidia.com/gpu.replicas: 10, sliced: x", "");
+        cluster.node("b", "nvidia.com/gpu: 1");
+        cluster.pods("slice", 78, "nvidia.com/gpu: 1", "nodeSelector: {sliced: x}");
+        cluster.pods("any", 4, "nvidia.com/gpu: 1", "");
+        assertThat(cluster.nodesOf("slice")).hasSize(78);
+        assertThat(cluster.nodesOf("any")).containsExactly("a", "a", "b");
+    }
+
+    @Test
+    void aNodeGrowsAndShrinksUnderItsPodsAlsoAcrossTheUpgrade() {
+        var old = new ManifestCluster(Binding.DIRECT, FeatureLevel.PODS - 1);
+        old.node("a", "nvidia.com/gpu: 1, amd.com/gpu: 2, rdma/hca: 2");
+        old.pods("first", 1, "nvidia.com/gpu: 1, rdma/hca: 1", "");
+        old.pods("amd", 1, "amd.com/gpu: 1", "");
+        old.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.PODS));
+        old.pods("amd-new", 2, "amd.com/gpu: 1", "");
+        old.node("a", "nvidia.com/gpu: 4, amd.com/gpu: 2, rdma/hca: 3", "stoker.io/rack: r", "");
+        old.pods("next", 3, "nvidia.com/gpu: 1, rdma/hca: 1", "");
+        old.newLeader();
+        old.node("a", "nvidia.com/gpu: 1");
+        old.pods("late", 1, "nvidia.com/gpu: 1", "");
+        assertThat(Stream.of("first", "amd", "next", "late").map(name -> old.nodesOf(name).size()))
+                .containsExactly(1, 2, 2, 0);
+    }
+
+    @Test
+    void aResizedPodAndANominatedPodHoldTheirRoom() {
+        cluster.node("a", "cpu: 10");
+        cluster.pods("own", 1, "cpu: 1", "");
+        ObjectNode resized =
+                (ObjectNode)
+                        yaml(
+                                """
+                                metadata: {namespace: ml, name: own0, uid: own0}
+                                spec: {schedulerName: stoker, nodeName: a, containers: [{name: c, resources: {requests: {cpu: 2}}}]}
+                                status: {phase: Running, containerStatuses: [{name: c, resources: {requests: {cpu: 5}}}]}
+                                """);
+        Requests.annotate(
+                resized.withObjectProperty("metadata"), cluster.pods.values().iterator().next());
+        cluster.put(PodReader.read(resized));
+        cluster.put(
+                PodReader.read(
+                        yaml(
+                                "{spec: {containers: [{resources: {requests: {cpu: 3}}}]}, status: {nominatedNodeName: a}}")));
+        cluster.settle();
+        assertThat(cluster.state().free().heldCpuMilli(0)).isEqualTo(8_000);
+    }
+
+    @Test
+    void onlyAPodThatToleratesACordonPassesIt() {
+        cluster.node("a", "", "", "unschedulable: true");
+        cluster.pods("plain", 1, "", "");
+        cluster.pods(
+                "test",
+                1,
+                "",
+                "tolerations: [{key: node.kubernetes.io/unschedulable, operator: Exists}]");
+        assertThat(cluster.nodesOf("plain")).isEmpty();
+        assertThat(cluster.nodesOf("test")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "cloud.google.com/gke-accelerator: nvidia-h100-mega-80gb | H100 | 80",
+                "cloud.google.com/gke-accelerator: nvidia-tesla-a100 | A100 | 40",
+                "karpenter.k8s.aws/instance-gpu-name: l40s | L40S | 48",
+                "node.kubernetes.io/instance-type: ml.p4de.24xlarge | A100 | 80",
+                "amd.com/gpu.product-name: AMD_Instinct_MI300X_OAM, amd.com/gpu.vram: 192G | MI300X | 192",
+                "nvidia.com/gpu.product: '', nvidia.com/gpu.memory: much | GPU | 0"
+            })
+    void labelsNameTheGpu(String labels, String type, long gib) {
+        assertThat(ManifestCluster.readNode("a", "nvidia.com/gpu: 1", labels, "").spec().gpus())
+                .containsExactly(new GpuSpec("", type, gib * 1_024, false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "cloud.google.com/gce-topology-block: b, cloud.google.com/gce-topology-subblock: r",
+                "LAYER-2: b, LAYER-3: r, topology.kubernetes.io/zone: z",
+                "LAYER-2: x, LAYER-3: b, LAYER-4: r",
+                "LAYER-2: x, LAYER-3: y, stoker.io/block: b, stoker.io/rack: r"
+            })
+    void labelsNameBlockAndRack(String labels) {
+        NodeSpec node =
+                ManifestCluster.readNode(
+                                "a",
+                                "",
+                                labels.replace("LAYER", "topology.k8s.aws/network-node-layer"),
+                                "")
+                        .spec();
+        assertThat(List.of(node.block(), node.rack())).containsExactly("b", "r");
+    }
+}

@@ -1,0 +1,284 @@
+package io.stoker.kubernetes.edge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.control.Brain;
+import io.stoker.control.BrainConfig;
+import io.stoker.control.Effect;
+import io.stoker.control.Input;
+import io.stoker.control.Outcome;
+import io.stoker.control.check.Invariants;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.StateRestorer;
+import io.stoker.kubernetes.Effects;
+import io.stoker.kubernetes.Reconciler;
+import io.stoker.kubernetes.object.Binding;
+import io.stoker.kubernetes.object.Call;
+import io.stoker.kubernetes.object.Extender;
+import io.stoker.kubernetes.object.KubeNode;
+import io.stoker.kubernetes.object.Pod;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.PendingReason;
+import io.stoker.model.PolicySpec;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.SigningKey;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+
+/// The readers, the reconciler and the brain, fed with manifests. As kube-scheduler, it offers
+/// every node to every pod.
+final class ManifestCluster implements Effects {
+    final List<JsonNode> created = new ArrayList<>();
+    final List<String> warnings = new ArrayList<>();
+    final Map<String, Pod> pods = new TreeMap<>();
+    Reconciler reconciler;
+
+    private final Map<String, KubeNode> nodes = new TreeMap<>();
+    private final ArrayDeque<Runnable> inbox = new ArrayDeque<>();
+    private final List<Consumer<Optional<Outcome>>> requests = new ArrayList<>();
+    private final Set<String> asking = new TreeSet<>();
+    private final Binding binding;
+    private Brain brain;
+    private long now = 1_000_000;
+
+    ManifestCluster(Binding binding, int featureLevel) {
+        this.binding = binding;
+        brain = new Brain(BrainConfig.DEFAULT, new ClusterState());
+        reconciler = new Reconciler(state(), this, "jobs", binding);
+        tell(new Input.Lead());
+        ask(at -> new Command.RaiseFeatureLevel(at, featureLevel));
+        ask(at -> new Command.SetSigningKey(at, new SigningKey("ab".repeat(32))));
+        ask(at ->
+                new Command.SetPolicy(
+                        at,
+                        PolicySpec.DEFAULT.withOrder("priority").withPreemption("priority"),
+                        "test"));
+    }
+
+    static JsonNode yaml(String text) {
+        return ApiServer.JSON.valueToTree(
+                new Load(LoadSettings.builder().build()).loadFromString(text));
+    }
+
+    static KubeNode readNode(String name, String has, String labels, String spec) {
+        ObjectNode size = (ObjectNode) yaml("{cpu: 64, memory: 512Gi, pods: 110}");
+        size.setAll((ObjectNode) yaml("{" + has + "}"));
+        return NodeReader.node(
+                        yaml(
+                                """
+                                metadata: {name: %s, labels: {%s}}
+                                spec: {%s}
+                                status: {capacity: %s, allocatable: %s, conditions: [{type: Ready, status: 'True'}]}
+                                """
+                                        .formatted(name, labels, spec, size, size)))
+                .orElseThrow();
+    }
+
+    ClusterState state() {
+        return brain.state();
+    }
+
+    void newLeader() {
+        brain = new Brain(BrainConfig.DEFAULT, StateRestorer.restore(state().image()));
+        reconciler = new Reconciler(state(), this, "jobs", binding);
+        tell(new Input.Lead());
+        nodes.forEach(reconciler::node);
+        reconciler.pods(List.copyOf(pods.values()));
+    }
+
+    void node(String name, String has) {
+        node(name, has, "", "");
+    }
+
+    void node(String name, String has, String labels, String spec) {
+        nodes.put(name, readNode(name, has, labels, spec));
+        reconciler.node(name, nodes.get(name));
+        settle();
+    }
+
+    /// @param spec further fields, in which `#` is the pod's number
+    void pods(String name, int count, String wants, String spec) {
+        add(name, count, wants, spec, "");
+    }
+
+    void gang(String name, int count, String wants, String spec) {
+        add(
+                name,
+                count,
+                wants,
+                spec,
+                "stoker.io/gang: %s, stoker.io/gang-size: %d".formatted(name, count));
+    }
+
+    private void add(String name, int count, String wants, String spec, String labels) {
+        for (int i = 0; i < count; i++) {
+            put(
+                    PodReader.read(
+                            yaml(
+                                    """
+                                    metadata: {namespace: ml, name: %s, uid: %s, labels: {%s}}
+                                    spec: {schedulerName: stoker, containers: [{resources: {requests: {%s}}}], %s}
+                                    """
+                                            .formatted(
+                                                    name + i,
+                                                    name + i,
+                                                    labels,
+                                                    wants,
+                                                    spec.replace("#", "" + i)))));
+        }
+        settle();
+    }
+
+    void put(Pod pod) {
+        pods.put(pod.key(), pod);
+        reconciler.pod(pod);
+    }
+
+    /// {@return the node of each bound pod whose name begins so}
+    List<String> nodesOf(String prefix) {
+        return pods.values().stream()
+                .filter(pod -> pod.name().startsWith(prefix) && !pod.node().isEmpty())
+                .map(Pod::node)
+                .sorted()
+                .toList();
+    }
+
+    void limit(long gpuMilli) {
+        ask(at ->
+                new Command.PutQueue(
+                        at,
+                        new QueueSpec("default", false).toBuilder().maxGpuMilli(gpuMilli).build(),
+                        "test"));
+    }
+
+    Outcome ask(LongFunction<Command> command) {
+        var outcomes = new ArrayList<Optional<Outcome>>();
+        propose(command, outcomes::add);
+        settle();
+        return outcomes.getFirst().orElseThrow();
+    }
+
+    void settle() {
+        for (int round = 0; round < 20; round++) {
+            now += 1_000;
+            tell(new Input.Wake());
+            if (binding == Binding.EXTENDER) {
+                pods.values().stream()
+                        .filter(pod -> pod.waits() && asking.add(pod.key()))
+                        .forEach(this::schedule);
+            }
+            while (!inbox.isEmpty()) {
+                while (!inbox.isEmpty()) {
+                    inbox.removeFirst().run();
+                }
+                reconciler.step(now, state(), true);
+                reconciler.answer(now, state());
+            }
+        }
+        assertThat(Invariants.check(state())).isEmpty();
+    }
+
+    private void schedule(Pod pod) {
+        reconciler
+                .scheduler()
+                .filter(
+                        now,
+                        pod.key(),
+                        pod.uid(),
+                        List.copyOf(nodes.keySet()),
+                        answer -> {
+                            if (answer.kind() == Extender.Kind.NODE) {
+                                inbox.add(() ->
+                                        reconciler
+                                                .scheduler()
+                                                .bind(
+                                                        pod.key(),
+                                                        pod.uid(),
+                                                        answer.text(),
+                                                        _ -> asking.remove(pod.key())));
+                            } else {
+                                asking.remove(pod.key());
+                            }
+                        });
+    }
+
+    @Override
+    public void tell(Input input) {
+        inbox.add(() -> brain.step(now, input, effect -> inbox.add(() -> carryOut(effect))));
+    }
+
+    private void carryOut(Effect effect) {
+        switch (effect) {
+            case Effect.Propose e ->
+                    brain.step(
+                            now,
+                            new Input.Committed(
+                                    state().appliedIndex() + 1, e.command(), e.requestId()),
+                            next -> inbox.add(() -> carryOut(next)));
+            case Effect.Answer e ->
+                    requests.get((int) e.requestId() - 1).accept(Optional.of(e.outcome()));
+            case Effect.Publish e -> reconciler.event(state(), e.event());
+            case Effect.Send e -> reconciler.order(state(), e.order());
+            default -> {}
+        }
+    }
+
+    @Override
+    public void propose(LongFunction<Command> command, Consumer<Optional<Outcome>> done) {
+        Command made = command.apply(now);
+        assertThat(FeatureLevel.of(List.of(made))).isLessThanOrEqualTo(state().featureLevel());
+        requests.add(done);
+        tell(new Input.Request(requests.size(), made));
+    }
+
+    @Override
+    public void call(Call call, Consumer<Call.Reply> done) {
+        inbox.add(() -> {
+            done.accept(new Call.Reply(200, ""));
+            apply(call);
+        });
+    }
+
+    private void apply(Call call) {
+        var running = new Pod.Status(Pod.Phase.RUNNING, Optional.empty(), "127.0.0.1", true);
+        switch (call) {
+            case Call.Bind _ -> put(call.pod().with(false, running));
+            case Call.Create create -> {
+                ObjectNode manifest = PodManifest.of(create);
+                manifest.withObjectProperty("metadata")
+                        .put("namespace", call.pod().namespace())
+                        .put("uid", call.pod().name());
+                created.add(manifest);
+                put(PodReader.read(manifest).with(false, running));
+            }
+            case Call.Delete _, Call.Terminate _ -> {
+                pods.remove(call.pod().key());
+                reconciler.podDeleted(call.pod());
+            }
+            default -> {}
+        }
+    }
+
+    @Override
+    public PendingReason reason(long jobId) {
+        return state().pending().reasonFor(jobId).orElseGet(PendingReason.NotEvaluated::new);
+    }
+
+    @Override
+    public void warn(String message) {
+        warnings.add(message);
+    }
+}
