@@ -14,6 +14,9 @@ clusterDomain: cluster.local
 jobs:
   namespace: stoker-jobs
   createNamespace: true
+  # A pod template for each queue, or "*" for all others. A namespace that one names must exist. For example:
+  # research: {metadata: {namespace: research}, spec: {tolerations: [{key: research, operator: Exists}]}}
+  podTemplates: {}
 
 controllers:
   # 1 or 3.
@@ -26,12 +29,37 @@ controllers:
     # Empty for the default class.
     className: ""
   serviceType: ClusterIP
+  serviceAnnotations: {}
   # Names and addresses by which the API is called from outside.
   certificateNames: []
   resources:
     requests: {cpu: 500m, memory: 1536Mi}
   nodeSelector: {}
   tolerations: []
+  # Without a high priority, other pods can preempt these.
+  priorityClassName: ""
+  podAnnotations: {}
+
+scheduler:
+  # extender: an unchanged kube-scheduler filters the nodes for each pod. direct: Stoker binds without it.
+  # Empty: extender for a new release; an upgrade keeps what the release has.
+  binding: ""
+  # The values of schedulerName that Stoker serves.
+  names: [stoker]
+  # The rest is for kube-scheduler. One replica is active at a time.
+  replicas: 2
+  image:
+    repository: registry.k8s.io/kube-scheduler
+    # Empty for the cluster's version.
+    tag: ""
+  # Further flags, such as the cluster's --feature-gates.
+  args: []
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ""
+  podAnnotations: {}
 
 # A Secret with a URL such as jdbc:postgresql://HOST/DATABASE?user=NAME&password=PASSWORD.
 # Without one, each controller keeps the history in SQLite on its volume.
@@ -48,6 +76,7 @@ gateways:
   # A Secret with tls.crt and tls.key, and ca.crt for the ServiceMonitor. Without one the chart makes a certificate.
   tlsSecret: ""
   serviceType: ClusterIP
+  serviceAnnotations: {}
   autoscaling:
     enabled: true
     minReplicas: 2
@@ -61,6 +90,8 @@ gateways:
     requests: {cpu: 500m, memory: 768Mi}
   nodeSelector: {}
   tolerations: []
+  priorityClassName: ""
+  podAnnotations: {}
 
 # Agents run jobs as processes in their own pod. Scheduling pods needs none.
 agents:
@@ -73,6 +104,8 @@ agents:
   resources: {}
   nodeSelector: {}
   tolerations: []
+  priorityClassName: ""
+  podAnnotations: {}
 
 # Needs the Prometheus Operator.
 serviceMonitor:

@@ -40,6 +40,14 @@ imagePullSecrets:
   {{- end }}
 nodeSelector: {{ toJson (last .).nodeSelector }}
 tolerations: {{ toJson (last .).tolerations }}
+{{- with (last .).priorityClassName }}
+priorityClassName: {{ quote . }}
+{{- end }}
+{{- end }}
+
+{{/* Takes a map, which may be absent. */}}
+{{- define "stoker.annotations" -}}
+annotations: {{ . | default dict | toJson }}
 {{- end }}
 
 {{- define "stoker.nonRootPod" -}}
@@ -104,4 +112,26 @@ metadata: {{- include "stoker.metadata" . | nindent 2 }}
 
 {{- define "stoker.gatewayTlsSecret" -}}
 {{ .Values.gateways.tlsSecret | default (printf "%s-gateway-tls" .Release.Name) }}
+{{- end }}
+
+{{/* Repeats values.yaml: `helm upgrade --reuse-values` takes the defaults of the previous chart, which may lack these. */}}
+{{- define "stoker.schedulerDefaults" -}}
+names: [stoker]
+replicas: 2
+image: {repository: registry.k8s.io/kube-scheduler}
+args: []
+resources: {requests: {cpu: 100m, memory: 256Mi}}
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
+{{- end }}
+
+{{/* The values below `scheduler` as JSON, with `binding` decided. */}}
+{{- define "stoker.scheduler" -}}
+{{- $values := mergeOverwrite (include "stoker.schedulerDefaults" . | fromYaml) (.Values.scheduler | default dict) }}
+{{- if not $values.binding }}
+{{- $extender := or .Release.IsInstall (lookup "v1" "ConfigMap" .Release.Namespace (print .Release.Name "-scheduler")) }}
+{{- $_ := set $values "binding" (empty $extender | ternary "direct" "extender") }}
+{{- end }}
+{{- toJson $values }}
 {{- end }}

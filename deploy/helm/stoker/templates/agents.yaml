@@ -12,6 +12,7 @@ spec:
   template:
     metadata:
       labels: {{- include "stoker.selector" $component | nindent 8 }}
+      {{- include "stoker.annotations" $values.podAnnotations | nindent 6 }}
     spec:
       automountServiceAccountToken: false
       # The pause process then reaps the orphans of jobs.

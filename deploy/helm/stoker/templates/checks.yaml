@@ -15,3 +15,16 @@
 {{- if gt (int $running) (int .Values.controllers.replicas) }}
 {{- fail (printf "controllers.replicas: expected %v, found %v, which would lose the majority; first run `stoker controllers remove` for %s-2 and %s-1, then `kubectl scale statefulset %s --replicas 1`" $running .Values.controllers.replicas $name $name $name) }}
 {{- end }}
+{{- range $variable, $value := dict "STOKER_KUBE_BINDING" "binding" "STOKER_KUBE_SCHEDULER_NAMES" "names" }}
+{{- if hasKey $.Values.controllers.env $variable }}
+{{- fail (printf "controllers.env: expected no %s, which kube-scheduler would not follow; set scheduler.%s" $variable $value) }}
+{{- end }}
+{{- end }}
+{{- if has "default-scheduler" (include "stoker.scheduler" . | fromJson).names }}
+{{- fail "scheduler.names: expected names that no other scheduler serves, found default-scheduler; remove it" }}
+{{- end }}
+{{- range $queue, $template := .Values.jobs.podTemplates }}
+{{- if eq (dig "metadata" "namespace" "" $template) $.Release.Namespace }}
+{{- fail (printf "jobs.podTemplates.%s.metadata.namespace: expected another namespace than the release's, found %s; a job could read the cluster's keys there" $queue $.Release.Namespace) }}
+{{- end }}
+{{- end }}

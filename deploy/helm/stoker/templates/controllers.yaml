@@ -14,6 +14,7 @@ spec:
   template:
     metadata:
       labels: {{- include "stoker.selector" $component | nindent 8 }}
+      {{- include "stoker.annotations" $values.podAnnotations | nindent 6 }}
     spec:
       serviceAccountName: {{ .Release.Name }}-controller
       {{- include "stoker.pod" (list $ $values) | nindent 6 }}
@@ -29,7 +30,11 @@ spec:
               value: {{ concat (list $service (print $service "." .Values.clusterDomain)) $values.certificateNames | join "," | quote }}
             - {name: STOKER_KUBECONFIG, value: in-cluster}
             - {name: STOKER_KUBE_NAMESPACE, value: {{ quote .Values.jobs.namespace }}}
+            - {name: STOKER_KUBE_TEMPLATE_NAMESPACE, value: {{ quote .Release.Namespace }}}
             - {name: STOKER_KUBE_RELEASE, value: {{ quote .Release.Name }}}
+            {{- $scheduler := include "stoker.scheduler" . | fromJson }}
+            - {name: STOKER_KUBE_BINDING, value: {{ $scheduler.binding }}}
+            - {name: STOKER_KUBE_SCHEDULER_NAMES, value: {{ join "," $scheduler.names | quote }}}
             # For commands under `kubectl exec`.
             - {name: STOKER_SERVER, value: "https://localhost:8000"}
             {{- with .Values.history.secretName }}
@@ -75,6 +80,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata: {{- include "stoker.metadata" (list $ "controller" "controller") | nindent 2 }}
+  {{- include "stoker.annotations" $values.serviceAnnotations | nindent 2 }}
 spec:
   type: {{ $values.serviceType }}
   selector: {{- include "stoker.selector" $component | nindent 4 }}

@@ -15,6 +15,7 @@ spec:
   template:
     metadata:
       labels: {{- include "stoker.selector" $component | nindent 8 }}
+      {{- include "stoker.annotations" $values.podAnnotations | nindent 6 }}
     spec:
       automountServiceAccountToken: false
       # Open requests get 60 s.
@@ -50,6 +51,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata: {{- $metadata }}
+  {{- include "stoker.annotations" $values.serviceAnnotations | nindent 2 }}
 spec:
   type: {{ $values.serviceType }}
   selector: {{- include "stoker.selector" $component | nindent 4 }}

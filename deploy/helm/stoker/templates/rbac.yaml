@@ -15,8 +15,8 @@ rules:
   - {apiGroups: [batch], resources: [jobs], verbs: [list, watch, patch]}
   - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list, watch]}
   - {apiGroups: [storage.k8s.io], resources: [csinodes], verbs: [list, watch]}
-  - {apiGroups: [resource.k8s.io], resources: [deviceclasses, resourceclaims, resourceclaimtemplates, resourceslices], verbs: [list, watch]}
-  - {apiGroups: [scheduling.k8s.io], resources: [podgroups, workloads], verbs: [list, watch]}
+  - {apiGroups: [resource.k8s.io], resources: [deviceclasses, resourceclaims, resourceslices], verbs: [list, watch]}
+  - {apiGroups: [scheduling.k8s.io], resources: [podgroups], verbs: [list, watch]}
   - {apiGroups: [scheduling.x-k8s.io, scheduling.volcano.sh], resources: [podgroups], verbs: [list, watch]}
   - {apiGroups: [""], resources: [pods/binding, events], verbs: [create]}
   - {apiGroups: [""], resources: [pods/status], verbs: [patch]}
@@ -35,29 +35,36 @@ metadata:
   name: {{ quote .Values.jobs.namespace }}
   labels: {pod-security.kubernetes.io/enforce: baseline}
 {{- end }}
+{{- $namespaces := list .Values.jobs.namespace }}
+{{- range .Values.jobs.podTemplates }}
+{{- $namespaces = append $namespaces (dig "metadata" "namespace" "" .) }}
+{{- end }}
+{{- range compact $namespaces | uniq }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
-metadata: {name: {{ quote $global }}, namespace: {{ quote .Values.jobs.namespace }}}
+metadata: {name: {{ quote $global }}, namespace: {{ quote . }}}
 rules:
   - {apiGroups: [""], resources: [pods], verbs: [create, patch]}
   - {apiGroups: [""], resources: [pods/log], verbs: [get]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
-metadata: {name: {{ quote $global }}, namespace: {{ quote .Values.jobs.namespace }}}
+metadata: {name: {{ quote $global }}, namespace: {{ quote . }}}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ quote $global }}}
 subjects: {{ $subjects }}
+{{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {{- include "stoker.metadata" (list $ "controller" "secrets") | nindent 2 }}
 rules:
+  - {apiGroups: [""], resources: [podtemplates], verbs: [list, watch]}
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get, patch]
     resourceNames:
-      {{- range list "controller-join" "agent-join" "gateway" "prometheus" }}
+      {{- range list "controller-join" "agent-join" "gateway" "prometheus" "scheduler" }}
       - {{ $.Release.Name }}-{{ . }}
       {{- end }}
 ---
