@@ -164,7 +164,7 @@ public final class LiveControllers implements AutoCloseable {
         return all.size();
     }
 
-    String url(int number) {
+    public String url(int number) {
         One one = all.get(number);
         return (machines.isPresent() ? "https://" : "http://") + one.host + ":" + one.http;
     }

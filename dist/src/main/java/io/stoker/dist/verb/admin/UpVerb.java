@@ -165,6 +165,8 @@ public record UpVerb(Kind kind) implements Verb {
                 Setting.KUBECONFIG,
                 Setting.KUBE_NAMESPACE,
                 Setting.KUBE_TEMPLATE_NAMESPACE,
+                Setting.KUBE_BINDING,
+                Setting.KUBE_SCHEDULER_NAMES,
                 Setting.KUBE_RELEASE,
                 Setting.HISTORY_RETENTION,
                 Setting.HISTORY_MAX_SIZE,
