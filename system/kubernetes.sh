@@ -20,14 +20,18 @@ system/kubernetes/control-plane "$plane" up &&
     -Dsurefire.failIfNoSpecifiedTests=false &&
   system/kubernetes/control-plane "$plane" down || exit 1
 if [[ -v STOKER_SHORT ]]; then
-  echo "skipped: competing gangs while controllers are killed: needs ./verify --nightly"
+  echo "skipped: three controllers, kills, and the checks named nightly: needs ./verify --nightly"
 else
-  "$STOKER_LAUNCHER" bench kubernetes --set "stoker=$STOKER_LAUNCHER" --set pods=0 --set gangs=40 --set kills=2 || exit 1
+  for binding in direct extender; do
+    "$STOKER_LAUNCHER" bench kubernetes --set "stoker=$STOKER_LAUNCHER" --set pods=0 --set gangs=40 --set kills=3 \
+      --set "binding=$binding" || exit 1
+  done
 fi
 
 system/test-host --check || exit 0
+system/test-host python3 system/kubernetes/extender.py || exit 1
 if ! command -v containerd >/dev/null || [[ ! -x /usr/lib/cni/bridge ]]; then
-  echo "skipped: the checks in the test host need containerd and the CNI plugins"
+  echo "skipped: the checks of direct binding need containerd and the CNI plugins"
   exit 0
 fi
 system/test-host python3 system/kubernetes/check.py

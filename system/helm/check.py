@@ -3,6 +3,8 @@
 import base64
 import http.client
 import json
+import re
+import shutil
 import socket
 import ssl
 import sys
@@ -10,9 +12,8 @@ import time
 from pathlib import Path
 
 import host
-from cluster import FOLDER, HERE, Json, api, bound, kubectl, make, path, run, wait
+from cluster import CHART, FOLDER, HERE, Json, api, bound, kubectl, make, path, run, wait
 
-CHART = HERE.parent.parent / "deploy/helm/stoker"
 NAMESPACE = "/api/v1/namespaces/stoker"
 RELEASE = ["s", CHART, "--namespace", "stoker"]
 EVERYTHING = ["--set", "controllers.replicas=3,gateways.enabled=true,agents.enabled=true,serviceMonitor.enabled=true"]
@@ -20,7 +21,9 @@ SMALL = {"resources": {"requests": {"cpu": "100m", "memory": "128Mi"}}}
 QUICK_START = {"STOKER_JAVA_OPTS": "-XX:TieredStopAtLevel=1"}
 VALUES = {
     "image": {"pullPolicy": "Never"},
-    "controllers": {**SMALL, "env": QUICK_START},
+    "controllers": {**SMALL, "env": QUICK_START, "priorityClassName": "high", "podAnnotations": {"a": "b"}},
+    "scheduler": {"image": {"repository": "localhost/kube-scheduler"}, "names": ["stoker", "volcano"]},
+    "jobs": {"podTemplates": {"team": {"metadata": {"namespace": "team"}, "spec": {"priorityClassName": "high"}}}},
     "agents": {"env": {**QUICK_START, "STOKER_VIRTUAL_GPUS": "2"}, "hostPath": str(FOLDER / "agents")},
     "gateways": {
         **SMALL,
@@ -39,8 +42,7 @@ def pods(component: str) -> list[Json]:
 
 
 def ready(component: str) -> list[Json]:
-    staying = [pod for pod in pods(component) if "deletionTimestamp" not in pod["metadata"]]
-    return [pod for pod in staying if any(one["ready"] for one in pod["status"].get("containerStatuses", []))]
+    return list(filter(host.is_ready, pods(component)))
 
 
 def secret(name: str, key: str) -> str:
@@ -67,8 +69,11 @@ def scrape(component: str, route: str = "/metrics") -> tuple[int, str]:
     return response.status, response.read().decode()
 
 
-def runs_pod(name: str) -> None:
-    make(name, 1, script="true")
+def runs_pod(name: str, scheduler: str = "stoker") -> None:
+    """Direct binding would refuse its anti-affinity."""
+    term = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "other"}}}
+    apart = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}
+    make(name, 1, script="true", affinity=apart, schedulerName=scheduler)
     bound(name)
     wait(f"{name} succeeds", lambda: api("GET", path(name))["status"]["phase"] == "Succeeded")
 
@@ -84,6 +89,10 @@ def wrong_values_are_refused() -> None:
         "agents.hostPath=/": "hostPath",
         "gateways.autoscaling.minReplicas=11": "at most maxReplicas (10), found 11",
         "jobs.namespace=stoker": "expected another namespace",
+        "jobs.podTemplates.a.metadata.namespace=stoker": "expected another namespace",
+        "scheduler.binding=auto": "binding",
+        "scheduler.names={default-scheduler}": "no other scheduler serves",
+        "controllers.env.STOKER_KUBE_BINDING=direct": "set scheduler.binding",
     }.items():
         answer = run("helm", "template", *RELEASE, "--set", wrong, check=False)
         assert answer.startswith("Error") and words in answer, f"{wrong}: {answer[:500]}"
@@ -95,6 +104,27 @@ def apiserver_accepts_every_object() -> None:
     for more in [], ["--set", "gateways.autoscaling.enabled=false,gateways.tlsSecret=own,serviceMonitor.labels.a=b"]:
         objects = run("helm", "template", *RELEASE, *EVERYTHING, "--set", other, *more)
         kubectl("apply", "--dry-run=server", "--validate=strict", "-f-", stdin=objects)
+
+
+def upgrade_keeps_the_binding() -> None:
+    def binding(*more: str) -> str:
+        run("helm", "upgrade", "old", CHART, *flags, *more)
+        return str(re.findall(r"STOKER_KUBE_BINDING, value: (\w+)", run("helm", "get", "manifest", "old"))[0])
+
+    # No pod starts, because no node has this label and no volume this class.
+    flags = "--set", "controllers.storage.className=none,scheduler.nodeSelector.no=node,jobs.namespace=old-jobs"
+    older = shutil.copytree(CHART, FOLDER / "older")
+    newer = r"^scheduler:\n(  .*\n)+|^  (priorityClassName|\w+Annotations|podTemplates):.*\n"
+    (older / "values.yaml").write_text(re.sub(newer, "", (CHART / "values.yaml").read_text(), flags=re.M))
+    assert run("helm", "template", older) == run("helm", "template", CHART), "_helpers.tpl has other defaults"
+    for file in older.glob("templates/scheduler*"):
+        file.unlink()
+    run("helm", "install", "old", older, *flags)
+    assert binding("--reuse-values") == "direct"
+    assert binding("--reuse-values", "--set", "scheduler.binding=extender") == binding() == "extender"
+    assert binding("--set", "scheduler.binding=direct") == binding() == "direct"
+    run("helm", "uninstall", "old")
+    assert 'kube-scheduler:v1.33.4"' in run("helm", "template", CHART, "--kube-version", "v1.33.4-gke.1200")
 
 
 def one_controller_binds_a_pod() -> None:
@@ -125,6 +155,26 @@ def rights_are_those_of_the_other_tests() -> None:
     account = "--as=system:serviceaccount:stoker:s-controller"
     for words in "create pods", "list secrets", "get secrets/s-gateway-tls":
         assert run("kubectl", "-n", "stoker", account, "auth", "can-i", *words.split(), check=False).strip() == "no"
+
+
+def scheduler_may_not_bind_or_delete() -> None:
+    account = "--as=system:serviceaccount:stoker:s-scheduler"
+    for words in "delete pods", "create pods --subresource binding", "update leases/kube-scheduler -n kube-system":
+        assert run("kubectl", account, "auth", "can-i", *words.split(), check=False).strip() == "no"
+    assert "forbidden" not in kubectl("logs", "-n", "stoker", "-lapp.kubernetes.io/component=scheduler", "--tail=-1")
+
+
+def queue_has_its_pod_template() -> None:
+    stoker("queue", "create", "team")
+    assert "hello" in stoker("run", "--queue", "team", "--image", "localhost/busybox:1", "--", "echo", "hello")
+    (pod,) = api("GET", "/api/v1/namespaces/team/pods")["items"]
+    assert pod["spec"]["priorityClassName"] == "high"
+
+
+def second_scheduler_takes_over() -> None:
+    lease = api("GET", "/apis/coordination.k8s.io/v1/namespaces/stoker/leases/s-scheduler")
+    kubectl("-n", "stoker", "delete", "pod", lease["spec"]["holderIdentity"].split("_")[0])
+    runs_pod("after-takeover", "volcano")
 
 
 def upgrade_adds_controllers_gateways_and_agents() -> None:
@@ -188,23 +238,46 @@ def revoked_token_is_replaced() -> None:
     wait("a new token works", lambda: secret("s-prometheus", "token") != before and scrape("controller")[0] == 200)
 
 
+def revoked_certificate_is_replaced() -> None:
+    before = secret("s-scheduler", "scheduler.pem")
+    stoker("certs", "revoke", "--scheduler", "kube-scheduler")
+    wait("there is a new one", lambda: secret("s-scheduler", "scheduler.pem") != before)
+    runs_pod("after-rotation")
+
+
+def direct_binding_needs_no_scheduler() -> None:
+    deploy("upgrade", *EVERYTHING, "--set", "scheduler.binding=direct")
+    wait("kube-scheduler is gone", lambda: not pods("scheduler"))
+    wait("all are replaced", lambda: sum('"direct"' in json.dumps(pod) for pod in ready("controller")) == 3, 240)
+    make("direct", 1)
+    bound("direct")
+
+
 def main() -> None:
     start = time.monotonic()
     host.start_control_plane()
     host.start_node(Path(sys.argv[1]), Path(sys.argv[2]))
     kubectl("create", "namespace", "stoker")
+    kubectl("create", "namespace", "team")
+    kubectl("create", "priorityclass", "high", "--value", "1000")
     for check in (
         wrong_values_are_refused,
         apiserver_accepts_every_object,
+        upgrade_keeps_the_binding,
         one_controller_binds_a_pod,
         commands_of_the_notes_run_a_job,
         rights_are_those_of_the_other_tests,
+        scheduler_may_not_bind_or_delete,
+        queue_has_its_pod_template,
+        second_scheduler_takes_over,
         upgrade_adds_controllers_gateways_and_agents,
         autoscaler_scales_the_gateways,
         rolling_upgrade_keeps_jobs_and_secrets,
         first_controller_rejoins_with_an_empty_volume,
         controllers_return_together_at_new_addresses,
         revoked_token_is_replaced,
+        revoked_certificate_is_replaced,
+        direct_binding_needs_no_scheduler,
     ):
         print(f"-- {check.__name__.replace('_', ' ')} (at {time.monotonic() - start:.0f} s)")
         try:

@@ -5,6 +5,7 @@ import hashlib
 import http.server
 import json
 import os
+import re
 import shutil
 import socket
 import ssl
@@ -22,8 +23,8 @@ METRICS = "metrics.k8s.io/v1beta1"
 # What the chart needs beyond the cluster of system/kubernetes.
 ARGUMENTS = {
     "kube-apiserver": '"${@/ServiceAccount,/}"',
-    "kube-controller-manager": '"$@" --root-ca-file certs/apiserver.crt --pvclaimbinder-sync-period 1s --controllers '
-    "persistentvolume-binder-controller,persistentvolumeclaim-protection-controller,"
+    "kube-controller-manager": '"$@" --root-ca-file certs/apiserver.crt --controllers '
+    "persistentvolumeclaim-protection-controller,"
     "serviceaccount-controller,root-ca-certificate-publisher-controller",
     "kubelet": f'"$@" --cluster-dns {NODE_ADDRESS} --cluster-domain cluster.local',
 }
@@ -35,6 +36,11 @@ def background(work: Callable[..., object], *arguments: object) -> None:
 
 def apply(kind: str, version: str, name: str, **more: object) -> None:
     kubectl("apply", "-f-", stdin=json.dumps({"apiVersion": version, "kind": kind, "metadata": {"name": name}, **more}))
+
+
+def is_ready(pod: Json) -> bool:
+    containers = pod["status"].get("containerStatuses", [])
+    return "deletionTimestamp" not in pod["metadata"] and any(one["ready"] for one in containers)
 
 
 def start_control_plane() -> None:
@@ -74,12 +80,13 @@ def start_node(debian: Path, archive: Path) -> None:
 
 
 def import_image(debian: Path, archive: Path) -> None:
-    """The paths and users are those of deploy/Containerfile."""
+    """The paths and users are those of deploy/Containerfile. The image is also kube-scheduler's."""
     root = FOLDER / "image/root"
     for folder in "opt/stoker", "usr/local/bin", "etc":
         (root / folder).mkdir(parents=True)
     run("tar", "-xf", archive, "-C", root / "opt/stoker", "--strip-components=1")
     (root / "usr/local/bin/stoker").symlink_to("/opt/stoker/bin/stoker")
+    shutil.copy(str(shutil.which("kube-scheduler")), root / "usr/local/bin")
     users = {"root": (0, "/root"), "stoker": (10001, "/var/lib/stoker"), "job": (10002, "/tmp")}
     (root / "etc/passwd").write_text("".join(f"{n}:x:{i}:{i}::{home}:/bin/false\n" for n, (i, home) in users.items()))
     (root / "etc/group").write_text("".join(f"{name}:x:{uid}:\n" for name, (uid, _) in users.items()))
@@ -96,7 +103,9 @@ def import_image(debian: Path, archive: Path) -> None:
         },
     }
     (folder / "config.json").write_text(json.dumps(config))
-    manifest = [{"Config": "config.json", "RepoTags": ["localhost/stoker:latest"], "Layers": layers}]
+    version = re.findall(r"v\d+\.\d+\.\d+", run("kube-scheduler", "--version"))[0]
+    tags = ["localhost/stoker:latest", "localhost/kube-scheduler:" + version]
+    manifest = [{"Config": "config.json", "RepoTags": tags, "Layers": layers}]
     (folder / "manifest.json").write_text(json.dumps(manifest))
     run("sh", "-c", 'cd "$0" && tar -ch *.json *.tar | ctr -n k8s.io images import -', folder)
 
@@ -119,7 +128,7 @@ def forward_api_service() -> None:
 
 
 def serve_dns() -> None:
-    """Knows the names of a StatefulSet's pods, and no others."""
+    """Knows the names of a StatefulSet's pods. The controllers' Service is the last ready one."""
     addresses: dict[str, str] = {}
 
     def refresh() -> None:
@@ -127,7 +136,10 @@ def serve_dns() -> None:
         name = "{spec[hostname]}.{spec[subdomain]}.{metadata[namespace]}.svc.cluster.local"
         while True:
             pods = api("GET", "/api/v1/pods?labelSelector=statefulset.kubernetes.io/pod-name")["items"]
-            addresses = {name.format(**pod): pod["status"]["podIP"] for pod in pods if "podIP" in pod["status"]}
+            found = {name.format(**pod): pod["status"]["podIP"] for pod in pods if "podIP" in pod["status"]}
+            for pod in filter(is_ready, pods):
+                found["s-controller.stoker.svc.cluster.local"] = pod["status"]["podIP"]
+            addresses = found
             time.sleep(1)
 
     background(refresh)

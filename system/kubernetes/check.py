@@ -1,16 +1,12 @@
-"""Stoker as the scheduler of a real control plane: first on fake nodes, then under a real kubelet."""
+"""Stoker binds directly in a real control plane: first on fake nodes, then under a real kubelet."""
 
 import json
-import sys
+import os
 import time
 import urllib.request
 
 import cluster as k
-from cluster import Json
-
-
-def gang(name: str, size: int) -> Json:
-    return {"stoker.io/gang": name, "stoker.io/gang-size": str(size)}
+from cluster import gang
 
 
 def state(job: object) -> str:
@@ -194,7 +190,7 @@ run: |
     k.wait("the gang completes", lambda: state(job) not in ("pending", "scheduled", "running"))
     log = k.stoker("logs", job)
     assert state(job) == "completed" and "rank 1 of 2, $(RANK) $$" in log and "hello" in log, log
-    run = ["run", "--server", k.STOKER_URL, "--image", "localhost/busybox:1", "--", "expr", "6000", "+", "543"]
+    run = ["run", "--image", "localhost/busybox:1", "--", "expr", "6000", "+", "543"]
     assert "6543" in k.run(k.LAUNCHER, *run)
     failing = submit("retries: 0\nrun: exit 3")
     endless = submit("run: echo started; sleep 600")
@@ -214,20 +210,11 @@ def check_service() -> None:
 
 def main() -> None:
     k.run(k.HERE / "control-plane", k.PLANE, "up")
-    process = k.start_stoker()
-    try:
-        for name, check in list(globals().items()):
-            if name.startswith("check_") and (len(sys.argv) == 1 or name.removeprefix("check_") in sys.argv):
-                began = time.monotonic()
-                check()
-                k.remove()
-                print(f"{name}: ok in {time.monotonic() - began:.0f} s", flush=True)
-        assert "ERROR" not in (k.FOLDER / "stoker.log").read_text()
-    except BaseException:
-        print((k.FOLDER / "stoker.log").read_text()[-4000:], k.stoker("jobs", "--all", check=False))
-        raise
-    finally:
-        process.kill()
+    os.environ["STOKER_SERVER"] = "http://127.0.0.1:7420"
+    words = "up --http 127.0.0.1:7420 --insecure-loopback --policy-preemption priority".split()
+    k.start("stoker.log", k.LAUNCHER, *words, "--data-dir", k.FOLDER / "data", "--kubeconfig", k.PLANE / "stoker.conf")
+    k.wait("Stoker is ready", lambda: k.call(os.environ["STOKER_SERVER"] + "/readyz"))
+    k.run_checks(globals())
 
 
 main()

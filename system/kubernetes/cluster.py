@@ -4,6 +4,7 @@ import json
 import os
 import ssl
 import subprocess
+import sys
 import time
 import urllib.error
 import urllib.request
@@ -16,7 +17,8 @@ HERE = Path(__file__).parent
 FOLDER = Path(os.environ["TEST_HOST"])
 PLANE = FOLDER / "plane"
 LAUNCHER = os.environ.get("STOKER_LAUNCHER", str(HERE.parent.parent / "stoker"))
-STOKER_URL = "http://127.0.0.1:7420"
+CHART = HERE.parent.parent / "deploy/helm/stoker"
+SHORT = "STOKER_SHORT" in os.environ
 GPU = "nvidia.com/gpu"
 
 
@@ -31,7 +33,7 @@ def kubectl(*words: object, stdin: str = "") -> str:
 
 
 def stoker(*words: object, stdin: str = "", check: bool = True) -> str:
-    return run(LAUNCHER, *words, "--server", STOKER_URL, stdin=stdin, check=check)
+    return run(LAUNCHER, *words, stdin=stdin, check=check)
 
 
 def api(method: str, path: str, body: Json | None = None) -> Any:
@@ -53,9 +55,19 @@ def api(method: str, path: str, body: Json | None = None) -> Any:
         return None
 
 
+def call(url: str, body: bytes | None = None, token: str = "") -> str:
+    """Calls a controller; under TLS with the credentials that the command line takes from the environment."""
+    request, context = urllib.request.Request(url, body), None
+    if url.startswith("https:"):
+        token = token or Path(os.environ["STOKER_TOKEN_FILE"]).read_text().strip()
+        request.add_header("Authorization", "Bearer " + token)
+        context = ssl.create_default_context(cafile=os.environ["STOKER_CA"])
+    with urllib.request.urlopen(request, timeout=60, context=context) as response:
+        return str(response.read().decode())
+
+
 def get(path: str) -> Any:
-    with urllib.request.urlopen(f"{STOKER_URL}/api/v1/{path}", timeout=60) as response:
-        return json.load(response)
+    return json.loads(call(f"{os.environ['STOKER_SERVER']}/api/v1/{path}"))
 
 
 def wait(what: str, holds: Callable[[], object], seconds: int = 120) -> None:
@@ -70,13 +82,33 @@ def wait(what: str, holds: Callable[[], object], seconds: int = 120) -> None:
         time.sleep(0.2)
 
 
-def start_stoker() -> "subprocess.Popen[bytes]":
-    command = [LAUNCHER, "up", "--data-dir", str(FOLDER / "data"), "--http", STOKER_URL.removeprefix("http://")]
-    command += ["--insecure-loopback", "--kubeconfig", str(PLANE / "stoker.conf"), "--policy-preemption", "priority"]
-    with open(FOLDER / "stoker.log", "ab") as log:
-        process = subprocess.Popen(command, stdout=log, stderr=log)
-    wait("Stoker is ready", lambda: urllib.request.urlopen(STOKER_URL + "/readyz", timeout=5).status == 200)
-    return process
+def start(log: str, *command: object) -> "subprocess.Popen[bytes]":
+    """The process ends with the test host."""
+    with open(FOLDER / log, "ab") as out:
+        return subprocess.Popen([str(word) for word in command], stdout=out, stderr=out)
+
+
+def run_checks(functions: Json) -> None:
+    """Runs each check_NAME, and each nightly_NAME unless the run is short. Arguments choose names instead."""
+    try:
+        for function, check in list(functions.items()):
+            tier, _, name = function.partition("_")
+            chosen = name in sys.argv if sys.argv[1:] else tier == "check" or not SHORT
+            if tier in ("check", "nightly") and chosen:
+                began = time.monotonic()
+                check()
+                remove()
+                print(f"{name}: ok in {time.monotonic() - began:.0f} s", flush=True)
+        assert "ERROR" not in (FOLDER / "stoker.log").read_text()
+    except BaseException:
+        print(*(log.read_text()[-4000:] for log in FOLDER.glob("*.log")), stoker("jobs", "--all", check=False))
+        for pod in pods():
+            print(pod["metadata"]["name"], pod["status"].get("conditions"))
+        raise
+
+
+def gang(name: str, size: int) -> Json:
+    return {"stoker.io/gang": name, "stoker.io/gang-size": str(size)}
 
 
 def fake_node(name: str, gpus: int, labels: Json | None = None, **spec: object) -> None:

@@ -40,6 +40,7 @@ class ReferencePagesTest {
         for (Path file : Tidy.files(repository)) {
             if (file.startsWith("server/src/main/java")
                     || file.startsWith("gateway/src/main/java")
+                    || file.startsWith("kubernetes/src/main")
                     || file.startsWith("dist/src/main/java/io/stoker/dist/assembly")
                     || file.startsWith("dist/src/main/java/io/stoker/dist/monitoring")) {
                 names("\"(stoker_[a-z_]*[a-z])\"", Tidy.read(repository.resolve(file)), inCode);
