@@ -5,10 +5,11 @@ import io.stoker.control.check.Invariants;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.kubernetes.object.Amounts;
+import io.stoker.kubernetes.object.Binding;
 import io.stoker.kubernetes.object.Call;
 import io.stoker.kubernetes.object.KubeNode;
-import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Pod;
+import io.stoker.kubernetes.object.Related;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.Draws;
@@ -25,59 +26,55 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
-/// Competing gangs while the leader and the apiserver are killed, nodes and pods are deleted, and
-/// another scheduler takes GPUs. No node may be overbooked, no gang stay partly bound, and none be
-/// lost.
+/// Competing gangs while the leader, kube-scheduler and the apiserver are killed, nodes and pods
+/// are deleted, and another scheduler takes GPUs. No node may be overbooked, no gang stay partly
+/// bound, and none be lost.
 public final class PodTrial {
+    static final String ZONE = "zone";
+
     private static final int GPUS = 8;
     private static final long START = 1_000_000;
     private static final long FAULTS_UNTIL = START + 60_000;
     private static final long END = FAULTS_UNTIL + 3_600_000;
-
-    /// How long after the last fault a gang may be partly bound.
-    private static final long PARTLY_MILLIS = 30_000;
 
     final Draws draws;
     final ApiModel api = new ApiModel(this::changed);
     final Map<String, KubeNode> nodes = new TreeMap<>();
     final Set<String> knownNodes = new TreeSet<>();
     final Map<String, String> explained = new TreeMap<>();
+    final Set<String> askingForNodes = new TreeSet<>();
+    final Map<String, Related> related = new TreeMap<>();
+    final List<Call> calls = new ArrayList<>();
+    final Binding binding;
     long now = START;
+    @Nullable SchedulerModel scheduler;
 
     private final TreeMap<Long, ArrayDeque<Runnable>> agenda = new TreeMap<>();
-    private final List<Owner> owners = new ArrayList<>();
+    private final List<GangOwner> owners = new ArrayList<>();
     private final Set<String> started = new TreeSet<>();
     private final Map<String, Long> boundAt = new TreeMap<>();
-    private SimulatedLeader leader;
+    SimulatedLeader leader;
     private Optional<String> violation = Optional.empty();
     private long apiserverAt;
-    private long disturbedAt;
-    private int uids;
+    long disturbedAt;
+    int uids;
     private int binds;
     private boolean ended;
 
     /// @param violation the first rule that was broken
-    public record Result(Optional<String> violation, int binds, String digest) {}
+    public record Result(Optional<String> violation, int binds, long preempted, String digest) {}
 
-    /// Makes a gang's pods again, under the same names, until they have all run together.
-    private static final class Owner {
-        String name = "";
-        int size;
-        int gpus;
-        int priority;
-        long ranSince;
-        long partlySince;
-        boolean done;
-    }
-
-    private PodTrial(long seed) {
+    private PodTrial(long seed, Binding binding) {
+        this.binding = binding;
         draws = Draws.stream(seed, "kubernetes");
         leader = new SimulatedLeader(this, new ClusterState());
+        restartScheduler(1_000);
     }
 
     public static Result run(long seed, int gangs) {
-        var trial = new PodTrial(seed);
+        var trial = new PodTrial(seed, seed % 3 == 0 ? Binding.DIRECT : Binding.EXTENDER);
         try {
             trial.begin(gangs);
             while (trial.violation.isEmpty() && !trial.ended && trial.now < END) {
@@ -112,16 +109,66 @@ public final class PodTrial {
                                                                     node.holders().size()))
                                             .toList()));
         }
-        return new Result(trial.violation, trial.binds, trial.leader.state().digest());
+        return new Result(
+                trial.violation,
+                trial.binds,
+                trial.calls.stream()
+                        .filter(call ->
+                                call instanceof Call.Delete(_, String why)
+                                        && why.endsWith("preempted"))
+                        .count(),
+                trial.leader.state().digest());
     }
 
     /// {@return a cluster of one node, to which the caller adds pods}
     static PodTrial withoutFaults() {
-        var trial = new PodTrial(1);
-        trial.setUp(new Command.RaiseFeatureLevel(START, FeatureLevel.NEWEST));
+        PodTrial trial = withoutNodes(Binding.DIRECT, FeatureLevel.NEWEST);
         trial.addNode("n1");
+        trial.advance(1_000);
+        return trial;
+    }
+
+    static PodTrial withoutNodes(Binding binding, int featureLevel) {
+        var trial = new PodTrial(1, binding);
+        trial.setUp(new Command.RaiseFeatureLevel(START, featureLevel));
         trial.advance(FAULTS_UNTIL - START);
         return trial;
+    }
+
+    void restartScheduler(long millis) {
+        scheduler = null;
+        leader.disconnect();
+        after(
+                millis,
+                () -> {
+                    if (binding != Binding.DIRECT && scheduler == null) {
+                        var started = new SchedulerModel(this);
+                        scheduler = started;
+                        api.pods().forEach(pod -> started.changed(pod, false));
+                    }
+                });
+    }
+
+    void restartLeader() {
+        SimulatedLeader old = leader;
+        old.kill();
+        after(
+                draws.between(300, 3_000),
+                () -> {
+                    if (leader == old) {
+                        leader =
+                                new SimulatedLeader(
+                                        this, StateRestorer.restore(old.state().image()));
+                    }
+                });
+    }
+
+    void explain(Pod pod, String message, boolean nodesHelp) {
+        explained.put(pod.key(), message);
+        askingForNodes.remove(pod.name());
+        if (nodesHelp) {
+            askingForNodes.add(pod.name());
+        }
     }
 
     void advance(long millis) {
@@ -160,11 +207,7 @@ public final class PodTrial {
             addNode("n" + i);
         }
         for (int i = 0; i < gangs; i++) {
-            var owner = new Owner();
-            owner.name = "g" + i;
-            owner.size = 1 + draws.below(4);
-            owner.gpus = 1 << draws.below(4);
-            owner.priority = 100 * draws.below(3);
+            var owner = new GangOwner(this, "g" + i);
             after(draws.between(0, 40_000), () -> owners.add(owner));
         }
         for (int i = 0; i < 20; i++) {
@@ -176,12 +219,21 @@ public final class PodTrial {
     private void addNode(String name) {
         NodeSpec spec =
                 NodeSpec.simulated(name, GPUS, "H100").toBuilder()
-                        .labels(new TreeMap<>(Map.of("v", "" + now)))
+                        .labels(
+                                new TreeMap<>(
+                                        Map.of("v", "" + now, ZONE, "z" + name.charAt(1) % 2)))
                         .build();
-        KubeNode node = KubeNode.of(spec, Amounts.of(GPUS, 64_000, 65_536, 110), List.of(), "");
+        put(KubeNode.of(spec, Amounts.of(GPUS, 64_000, 65_536, 110), List.of(), ""));
+    }
+
+    void put(KubeNode node) {
+        String name = node.spec().name();
         knownNodes.add(name);
         nodes.put(name, node);
         leader.watch(to -> to.node(name, node));
+        if (scheduler != null) {
+            scheduler.retryAll();
+        }
     }
 
     void after(long millis, Runnable work) {
@@ -204,20 +256,8 @@ public final class PodTrial {
         disturbedAt = now;
         String node = List.copyOf(knownNodes).get(draws.below(knownNodes.size()));
         List<Pod> pods = api.pods();
-        switch (draws.below(7)) {
-            case 0 -> {
-                SimulatedLeader old = leader;
-                old.kill();
-                after(
-                        draws.between(300, 3_000),
-                        () -> {
-                            if (leader == old) {
-                                leader =
-                                        new SimulatedLeader(
-                                                this, StateRestorer.restore(old.state().image()));
-                            }
-                        });
-            }
+        switch (draws.below(8)) {
+            case 0 -> restartLeader();
             case 1 -> {
                 apiserverAt = now + draws.between(500, 5_000);
                 leader.list();
@@ -240,6 +280,7 @@ public final class PodTrial {
                             .findFirst()
                             .ifPresent(api::remove);
             case 5 -> addNode(node);
+            case 6 -> restartScheduler(draws.between(500, 5_000));
             default -> {
                 int gpus = 1 + draws.below(4);
                 if (used(node, true) + gpus <= GPUS) {
@@ -274,11 +315,25 @@ public final class PodTrial {
 
     int apply(Call call) {
         int status = api.apply(call);
-        if (call instanceof Call.Explain(Pod pod, String message, _)) {
-            explained.put(pod.key(), message);
+        if (call instanceof Call.Explain(Pod pod, String message, boolean nodesHelp)) {
+            explain(pod, message, nodesHelp);
         }
+        if (call instanceof Call.Wake && scheduler != null) {
+            scheduler.wake(call.pod());
+        }
+        calls.add(call);
         if (call instanceof Call.Bind && status == 201) {
             binds++;
+            if (scheduler instanceof SchedulerModel filters
+                    && api.pods().stream()
+                            .anyMatch(other ->
+                                    !other.finished()
+                                            && !other.uid().equals(call.pod().uid())
+                                            && filters.collide(call.pod(), other))) {
+                violate(
+                        "pod %s is bound against a host port or anti-affinity"
+                                .formatted(call.pod().name()));
+            }
             if (used(call.pod().node(), false) > GPUS) {
                 violate(
                         "node %s is overbooked by pod %s"
@@ -297,6 +352,9 @@ public final class PodTrial {
                 to.pod(pod);
             }
         });
+        if (scheduler != null) {
+            scheduler.changed(pod, gone);
+        }
         if (gone || pod.node().isEmpty()) {
             return;
         }
@@ -324,7 +382,7 @@ public final class PodTrial {
         }
     }
 
-    private static Pod.Status phase(Pod.Phase phase) {
+    static Pod.Status phase(Pod.Phase phase) {
         return new Pod.Status(
                 phase,
                 Optional.of(new WorkerExit(137, Cause.NODE, "refused"))
@@ -334,7 +392,7 @@ public final class PodTrial {
     }
 
     private void tick() {
-        owners.stream().filter(owner -> !owner.done).forEach(this::own);
+        owners.stream().filter(owner -> !owner.done).forEach(GangOwner::tick);
         ClusterState state = leader.state();
         if (now % 2_000 == 0) {
             Invariants.check(state).forEach(this::violate);
@@ -346,48 +404,6 @@ public final class PodTrial {
             ended = true;
         } else {
             after(250, this::tick);
-        }
-    }
-
-    private void own(Owner owner) {
-        List<Pod> pods = new ArrayList<>();
-        for (int rank = 0; rank < owner.size; rank++) {
-            String name = owner.name + "-" + rank;
-            Optional<Pod> pod = api.pod("ml/" + name);
-            pod.filter(Pod::finished).ifPresentOrElse(api::remove, () -> pod.ifPresent(pods::add));
-            if (pod.isEmpty()) {
-                api.put(
-                        new Pod(
-                                "ml",
-                                name,
-                                "" + ++uids,
-                                Amounts.of(owner.gpus, 1_000, 1_024, 1),
-                                "",
-                                Optional.of(
-                                        Needs.of(
-                                                new Needs.Member(owner.name, owner.size, ""),
-                                                owner.priority)),
-                                Optional.empty()));
-            }
-        }
-        List<Pod> bound =
-                pods.stream().filter(pod -> !pod.node().isEmpty() && !pod.deleting()).toList();
-        boolean whole =
-                bound.size() == owner.size
-                        && bound.stream()
-                                        .map(pod -> pod.placement().orElseThrow().epoch())
-                                        .distinct()
-                                        .count()
-                                == 1;
-        owner.partlySince = bound.isEmpty() || whole ? now : owner.partlySince;
-        if (now > Math.max(owner.partlySince, disturbedAt) + PARTLY_MILLIS) {
-            violate("gang %s stays partly bound".formatted(owner.name));
-        }
-        if (!whole || bound.stream().anyMatch(pod -> pod.status().phase() != Pod.Phase.RUNNING)) {
-            owner.ranSince = now;
-        } else if (now - owner.ranSince >= 4_000) {
-            owner.done = true;
-            bound.forEach(pod -> api.put(pod.with(false, phase(Pod.Phase.SUCCEEDED))));
         }
     }
 }

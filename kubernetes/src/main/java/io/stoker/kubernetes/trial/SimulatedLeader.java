@@ -6,14 +6,18 @@ import io.stoker.control.Effect;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
 import io.stoker.kubernetes.Effects;
 import io.stoker.kubernetes.Reconciler;
-import io.stoker.kubernetes.object.Binding;
 import io.stoker.kubernetes.object.Call;
+import io.stoker.kubernetes.object.Extender;
+import io.stoker.kubernetes.object.Pod;
 import io.stoker.model.Command;
 import io.stoker.model.PendingReason;
+import io.stoker.scheduler.CycleReport;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,6 +32,8 @@ final class SimulatedLeader implements Effects {
     private final Map<Long, Consumer<Optional<Outcome>>> requests = new LinkedHashMap<>();
     private final ArrayDeque<Runnable> inbox = new ArrayDeque<>();
     private final Reconciler reconciler;
+    private final Map<Consumer<Extender.Answer>, Runnable> openCalls = new LinkedHashMap<>();
+    private Optional<CycleReport> lastCycle = Optional.empty();
     private long lastRequest;
     private long committedAt;
     private long watchedAt;
@@ -38,7 +44,7 @@ final class SimulatedLeader implements Effects {
     SimulatedLeader(PodTrial trial, ClusterState state) {
         this.trial = trial;
         brain = new Brain(BrainConfig.DEFAULT, state);
-        reconciler = new Reconciler(state, this, "jobs", Binding.AUTO);
+        reconciler = new Reconciler(state, this, "jobs", trial.binding);
         tell(new Input.Lead());
         tick();
         list();
@@ -51,6 +57,56 @@ final class SimulatedLeader implements Effects {
     /// Entries that are not committed are lost; calls that are on their way still arrive.
     void kill() {
         dead = true;
+        List.copyOf(openCalls.keySet())
+                .forEach(done -> answer(done, Extender.Answer.error("connection closed")));
+    }
+
+    void filter(Pod pod, List<String> nodes, Consumer<Extender.Answer> done) {
+        open(
+                done,
+                () ->
+                        reconciler
+                                .scheduler()
+                                .filter(
+                                        trial.now,
+                                        pod.key(),
+                                        pod.uid(),
+                                        nodes,
+                                        answer -> answer(done, answer)));
+    }
+
+    void bind(Pod pod, String node, Consumer<Extender.Answer> done) {
+        open(
+                done,
+                () ->
+                        openCalls.replace(
+                                done,
+                                reconciler
+                                        .scheduler()
+                                        .bind(
+                                                pod.key(),
+                                                pod.uid(),
+                                                node,
+                                                answer -> answer(done, answer))));
+    }
+
+    /// The connections of a killed kube-scheduler close.
+    void disconnect() {
+        later(30, () -> List.copyOf(openCalls.values()).forEach(Runnable::run));
+    }
+
+    private void open(Consumer<Extender.Answer> done, Runnable call) {
+        openCalls.put(done, () -> {});
+        later(trial.draws.between(1, 20), call);
+        if (dead) {
+            kill();
+        }
+    }
+
+    private void answer(Consumer<Extender.Answer> done, Extender.Answer answer) {
+        if (openCalls.remove(done) != null) {
+            trial.after(1, () -> done.accept(answer));
+        }
     }
 
     private void tick() {
@@ -83,6 +139,7 @@ final class SimulatedLeader implements Effects {
                     if (own == watch && trial.apiserverUp()) {
                         trial.knownNodes.forEach(
                                 name -> reconciler.node(name, trial.nodes.get(name)));
+                        trial.related.forEach(reconciler::related);
                         reconciler.pods(trial.api.pods());
                         current = true;
                     } else if (own == watch) {
@@ -135,7 +192,8 @@ final class SimulatedLeader implements Effects {
                     later(
                             Math.max(0, e.at() - trial.now),
                             () -> brain.step(trial.now, new Input.Wake(), this::effect));
-            case Effect.Explain _, Effect.Recorded _ -> {}
+            case Effect.Explain(CycleReport report) -> lastCycle = Optional.of(report);
+            case Effect.Recorded _ -> {}
         }
     }
 
@@ -159,7 +217,15 @@ final class SimulatedLeader implements Effects {
 
     @Override
     public PendingReason reason(long jobId) {
-        return new PendingReason.NotEvaluated();
+        Job job = Objects.requireNonNull(state().jobs().get(jobId));
+        if (job.claimed() || job.holds() || !job.heldBy().isEmpty()) {
+            return job.heldBy().isEmpty()
+                    ? new PendingReason.StillStopping(1)
+                    : new PendingReason.Held(job.heldBy());
+        }
+        return lastCycle
+                .flatMap(cycle -> cycle.reasonFor(jobId, job.spec(), List.of()))
+                .orElseGet(PendingReason.NotEvaluated::new);
     }
 
     @Override

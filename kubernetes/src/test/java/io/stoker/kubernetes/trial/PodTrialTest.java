@@ -2,16 +2,24 @@ package io.stoker.kubernetes.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PodTrialTest {
     @Test
     void noNodeIsOverbookedAndEveryGangRunsWhole() {
+        long preempted = 0;
+        List<String> violations = new ArrayList<>();
         for (long seed = 1; seed <= Long.getLong("stoker.seeds", 25); seed++) {
             PodTrial.Result result = PodTrial.run(seed, 20);
-            assertThat(result.violation()).as("seed %d", seed).isEmpty();
-            assertThat(result.binds()).isGreaterThanOrEqualTo(20);
+            if (result.violation().isPresent() || result.binds() < 20) {
+                violations.add("seed " + seed + ": " + result);
+            }
+            preempted += result.preempted();
         }
+        assertThat(violations).isEmpty();
+        assertThat(preempted).isGreaterThan(25);
     }
 
     @Test
