@@ -283,6 +283,7 @@ final class Examples {
                         AT, new IssuerUser("ada", "https://login.example.org", "17")));
         all.putAll(ServiceExamples.commands(AT));
         all.putAll(PoolExamples.commands(AT));
+        all.putAll(PodExamples.commands(AT));
         all.put(
                 "SetRate",
                 new PriceCommand.SetRate(

@@ -6,6 +6,7 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.WaitingCounts;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
+import io.stoker.model.PodEvent;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.User;
 
@@ -21,7 +22,10 @@ final class AdmissionCheck implements Check {
         JobSpec spec = job.spec();
         QueueAdmission rules = QueueAdmission.of(spec.queue(), state.queues()::get);
         boolean enters =
-                event instanceof Event.JobSubmitted || event instanceof Event.QueueOfJobChanged;
+                event instanceof Event.JobSubmitted
+                        || event instanceof Event.QueueOfJobChanged
+                        || event instanceof PodEvent.JobReshaped reshaped
+                                && !reshaped.queueBefore().equals(spec.queue());
         if (enters || event instanceof Event.PriorityChanged) {
             require(
                     spec.priority() <= rules.maxPriority().orElse(Integer.MAX_VALUE),

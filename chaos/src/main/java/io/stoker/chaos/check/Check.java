@@ -7,6 +7,7 @@ import io.stoker.control.state.ArrayProgress;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.model.Event;
+import io.stoker.model.PodEvent;
 import io.stoker.simulator.shell.World;
 import java.util.List;
 
@@ -66,6 +67,7 @@ public interface Check {
                 || event instanceof Event.PolicyChanged
                 || event instanceof Event.TimeLimitChanged
                 || event instanceof Event.QueueOfJobChanged
+                || event instanceof PodEvent.JobReshaped
                 || event instanceof Event.NodeSelectorChanged;
     }
 }

@@ -13,6 +13,8 @@ import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.OnePerNode;
+import io.stoker.model.PodEvent;
+import io.stoker.model.feature.PodJob;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +33,7 @@ final class PlacementCheck implements Check {
     public void event(long now, Event event, ClusterState state) {
         switch (event) {
             case Event.GangPlaced e -> placed(e.jobId(), e.workers(), state);
+            case PodEvent.WorkerMoved e -> placed(e.jobId(), List.of(e.to()), state);
             case Event.GangGrown e -> placed(e.jobId(), e.joining(), state);
             case Event.FaultOpened e
                     when e.quarantined()
@@ -55,6 +58,7 @@ final class PlacementCheck implements Check {
                                 == workers.size(),
                 "workers-share-a-node",
                 job);
+        require(!PodJob.waits(spec), "waiting-pods-placed", job);
         Capacity cluster = Capacity.of(state, at);
         for (Allocation worker : workers) {
             Node node = cluster.nodeOf(worker);

@@ -8,8 +8,10 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.model.Cause;
 import io.stoker.model.Event;
+import io.stoker.model.Eviction;
 import io.stoker.model.JobSpec;
 import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.feature.PodJob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +35,14 @@ final class PreemptionCheck implements Check {
     @Override
     public void effect(long now, Effect effect, ClusterState state) {
         if (effect instanceof Effect.Recorded result && result.refused().isEmpty()) {
-            result.plan()
-                    .evictions()
-                    .forEach(eviction -> clearedAt.putIfAbsent(eviction.forJobId(), now));
+            for (Eviction eviction : result.plan().evictions()) {
+                clearedAt.putIfAbsent(eviction.forJobId(), now);
+                if (state.jobs().get(eviction.forJobId()) instanceof Job job
+                        && PodJob.neverPreempts(job.spec())) {
+                    throw new Violation(
+                            "preempted-against-policy: for " + Check.describe(job, state));
+                }
+            }
         }
     }
 

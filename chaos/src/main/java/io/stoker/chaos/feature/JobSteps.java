@@ -89,6 +89,9 @@ final class JobSteps {
                                     step.word(2).equals("all") ? "" : step.word(2),
                                     step.word(3),
                                     BY));
+            case "reshape" -> pods(id).ifPresent(pods -> pods.reshape(file(step).spec()));
+            case "pods-wait", "pods-protect", "pod-leaves", "pod-moves" ->
+                    pods(id).ifPresent(pods -> pods.run(step));
             case "depend" -> depend(id, id(step.word(2)));
             case "measure" -> measure(id, step.number(2));
             case "hang" -> hang(workers(name));
@@ -108,6 +111,11 @@ final class JobSteps {
     private void update(long id, OptionalLong limitMillis, Optional<String> queue) {
         client.send(
                 at -> new Command.UpdateJob(at, id, limitMillis, OptionalInt.empty(), queue, BY));
+    }
+
+    private Optional<PodSteps> pods(long id) {
+        return Optional.ofNullable(client.state().jobs().get(id))
+                .map(job -> new PodSteps(client, job));
     }
 
     private long id(String name) {

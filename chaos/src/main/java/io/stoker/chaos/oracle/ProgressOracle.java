@@ -10,6 +10,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.Promise;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationImage;
+import io.stoker.model.feature.PodJob;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -92,6 +93,7 @@ public final class ProgressOracle {
     /// minimum.
     private boolean mayPreempt(Job job) {
         return !policy.preemption().equals("off")
+                && !PodJob.neverPreempts(job.spec())
                 && cluster.size(job.spec()) == job.spec().places();
     }
 

@@ -1,5 +1,7 @@
 package io.stoker.chaos.script;
 
+import io.stoker.model.OnePerNode;
+import io.stoker.model.feature.PodJob;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -46,6 +48,29 @@ final class JobDraw {
         job.options(0);
         job.keys.removeIf(key -> key.startsWith("retries:"));
         job.keys.add("retries: {scope: worker, group: " + group + "}");
+        return String.join("; ", job.keys);
+    }
+
+    /// A job that stands for Kubernetes pods.
+    static String pods(Choices draw) {
+        var job = new JobDraw(draw, 400);
+        job.keys.set(0, "workload: {executor: pods, duration_ms: 400000}");
+        job.keys.add(
+                draw.oneOf(
+                        "gpus: 1",
+                        "workers: 3; gpus: " + draw.oneOf(1, 2),
+                        "roles: [{name: head, gpus: 1%s}, {name: rest, workers: 2, gpus: 1%s}]"
+                                .formatted(job.roleSelector(), job.roleSelector())));
+        job.keys.add("priority: " + draw.oneOf(100, 500, 900));
+        job.keys.add("time: {limit: 450s}");
+        job.keys.add(
+                "labels: {%s: \"%s\", %s: \"%s\"}"
+                        .formatted(
+                                PodJob.NEVER_PREEMPTS,
+                                draw.chance(0.3),
+                                OnePerNode.LABEL,
+                                draw.chance(0.2)));
+        job.add(Feature.TOPOLOGY, 0.5, "topology: {required: rack}", "topology: {preferred: rack}");
         return String.join("; ", job.keys);
     }
 

@@ -31,6 +31,7 @@ public final class ScriptDraw {
         script.teams();
         script.replacements();
         script.revisions();
+        script.pods();
         script.steps.stream()
                 .sorted(Comparator.comparingLong(Step::seconds))
                 .map(Step::line)
@@ -192,6 +193,34 @@ public final class ScriptDraw {
             steps.add(new Step(at + 41, "upgrade chat 0 3 u1"));
             steps.add(new Step(at + 130, "eject chat"));
             steps.add(new Step(at + 500, "unready chat"));
+        }
+    }
+
+    /// Also drawn last: jobs that stand for pods, and what their pods do.
+    private void pods() {
+        int gangs = draw.chance(0.3) ? 4 : 0;
+        for (int number = 0; number < gangs; number++) {
+            String job = "p" + number;
+            int at = 1 + draw.below(1 + 300 * number);
+            steps.add(new Step(at, "submit " + job + " " + JobDraw.pods(draw)));
+            for (int change = 0; change < 6; change++) {
+                steps.add(new Step(at, "pod-moves " + job + " " + draw.below(3)));
+                at += draw.oneOf(0, 1, draw.below(200));
+                steps.add(
+                        new Step(
+                                at,
+                                draw.oneOf(
+                                        "reshape " + job + " " + JobDraw.pods(draw),
+                                        "pods-wait " + job + " " + draw.oneOf(1, 300),
+                                        "pods-protect " + job + " 300",
+                                        "pod-leaves "
+                                                + job
+                                                + " "
+                                                + draw.below(3)
+                                                + " "
+                                                + draw.below(2),
+                                        "hold " + job + " 100")));
+            }
         }
     }
 

@@ -7,6 +7,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.OnePerNode;
 import io.stoker.model.Realm;
 import io.stoker.model.Rejection;
 import io.stoker.model.Role;
@@ -35,6 +36,10 @@ final class AllowedNodes {
         Rejection rejection() {
             String implied = "!" + (hasImage() ? NodeSelector.TAINTED : NodeSelector.KUBERNETES);
             String selector = both(NodeSelector.of(part), missing.isEmpty() ? "" : implied);
+            if (selector.isEmpty()) {
+                return new Rejection.GangTooLarge(
+                        0, least(part), (int) fitting, "each needs a node of its own");
+            }
             return new Rejection.NoSuchNodes(selector, least(part), fitting);
         }
 
@@ -117,7 +122,8 @@ final class AllowedNodes {
         String selector = NodeSelector.of(part);
         boolean old = state.featureLevel() < FeatureLevel.RULES;
         BitSet excluded = state.rules().lastingExclusions(part);
-        if (selector.isEmpty() && excluded.isEmpty()) {
+        boolean apart = JobFeature.standsForPods(part) && OnePerNode.of(part);
+        if (selector.isEmpty() && excluded.isEmpty() && !apart) {
             return Optional.empty();
         }
         // Older controllers cannot read a longer selector, so it matches no node.
@@ -134,7 +140,7 @@ final class AllowedNodes {
                         .map(node -> needed & Capability.lackedBy(node, part.queue()))
                         .filter(mask -> mask != 0)
                         .toList();
-        return selector.isEmpty() && missing.isEmpty()
+        return selector.isEmpty() && missing.isEmpty() && !apart
                 ? Optional.empty()
                 : Optional.of(new Shortage(part, fitting, missing));
     }

@@ -16,6 +16,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.Realm;
 import io.stoker.model.SaveReason;
+import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.LostWork;
 import io.stoker.scheduler.job.RunningGang;
@@ -179,6 +180,7 @@ final class RiskActions {
         JobSpec spec = one.job.spec();
         return spec.workers() >= Placer.LARGE_GANG
                 && spec.checkpoint().resumes()
+                && !PodJob.isProtected(spec)
                 && Shape.Key.of(spec, List.of(), false).wantsGpusAlone()
                 && !movedAt.containsKey(one.job.id());
     }

@@ -17,6 +17,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// Gives the workers of one gang their places inside a domain. What it takes is taken; the caller
 /// takes it back when not all found one.
@@ -39,6 +41,7 @@ final class DomainFill {
     private final Optional<Level> preferred;
     private final List<Part> parts;
     private final Allocation[] places;
+    private final long[] barred;
     private long[] order = new long[64];
 
     /// @param rules the gang's own, or stricter ones that are tried first
@@ -47,6 +50,7 @@ final class DomainFill {
         this.free = free;
         this.domains = free.domains();
         this.gang = gang;
+        this.barred = barred;
         this.rules = rules;
         this.preferred = rules.preferred();
         this.places = new Allocation[gang.workers() + rules.spares()];
@@ -150,6 +154,20 @@ final class DomainFill {
         placed += fillNodes(others, part, gang.workers() + placed, rules.spares() - placed);
         placed += fillNodes(domain.nodes(), part, gang.workers() + placed, rules.spares() - placed);
         return placed == rules.spares();
+    }
+
+    /// Tries a domain again after [#fill] failed there and was taken back. One role may have taken
+    /// the only nodes of another.
+    boolean match(Domains.Domain domain) {
+        boolean competing =
+                parts.size() > 1
+                        && (gang.onePerNode()
+                                || parts.stream()
+                                        .anyMatch(part ->
+                                                !free.listing().shutFor(part.name()).isEmpty()));
+        return competing
+                && new RoleMatching(free, gang.onePerNode(), domain, places)
+                        .fill(parts(free, gang, barred));
     }
 
     private boolean fillGang(Domains.Domain domain) {
@@ -279,14 +297,21 @@ final class DomainFill {
                         .filter(shut -> !shut.isEmpty())
                         .toList();
         int placed = 0;
-        for (int roles = later.size(); roles > 0 && placed < wanted; roles--) {
-            int count = roles;
-            int[] nodes =
-                    Arrays.stream(domain.nodes())
-                            .filter(node ->
-                                    later.stream().filter(shut -> shut.get(node)).count() == count)
-                            .toArray();
-            placed += fillNodes(nodes, part, firstRank + placed, wanted - placed);
+        if (later.isEmpty()) {
+            return 0;
+        }
+        var byShutRoles = new TreeMap<Long, IntStream.Builder>();
+        for (int node : domain.nodes()) {
+            long roles =
+                    part.rooms().on(node) == 0
+                            ? 0
+                            : later.stream().filter(shut -> shut.get(node)).count();
+            if (roles > 0) {
+                byShutRoles.computeIfAbsent(roles, _ -> IntStream.builder()).add(node);
+            }
+        }
+        for (IntStream.Builder nodes : byShutRoles.descendingMap().values()) {
+            placed += fillNodes(nodes.build().toArray(), part, firstRank + placed, wanted - placed);
         }
         return placed;
     }

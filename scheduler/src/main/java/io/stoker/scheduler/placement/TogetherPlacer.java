@@ -165,6 +165,9 @@ final class TogetherPlacer {
                 return true;
             }
             free.rollback(mark);
+            if (fill.match(domain)) {
+                return true;
+            }
             fill.refresh();
             triedRoom = least;
             tried = best;

@@ -3,6 +3,7 @@ package io.stoker.scheduler.reservation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.OnePerNode;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.feature.KubeNodes;
 import io.stoker.scheduler.capacity.FreeIndex;
@@ -122,13 +123,18 @@ public final class Selections {
 
     /// {@return how many workers of a job the nodes that it may use would hold if they were empty}
     public long capacity(JobSpec job, BitSet excluded) {
+        // Other jobs lose `onePerNode` where nodes are too few.
+        int maxPerNode =
+                job.workload().standsForPods() && OnePerNode.of(job) ? 1 : Integer.MAX_VALUE;
         // A gang with roles has workers of several sizes, so only its nodes are counted.
         return Arrays.stream(free.nodesOf(job.realm()))
                 .filter(node -> !excluded.get(node))
                 .mapToLong(node ->
-                        job.roles().isEmpty()
-                                ? free.mostWorkersOn(node, job.worker())
-                                : job.workers())
+                        Math.min(
+                                maxPerNode,
+                                job.roles().isEmpty()
+                                        ? free.mostWorkersOn(node, job.worker())
+                                        : job.workers()))
                 .sum();
     }
 }

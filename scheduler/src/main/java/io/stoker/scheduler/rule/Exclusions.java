@@ -79,13 +79,17 @@ public final class Exclusions {
 
     /// {@return the reason of the first rule that excludes one of these places}
     public Optional<PendingReason> reason(JobSpec job, List<Allocation> workers) {
+        List<String> roles =
+                byRole.isEmpty()
+                        ? List.of()
+                        : workers.stream().map(worker -> roleOf(job, worker.rank())).toList();
         for (Entry entry : entries) {
-            for (Allocation worker : workers) {
+            for (int i = 0; i < workers.size(); i++) {
+                Allocation worker = workers.get(i);
                 if (entry.nodes().get(worker.nodeId())
                         && (entry.gpuMask() == WHOLE_NODE
                                 || (entry.gpuMask() & worker.gpuMask()) != 0)
-                        && (entry.role().isEmpty()
-                                || entry.role().equals(roleOf(job, worker.rank())))) {
+                        && (entry.role().isEmpty() || entry.role().equals(roles.get(i)))) {
                     return Optional.of(entry.reason());
                 }
             }

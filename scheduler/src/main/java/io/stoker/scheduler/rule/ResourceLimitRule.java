@@ -80,7 +80,7 @@ final class ResourceLimitRule implements Rule {
 
     @Override
     public void release(RunningGang gang, int sign) {
-        add(Run.start(gang.job(), context.now()).withPlaces(gang.held().size()), -sign);
+        add(Run.held(gang, context.now()), -sign);
     }
 
     private void add(Run run, int sign) {

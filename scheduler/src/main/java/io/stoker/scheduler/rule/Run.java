@@ -1,10 +1,12 @@
 package io.stoker.scheduler.rule;
 
 import io.stoker.model.JobSpec;
+import io.stoker.model.Role;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.reservation.PromisedPlace;
+import java.util.List;
 import java.util.function.ToLongFunction;
 
 /// A use of the cluster that the rules judge.
@@ -64,6 +66,30 @@ public record Run(
                 saved.remainingMillis() > gang.job().remainingMillis() ? saved : gang.job(),
                 at,
                 delayMillis);
+    }
+
+    /// {@return the start of as much of a gang as still holds a place}
+    static Run held(RunningGang gang, long at) {
+        Run run = start(gang.job(), at).withPlaces(gang.held().size());
+        JobSpec spec = run.spec();
+        if (spec.roles().isEmpty()
+                || run.places() == spec.workers()
+                || !spec.workload().standsForPods()) {
+            return run;
+        }
+        // Roles count whole, but pods leave one by one.
+        List<Role> rest =
+                gang.held().stream()
+                        .map(one -> new Role("rank-" + one.rank(), 1, spec.workerOf(one.rank())))
+                        .toList();
+        return new Run(
+                Kind.START,
+                run.jobId(),
+                spec.toBuilder().roles(rest).workers(rest.size()).build(),
+                rest.size(),
+                at,
+                0,
+                run.runMillis());
     }
 
     static Run promised(PromisedPlace slot, long now) {

@@ -275,6 +275,13 @@ public final class SimulatedFleet implements Fleet {
         }
     }
 
+    /// Removes a worker without a report, like a pod that was never bound to this node.
+    public void drop(int nodeId, long epoch, int rank) {
+        if (owns(nodeId)) {
+            workers.drop(nodes.get(placeOf(nodeId)), epoch, rank);
+        }
+    }
+
     /// Breaks something on purpose; it heals by itself.
     ///
     /// @param gpu index of the GPU for [FaultKind#GPU_ERROR] and [FaultKind#GPU_SLOW], else ignored

@@ -94,6 +94,13 @@ final class Workforce {
         }
     }
 
+    void drop(SimulatedNode node, long epoch, int rank) {
+        int slot = find(node, epoch, rank);
+        if (slot >= 0) {
+            forget(node, pool.at(slot));
+        }
+    }
+
     /// Ends all workers of a node without a word: their machine went down.
     void forgetAll(SimulatedNode node) {
         while (node.workerCount() > 0) {
