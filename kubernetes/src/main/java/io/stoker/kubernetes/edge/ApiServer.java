@@ -2,26 +2,25 @@ package io.stoker.kubernetes.edge;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.http.AsyncBody;
-import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
-import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.stoker.kubernetes.object.Call;
-import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// HTTP requests to the apiserver. Nothing is retried here: the caller knows what may be repeated.
+/// HTTP requests to the apiserver. Only a 401 is retried here: for the rest, the caller knows what
+/// may be repeated.
 public final class ApiServer implements AutoCloseable {
     /// Stands for a kubeconfig where Stoker runs in a pod with a service account.
     public static final String IN_CLUSTER = "in-cluster";
@@ -29,9 +28,7 @@ public final class ApiServer implements AutoCloseable {
     static final ObjectMapper JSON = new ObjectMapper();
     private static final int TIMEOUT_SECONDS = 30;
 
-    private final HttpClient http;
-    private final String base;
-    private final String namespace;
+    private final Logins logins;
 
     /// @param retryMillis how long the server asks to be left alone
     public record Response(int status, byte[] body, long retryMillis) {
@@ -63,59 +60,29 @@ public final class ApiServer implements AutoCloseable {
                             .formatted(IN_CLUSTER, kubeconfig));
         }
         try {
-            Config config =
-                    kubeconfig.equals(IN_CLUSTER)
-                            ? Config.autoConfigure(null)
-                            : Config.fromKubeconfig(new File(kubeconfig));
-            if (!kubeconfig.equals(IN_CLUSTER) && config.getCurrentContext() == null) {
-                throw new IllegalArgumentException(
-                        "it has no current context; choose one with `kubectl config use-context`");
-            }
-            ClientKey.convertEllipticCurveKey(config);
-            config.setRequestRetryBackoffLimit(0);
-            config.setUserAgent("stoker");
-            base = config.getMasterUrl().replaceFirst("/$", "");
-            namespace = Objects.requireNonNullElse(config.getNamespace(), "default");
-            http = new JdkHttpClientFactory().newBuilder(config).build();
-        } catch (RuntimeException refused) {
-            Throwable cause = Objects.requireNonNullElse(refused.getCause(), refused);
-            String why =
-                    cause instanceof NullPointerException
-                            ? "it is empty or incomplete"
-                            : String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
-            throw new IOException(
-                    "kubeconfig: %s cannot be used (%s); try it with `kubectl --kubeconfig FILE get nodes`"
-                            .formatted(kubeconfig, why),
-                    refused);
+            logins = new Logins(kubeconfig);
+        } catch (IOException | GeneralSecurityException | RuntimeException refused) {
+            throw Logins.unusable(kubeconfig, refused);
         }
     }
 
     /// {@return the namespace of the kubeconfig's context}
     public String namespace() {
-        return namespace;
+        return logins.namespace();
     }
 
     /// {@return the response; its status is 0 when none came}
     ///
     /// @param body JSON; for `PATCH` a strategic merge patch
     public CompletableFuture<Response> send(String method, String path, @Nullable JsonNode body) {
-        HttpRequest.Builder request = request(path).timeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        if (body != null) {
-            request.method(
-                    method,
-                    method.equals("PATCH")
-                            ? "application/strategic-merge-patch+json"
-                            : "application/json",
-                    body.toString());
-        }
-        return http.sendAsync(request.build(), byte[].class)
+        return withLogin(login -> exchange(login, method, path, body))
                 .orTimeout(2 * TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .handle((response, failure) -> {
                     if (failure != null) {
                         String why =
                                 "no answer from %s: %s"
                                         .formatted(
-                                                base,
+                                                logins.server(),
                                                 Objects.requireNonNullElse(
                                                         failure.getCause(), failure));
                         return new Response(0, why.getBytes(StandardCharsets.UTF_8), 0);
@@ -130,20 +97,56 @@ public final class ApiServer implements AutoCloseable {
 
     /// Reads a response that has no end, and hands over each piece as it comes.
     CompletableFuture<HttpResponse<AsyncBody>> stream(String path, Consumer<ByteBuffer> reader) {
-        return http.consumeBytes(
-                request(path).forStreaming().build(),
-                (pieces, body) -> {
-                    pieces.forEach(reader);
-                    body.consume();
-                });
+        return withLogin(login ->
+                login.http()
+                        .consumeBytes(
+                                login.request(path).forStreaming().build(),
+                                (pieces, body) -> {
+                                    pieces.forEach(reader);
+                                    body.consume();
+                                }));
     }
 
-    private HttpRequest.Builder request(String path) {
-        return http.newHttpRequestBuilder().uri(base + path);
+    private static CompletableFuture<HttpResponse<byte[]>> exchange(
+            Logins.Login login, String method, String path, @Nullable JsonNode body) {
+        HttpRequest.Builder request =
+                login.request(path).timeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        if (body != null) {
+            request.method(
+                    method,
+                    method.equals("PATCH")
+                            ? "application/strategic-merge-patch+json"
+                            : "application/json",
+                    body.toString());
+        }
+        return login.http().sendAsync(request.build(), byte[].class);
+    }
+
+    private <T> CompletableFuture<HttpResponse<T>> withLogin(
+            Function<Logins.Login, CompletableFuture<HttpResponse<T>>> call) {
+        return logins.get(null)
+                .thenCompose(login ->
+                        call.apply(login)
+                                .thenCompose(response -> repeatIfRefused(login, response, call)));
+    }
+
+    /// The apiserver has done nothing for a request that got a 401.
+    private <T> CompletableFuture<HttpResponse<T>> repeatIfRefused(
+            Logins.Login used,
+            HttpResponse<T> response,
+            Function<Logins.Login, CompletableFuture<HttpResponse<T>>> call) {
+        var same = CompletableFuture.completedFuture(response);
+        if (response.code() != 401) {
+            return same;
+        }
+        if (response.body() instanceof AsyncBody unread) {
+            unread.cancel();
+        }
+        return logins.get(used).thenCompose(login -> login.equals(used) ? same : call.apply(login));
     }
 
     @Override
     public void close() {
-        http.close();
+        logins.close();
     }
 }

@@ -1,5 +1,5 @@
 /// The connection to a real apiserver: watches, requests, and reading its objects. fabric8 supplies
-/// the kubeconfig, credentials and TLS.
+/// the kubeconfig's parser, HTTP and TLS.
 @NullMarked
 package io.stoker.kubernetes.edge;
 
