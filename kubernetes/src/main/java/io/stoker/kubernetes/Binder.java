@@ -27,7 +27,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongFunction;
-import java.util.stream.Stream;
 
 /// Gives waiting pods the places of their job's workers. A bind cannot be undone, so none is sent
 /// before every pod has passed all checks.
@@ -256,8 +255,6 @@ final class Binder {
         } else {
             if (!othersAccepted(gang, one)) {
                 nodes.offered(state, gang, one, offered);
-            } else if (!one.needs().filters().seeks().isEmpty()) {
-                gang.tried.addAll(offered);
             }
             giveUp(
                     state,
@@ -282,18 +279,7 @@ final class Binder {
         if (conflict) {
             // The same plan would fail in the same way, and holds GPUs each time.
             gang.pausedUntil = cache.now + (1_000L << Math.min(gang.conflicts++, 6));
-            if (!one.needs().filters().seeks().isEmpty()) {
-                gang.waiting.stream()
-                        .flatMap(other -> Stream.ofNullable(other.place))
-                        .filter(place -> place.accepted)
-                        .forEach(place -> gang.tried.add(place.node));
-                cache.at(
-                        cache.now + FILTER_MILLIS,
-                        () -> {
-                            gang.tried.clear();
-                            cache.mark(gang);
-                        });
-            }
+            gang.tried.add(gang.domain);
         }
         requeue(state, gang, job, gang.conflict);
     }

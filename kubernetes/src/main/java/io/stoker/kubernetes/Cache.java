@@ -214,6 +214,11 @@ final class Cache {
         return now >= end;
     }
 
+    /// Looks again at a gang whose job depends on other pods, at most at 20 such gangs a second.
+    void review(Gang gang) {
+        markAt(now + Math.max(5_000, 50L * reminders.size()), gang);
+    }
+
     /// Gives a waiting pod a job of its own.
     void separate(Tracked one) {
         update(one, () -> gang(one.pod.namespace(), Gang.ALONE + one.pod.uid()));

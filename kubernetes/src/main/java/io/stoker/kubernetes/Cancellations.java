@@ -1,5 +1,6 @@
 package io.stoker.kubernetes;
 
+import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.Call;
@@ -82,6 +83,17 @@ final class Cancellations {
         pods.stream()
                 .filter(one -> !one.gone && !cache.of(job.id()).contains(one))
                 .forEach(calls::cancel);
+    }
+
+    /// Ends the job of a pod that joined its gang later.
+    void stopAlone(ClusterState state, Tracked one) {
+        if (cache.gangs.get(one.pod.namespace() + "/" + Gang.ALONE + one.pod.uid())
+                        instanceof Gang own
+                && state.jobs().get(own.jobId) instanceof Job job
+                && !job.state().terminal()
+                && !cache.proposing.containsKey(job.id())) {
+            cache.cancel(job.id(), "its gang is below its minimum");
+        }
     }
 
     private void forget(Job job) {

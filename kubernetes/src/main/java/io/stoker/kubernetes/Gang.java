@@ -49,6 +49,9 @@ final class Gang {
     /// Since when it has no pods, or runs with too few; else 0.
     long shortSince;
 
+    /// Since when its job waits while too few further pods run; else 0.
+    long partialSince;
+
     long firstFilterAt;
     long progressAt;
     long displacedAt;
@@ -59,7 +62,10 @@ final class Gang {
     long pausedUntil;
     String conflict = "";
 
-    /// Nodes of the domains in which it could not be kept together.
+    /// The domain chosen for its pod affinity, as a selector condition; empty for none.
+    String domain = "";
+
+    /// The domains in which kube-scheduler has not accepted it.
     final Set<String> tried = new TreeSet<>();
 
     Gang(String namespace, String name) {

@@ -169,10 +169,11 @@ final class GangJobs {
 
     /// @param later see [PodNodes#allowed]
     JobSpec job(ClusterState state, Gang gang, List<Tracked> members, boolean later) throws Waits {
-        Map<Shape, Integer> shapes = new LinkedHashMap<>();
         for (Tracked one : members) {
-            shapes.merge(shape(state, gang, one, later), 1, Integer::sum);
+            one.inDomain = false;
+            nodes.offeredNone(state, gang, one);
         }
+        Map<Shape, Integer> shapes = shapes(state, gang, members, later);
         MemberRules rules =
                 MemberRules.of(
                         members,
@@ -183,6 +184,15 @@ final class GangJobs {
                                         .distinct()
                                         .map(name -> Objects.requireNonNull(cache.nodes.get(name)))
                                         .toList());
+        if (rules.near().isPresent()) {
+            AffinityDomains.choose(
+                    cache,
+                    gang,
+                    rules,
+                    one -> nodes.matching(nodes.allowed(state, gang, one, later)));
+            shapes.clear();
+            shapes.putAll(shapes(state, gang, members, later));
+        }
         JobSpec job;
         try {
             job = withRoles(state, plain(state, gang, members), shapes);
@@ -207,6 +217,15 @@ final class GangJobs {
             throw new Waits("preemptionPolicy: Never needs all controllers upgraded");
         }
         return canChange(state) ? labelled(job, PodJob.NEVER_PREEMPTS, "true") : job;
+    }
+
+    private Map<Shape, Integer> shapes(
+            ClusterState state, Gang gang, List<Tracked> members, boolean later) throws Waits {
+        Map<Shape, Integer> shapes = new LinkedHashMap<>();
+        for (Tracked one : members) {
+            shapes.merge(shape(state, gang, one, later), 1, Integer::sum);
+        }
+        return shapes;
     }
 
     private static JobSpec withRoles(

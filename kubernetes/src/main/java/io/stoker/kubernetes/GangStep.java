@@ -45,6 +45,7 @@ final class GangStep {
         }
         Job job = state.jobs().get(gang.jobId);
         if (job != null && job.liveAttempt() != null) {
+            gang.partialSince = 0;
             return;
         }
         if (job == null || job.state().terminal()) {
@@ -60,7 +61,7 @@ final class GangStep {
             one.place = null;
             one.release(Extender.Answer.error("its gang is placed again"));
         }
-        regroup(state, gang);
+        regroup(state, gang, job != null && job.firstStartedAt() != 0);
         if (job == null && gang.waiting.isEmpty()) {
             cache.drop(gang);
         } else if (job != null && isAbandoned(gang, job)) {
@@ -70,8 +71,8 @@ final class GangStep {
         }
     }
 
-    /// Pods that got jobs of their own while the gang ran must not start without it.
-    private void regroup(ClusterState state, Gang gang) {
+    /// Pods that got jobs of their own while the gang ran must not start, or go on, without it.
+    private void regroup(ClusterState state, Gang gang, boolean stopped) {
         try {
             Group group = Group.of(cache, state, gang);
             boolean separate =
@@ -79,8 +80,21 @@ final class GangStep {
                             && group.onFailure() == Needs.OnFailure.CONTINUE
                             && gang.jobId == 0
                             && gang.waiting.size() > 1;
+            boolean partial =
+                    stopped
+                            && group.running() > 0
+                            && group.missing() > 0
+                            && group.onFailure() != Needs.OnFailure.CONTINUE;
+            gang.partialSince =
+                    !partial ? 0 : gang.partialSince == 0 ? cache.now : gang.partialSince;
+            boolean overdue =
+                    partial
+                            && cache.expired(
+                                    gang, gang.partialSince, RunningGangs.REPLACEMENT_MILLIS);
             for (Tracked one : List.copyOf(cache.group(gang))) {
-                if (separate && one.gang == gang) {
+                if (overdue && one.alive() && !one.pod.traits().member().first()) {
+                    cancellations.stopAlone(state, one);
+                } else if (separate && one.gang == gang) {
                     cache.separate(one);
                 } else if (group.missing() > 1
                         && one.gang instanceof Gang own
@@ -148,6 +162,7 @@ final class GangStep {
         if (refusal(state, gang, job, wide).isPresent()) {
             return Optional.empty();
         }
+        gang.tried.remove(gang.domain);
         gang.problem = null;
         return Optional.of(wide);
     }
@@ -166,9 +181,10 @@ final class GangStep {
                         refusal instanceof Rejection.ShareExceeded ? -1 : cache.version;
                 throw new Waits(StoredText.plain(refusal.message()));
             }
-            if (!gang.tried.isEmpty()) {
-                gang.tried.clear();
-                cache.mark(gang);
+
+            // Its other pods may fit into another domain.
+            if (!gang.domain.isEmpty()) {
+                gang.tried.add(gang.domain);
             }
             String why = tooFewNodes(state, gang, members, wanted);
             return new Waits(why, why, true);
@@ -210,7 +226,10 @@ final class GangStep {
                         job.topology()
                                 .required()
                                 .map(level -> " of one " + level.name().toLowerCase(Locale.ROOT))
-                                .orElse(OnePerNode.of(job) ? ", one on each" : ""),
+                                .orElse(
+                                        !gang.domain.isEmpty()
+                                                ? " of one " + gang.domain.split("=")[0]
+                                                : OnePerNode.of(job) ? ", one on each" : ""),
                         podOf.entrySet().stream()
                                 .limit(MAX_ROLES_EXPLAINED)
                                 .map(one ->

@@ -34,6 +34,9 @@ final class JobStep {
     /// How long a gang that restarts holds all its places for its slowest pod.
     private static final long STOP_TOGETHER_MILLIS = 60_000;
 
+    /// No plan is to see only some of its workers' exits.
+    private static final long EXITS_MILLIS = 200;
+
     private final Cache cache;
     private final PodCalls calls;
     private final OwnPods ownPods;
@@ -141,6 +144,9 @@ final class JobStep {
                 gang.expectedUntil = cache.now + RunningGangs.EXPECTED_MILLIS;
                 cache.markAt(cache.now + 1_000, gang);
                 together |= slots.stream().anyMatch(Slot::occupied);
+                if (!together) {
+                    cache.effects.tell(new Input.PausePlanning(cache.now + EXITS_MILLIS));
+                }
             }
         }
         for (Slot slot : slots) {

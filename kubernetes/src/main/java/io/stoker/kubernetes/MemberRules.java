@@ -21,9 +21,14 @@ import java.util.stream.Stream;
 /// checks them only while the gang is being bound, which is after any preemption.
 ///
 /// @param together the level of a domain that must hold all pods
+/// @param near pods that must share the value of a node label that is no such level
 /// @param planned whether a plan meets all rules; else the gang must not preempt
-record MemberRules(boolean onePerNode, Optional<Level> together, boolean planned) {
-    static final MemberRules NONE = new MemberRules(false, Optional.empty(), true);
+record MemberRules(
+        boolean onePerNode, Optional<Level> together, Optional<Near> near, boolean planned) {
+    static final MemberRules NONE =
+            new MemberRules(false, Optional.empty(), Optional.empty(), true);
+
+    record Near(String label, List<Tracked> pods) {}
 
     /// @param nodes those that any of the pods may use
     static MemberRules of(List<Tracked> members, Supplier<List<KubeNode>> nodes) {
@@ -36,6 +41,7 @@ record MemberRules(boolean onePerNode, Optional<Level> together, boolean planned
         boolean planned = members.stream().noneMatch(one -> one.needs().filters().spreads());
         boolean onePerNode = false;
         Optional<Level> together = Optional.empty();
+        Optional<Near> near = Optional.empty();
         for (var port : holders(members, one -> one.pod.traits().exclusive()).entrySet()) {
             if (!port.getKey().equals(Traits.DEVICES) && mayShare(port.getValue(), allowed)) {
                 onePerNode |= port.getValue().size() == members.size();
@@ -62,10 +68,21 @@ record MemberRules(boolean onePerNode, Optional<Level> together, boolean planned
                                 ? Optional.empty()
                                 : level(allowed, term.getKey());
                 together = together.or(() -> level);
-                planned &= level.isPresent();
+                if (level.isEmpty()) {
+                    planned &= near.isEmpty();
+                    near =
+                            Optional.of(
+                                    new Near(
+                                            term.getKey().topologyKey(),
+                                            Stream.concat(
+                                                            term.getValue().stream(),
+                                                            meant(members, term.getKey()).stream())
+                                                    .distinct()
+                                                    .toList()));
+                }
             }
         }
-        return new MemberRules(onePerNode, together, planned);
+        return new MemberRules(onePerNode, together, near, planned);
     }
 
     /// {@return whether no node passes for a pod before another of its gang is bound}

@@ -1,7 +1,9 @@
 package io.stoker.kubernetes;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.KubeNode;
+import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Taint;
@@ -92,6 +94,9 @@ final class PodNodes {
     /// @param later whether nodes count on which only a port or device in use may be the obstacle
     SortedSet<String> allowed(ClusterState state, Gang gang, Tracked one, boolean later) {
         SortedSet<String> declared = declared(state, gang, one);
+        if (one.inDomain && !gang.domain.isEmpty()) {
+            declared.add(gang.domain);
+        }
         Set<String> refused =
                 new TreeSet<>(
                         one.offer != null
@@ -102,7 +107,7 @@ final class PodNodes {
         if (later) {
             refused.removeIf(node -> isOccupied(one.pod, node));
         }
-        refused.addAll(gang.tried);
+
         if (refused.isEmpty()) {
             return declared;
         }
@@ -129,17 +134,15 @@ final class PodNodes {
 
     /// The planner does not choose such a node before a worker there has ended.
     private boolean isOccupied(Pod pod, String node) {
-        return cache.on(node).stream()
-                        .anyMatch(other ->
-                                other.pod.placement().isPresent()
-                                        && !Collections.disjoint(
-                                                other.pod.traits().exclusive(),
-                                                pod.traits().exclusive()))
-                && cache.usage
-                        .misfit(
-                                pod.boundTo(node, Optional.empty()),
-                                _ -> true,
-                                new LinkedHashMap<>())
+        return holders(pod, node).anyMatch(other -> other.placement().isPresent())
+                && cache.nodes.get(node) instanceof KubeNode found
+                && cache.devices
+                        .needed(pod)
+                        .lacking(
+                                cache.usage.occupants(node).stream()
+                                        .map(cache.devices::needed)
+                                        .reduce(Amounts.NONE, Amounts::plus),
+                                cache.devices.offered(found))
                         .isPresent();
     }
 
@@ -170,7 +173,10 @@ final class PodNodes {
     ///
     /// @return whether that changes the pod's nodes
     boolean offered(ClusterState state, Gang gang, Tracked one, List<String> nodes) {
-        long fingerprint = cache.nodeVersion;
+        // The holders of ports change without a change of the offer.
+        long fingerprint =
+                cache.nodeVersion
+                        + (one.pod.traits().exclusive().isEmpty() ? 0 : cache.now / 5_000);
         for (String node : nodes) {
             long mixed = node.hashCode() * 0x9E3779B97F4A7C15L;
             fingerprint += mixed * (mixed >>> 32);
@@ -180,18 +186,63 @@ final class PodNodes {
             return false;
         }
         Set<String> passed = new LinkedHashSet<>(nodes);
+        boolean portsOnly = hasPortsOnly(gang, one);
         // A closed node is drained anyway.
         List<String> refused =
                 matching(declared(state, gang, one)).stream()
                         .filter(name ->
                                 !passed.contains(name)
                                         && cache.nodes.get(name) instanceof KubeNode node
-                                        && node.closed().isEmpty())
+                                        && node.closed().isEmpty()
+                                        && !(portsOnly && displacesHolders(one.pod, node)))
                         .toList();
         // Similar pods come in a row, and share one list.
         lastRefused = refused.equals(lastRefused) ? lastRefused : refused;
-        one.offer = new Tracked.Offer(fingerprint, lastRefused);
+        one.offer = new Tracked.Offer(fingerprint, lastRefused, nodes.isEmpty());
         return before == null || !before.refused().equals(refused);
+    }
+
+    /// kube-scheduler does not call for a pod whose port is in use everywhere.
+    void offeredNone(ClusterState state, Gang gang, Tracked one) {
+        if (one.needs().filters().rejected()
+                && (one.offer == null || one.offer.empty())
+                && hasPortsOnly(gang, one)) {
+            offered(state, gang, one, List.of());
+            cache.review(gang);
+        }
+    }
+
+    private boolean hasPortsOnly(Gang gang, Tracked one) {
+        if (!one.needs().filters().unsupported().equals(Needs.Filters.HOST_PORT)) {
+            return false;
+        }
+        try {
+            requireKnownNeighbours(gang, one);
+            return true;
+        } catch (Waits more) {
+            return false;
+        }
+    }
+
+    /// {@return whether a node has room for a pod only after all holders of its ports have left}
+    /// The planner may then wait for that node, or preempt there.
+    private boolean displacesHolders(Pod pod, KubeNode node) {
+        List<Pod> holders = holders(pod, node.spec().name()).toList();
+        return !holders.isEmpty()
+                && holders.stream()
+                        .allMatch(other ->
+                                other.placement().isPresent()
+                                        && pod.requests()
+                                                .lacking(other.requests(), node.allocatable())
+                                                .isPresent());
+    }
+
+    private Stream<Pod> holders(Pod pod, String node) {
+        return cache.on(node).stream()
+                .map(other -> other.pod)
+                .filter(other ->
+                        !Collections.disjoint(
+                                other.traits().exclusive(), pod.traits().exclusive()));
     }
 
     /// {@return how many nodes suit a pod, and what rules out the others}
@@ -251,12 +302,16 @@ final class PodNodes {
         if (!unsupported.isEmpty()) {
             throw new Waits("pod %s: %s".formatted(one.pod.name(), unsupported));
         }
+        requireKnownNeighbours(gang, one);
+    }
+
+    private void requireKnownNeighbours(Gang gang, Tracked one) throws Waits {
         for (String claim : one.pod.traits().claims()) {
             cache.require(gang, cache.require(gang, claim).volume());
         }
         for (Tracked other : cache.avoiders) {
             if (other.pod.traits().avoids().stream().anyMatch(term -> term.matches(one.pod))) {
-                cache.markAt(cache.now + 10_000, gang);
+                cache.review(gang);
                 throw new Waits(
                         "pod %s: the anti-affinity of a pod on node %s is not supported; run Stoker as an extender"
                                 .formatted(one.pod.name(), other.pod.node()));

@@ -21,7 +21,7 @@ final class RunningGangs {
     static final long EXPECTED_MILLIS = 15_000;
 
     /// How long a gang may run below its minimum.
-    private static final long REPLACEMENT_MILLIS = 30_000;
+    static final long REPLACEMENT_MILLIS = 30_000;
 
     private final Cache cache;
     private final PodCalls calls;
@@ -108,7 +108,8 @@ final class RunningGangs {
             cache.cancel(job.id(), why);
             return;
         }
-        boolean keepsTurn = othersRun || !gang.waiting.isEmpty();
+        boolean keepsTurn =
+                othersRun || !gang.waiting.isEmpty() && lost.size() == job.spec().workers();
         gang.expectedUntil = keepsTurn ? cache.now + EXPECTED_MILLIS : 0;
         cache.requeue(state, job, why, keepsTurn);
     }

@@ -21,6 +21,9 @@ public final class SchedulerCalls {
     /// Shorter than the timeout of kube-scheduler's request.
     private static final long HOLD_MILLIS = 50_000;
 
+    private static final int SMALL_GANG = 16;
+    private static final Answer UNPLANNED = Answer.error("Stoker has not planned the pod yet");
+
     private final Cache cache;
     private final PodNodes nodes;
     private final Explanations explanations;
@@ -107,10 +110,7 @@ public final class SchedulerCalls {
 
     private Optional<Answer> decide(
             ClusterState state, Gang gang, Tracked one, Filter call, boolean late) {
-        Optional<Answer> undecided =
-                late
-                        ? Optional.of(Answer.error("Stoker has not planned the pod yet"))
-                        : Optional.empty();
+        Optional<Answer> undecided = late ? Optional.of(UNPLANNED) : Optional.empty();
         if (one.place instanceof Tracked.Place place) {
             if (call.nodes().contains(place.node)) {
                 gang.progressAt = place.accepted ? gang.progressAt : cache.now;
@@ -135,20 +135,21 @@ public final class SchedulerCalls {
             return undecided;
         }
         if (nodes.offered(state, gang, one, call.nodes())) {
+            // A large gang's job is not rebuilt for each of its pods.
+            if (gang.waiting.size() > SMALL_GANG) {
+                cache.markAt(cache.now + GATHER_MILLIS, gang);
+                return Optional.of(UNPLANNED);
+            }
             cache.mark(gang);
             // The offer may let it start or preempt, so no autoscaler is to act yet.
             if (why == null
                     || why.code.equals(Waits.UNFILTERED)
                     || why.nodesHelp && GangJobs.preempts(state)) {
-                return first && !GangJobs.isPlain(one)
-                        ? undecided
-                        : Optional.of(Answer.error("Stoker has not planned the pod yet"));
+                return first && !GangJobs.isPlain(one) ? undecided : Optional.of(UNPLANNED);
             }
         }
         if (why == null || first && cache.dirtyGangs.contains(gang)) {
-            return first
-                    ? undecided
-                    : Optional.of(Answer.error("Stoker has not planned the pod yet"));
+            return first ? undecided : Optional.of(UNPLANNED);
         }
         // kube-scheduler tries a pod again when its message changes, so the message changes rarely.
         explanations.tell(one, why);

@@ -37,6 +37,9 @@ final class Tracked {
     /// Whether another scheduler's pod is to be preempted, so that its room counts as free.
     boolean displaced;
 
+    /// Whether it must be in its gang's domain.
+    boolean inDomain;
+
     /// Where the plan puts this waiting pod.
     @Nullable Place place;
 
@@ -76,7 +79,7 @@ final class Tracked {
 
     /// @param fingerprint of the offered nodes and of the cluster's nodes
     /// @param refused the nodes that suit its labels and tolerations, but were not offered
-    record Offer(long fingerprint, List<String> refused) {}
+    record Offer(long fingerprint, List<String> refused, boolean empty) {}
 
     Tracked(Pod pod) {
         this.pod = pod;

@@ -67,12 +67,13 @@ final class FilterReader {
             what = "required pod affinity or anti-affinity";
         } else if (spreads) {
             what = "a topology spread constraint with DoNotSchedule";
-        } else if (!traits.exclusive().isEmpty()) {
-            what =
-                    traits.exclusive().contains(Traits.DEVICES)
-                            ? "a resource claim (DRA)"
-                            : "a host port";
+        } else if (traits.exclusive().contains(Traits.DEVICES)) {
+            what = "a resource claim (DRA)";
         }
+        String other =
+                ofNodes.isEmpty() && !traits.exclusive().isEmpty()
+                        ? Needs.Filters.HOST_PORT
+                        : ofNodes;
         // kube-scheduler's message begins "0/5 nodes are available"; Stoker writes this condition
         // too.
         String unschedulable =
@@ -86,9 +87,7 @@ final class FilterReader {
                         .findFirst()
                         .orElse("");
         return new Needs.Filters(
-                what.isEmpty()
-                        ? ofNodes
-                        : what + " is not supported; remove it, or run Stoker as an extender",
+                what.isEmpty() ? other : what + Needs.Filters.UNSUPPORTED,
                 seeks,
                 spreads,
                 unschedulable.contains(Extender.REASON) ? Extender.REASON : unschedulable);

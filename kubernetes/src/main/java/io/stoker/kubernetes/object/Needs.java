@@ -51,6 +51,12 @@ public record Needs(
     /// @param unschedulable the message of that condition from kube-scheduler; empty for none
     public record Filters(
             String unsupported, List<PodSelector> seeks, boolean spreads, String unschedulable) {
+        public static final String UNSUPPORTED =
+                " is not supported; remove it, or run Stoker as an extender";
+
+        /// `unsupported` of a pod that has host ports and no other such constraint.
+        public static final String HOST_PORT = "a host port" + UNSUPPORTED;
+
         public static final Filters NONE = new Filters("", List.of(), false, "");
 
         /// {@return whether no node passed} kube-scheduler then does not call its extender.

@@ -55,7 +55,9 @@ final class GangOwner {
                 Needs.of(member, 100 * draws.below(3))
                         .with(
                                 new Needs.Filters(
-                                        rule >= 0 && rule < 4 ? "needs filters" : "",
+                                        rule == 0
+                                                ? Needs.Filters.HOST_PORT
+                                                : rule > 0 && rule < 4 ? "needs filters" : "",
                                         seeks,
                                         false,
                                         ""));

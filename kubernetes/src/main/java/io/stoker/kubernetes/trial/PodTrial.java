@@ -56,7 +56,7 @@ public final class PodTrial {
     private final Set<String> started = new TreeSet<>();
     private final Map<String, Long> boundAt = new TreeMap<>();
     SimulatedLeader leader;
-    private Optional<String> violation = Optional.empty();
+    Optional<String> violation = Optional.empty();
     private long apiserverAt;
     long disturbedAt;
     int uids;

@@ -1,0 +1,110 @@
+package io.stoker.kubernetes;
+
+import io.stoker.kubernetes.object.Amounts;
+import io.stoker.kubernetes.object.KubeNode;
+import io.stoker.kubernetes.object.Pod;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+
+/// Chooses the node pool, zone or other domain for pods with required affinity to each other.
+/// kube-scheduler would tie them all to wherever the first one lands.
+final class AffinityDomains {
+    private AffinityDomains() {}
+
+    /// How many of a gang's largest pods a domain holds.
+    private record Room(int now, int afterPreemption, int empty) {
+        Room plus(Room other) {
+            return new Room(
+                    now + other.now, afterPreemption + other.afterPreemption, empty + other.empty);
+        }
+
+        int grade(int needed) {
+            return now >= needed ? 3 : afterPreemption >= needed ? 2 : empty >= needed ? 1 : 0;
+        }
+    }
+
+    /// Sets [Gang#domain]. A gang stays with its domain until another is of a better grade.
+    ///
+    /// @param allowed the nodes of a pod, regardless of any domain
+    static void choose(
+            Cache cache, Gang gang, MemberRules rules, Function<Tracked, Set<String>> allowed) {
+        MemberRules.Near near = rules.near().orElseThrow();
+        Tracked largest =
+                Collections.max(
+                        near.pods(),
+                        Comparator.comparingLong((Tracked one) ->
+                                        one.pod.requests().gpus().stream()
+                                                .mapToLong(one.pod.requests()::get)
+                                                .sum())
+                                .thenComparingLong(one -> one.pod.requests().get(Amounts.CPU)));
+        Amounts each = cache.devices.needed(largest.pod);
+        int needed =
+                (int)
+                        near.pods().stream()
+                                .filter(one -> cache.devices.needed(one.pod).equals(each))
+                                .count();
+        int max = rules.onePerNode() ? 1 : needed;
+        Map<String, Room> rooms = new TreeMap<>();
+        for (String name : allowed.apply(largest)) {
+            KubeNode node = Objects.requireNonNull(cache.nodes.get(name));
+            if (node.spec().labels().get(near.label()) instanceof String value
+                    && node.closed().isEmpty()) {
+                ToIntFunction<Predicate<Pod>> beside =
+                        stays ->
+                                fitting(
+                                        each,
+                                        cache.usage.occupants(name).stream()
+                                                .filter(stays)
+                                                .map(cache.devices::needed)
+                                                .reduce(Amounts.NONE, Amounts::plus),
+                                        cache.devices.offered(node),
+                                        max);
+                rooms.merge(
+                        near.label() + "=" + value,
+                        new Room(
+                                beside.applyAsInt(_ -> true),
+                                beside.applyAsInt(pod ->
+                                        pod.placement().isEmpty()
+                                                || pod.traits().priority()
+                                                        >= largest.needs().priority()),
+                                beside.applyAsInt(_ -> false)),
+                        Room::plus);
+            }
+        }
+        if (rooms.entrySet().stream()
+                .allMatch(one ->
+                        one.getValue().grade(needed) == 0 || gang.tried.contains(one.getKey()))) {
+            gang.tried.clear();
+        }
+        gang.domain =
+                rooms.entrySet().stream()
+                        .filter(one -> !gang.tried.contains(one.getKey()))
+                        .max(
+                                Comparator.comparingInt((Map.Entry<String, Room> one) ->
+                                                one.getValue().grade(needed))
+                                        .thenComparing(one -> one.getKey().equals(gang.domain))
+                                        .thenComparingInt(
+                                                one -> -Math.abs(one.getValue().now() - needed)))
+                        .map(Map.Entry::getKey)
+                        .orElse(near.label());
+        near.pods().forEach(one -> one.inDomain = true);
+        cache.review(gang);
+    }
+
+    private static int fitting(Amounts each, Amounts before, Amounts allocatable, int max) {
+        int count = 0;
+        for (Amounts used = before;
+                count < max && each.lacking(used, allocatable).isEmpty();
+                used = used.plus(each)) {
+            count++;
+        }
+        return count;
+    }
+}
