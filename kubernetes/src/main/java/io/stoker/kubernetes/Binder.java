@@ -77,7 +77,9 @@ final class Binder {
                                     .formatted(gang.name, chosen.size(), slots.size()),
                             false);
             assign(gang, Map.of());
-            if (cache.now < gang.expectedUntil && gang.waiting.size() < slots.size()) {
+            if (cache.now < gang.expectedUntil
+                    && Group.returnMillis(cache, gang) > 0
+                    && gang.waiting.size() < slots.size()) {
                 cache.markAt(gang.expectedUntil, gang);
             } else {
                 requeue(state, gang, job, "its pods have changed");
@@ -185,7 +187,7 @@ final class Binder {
                     || one.place == null
                     || !one.place.as.equals(slot.as())
                     || !one.place.node.equals(slot.node())) {
-                one.release(Extender.Answer.error("the pod is placed again"));
+                one.unplace();
                 one.place =
                         slot == null ? null : new Tracked.Place(slot.as(), slot.node(), cache.now);
                 gang.progressAt = slot == null ? gang.progressAt : cache.now;

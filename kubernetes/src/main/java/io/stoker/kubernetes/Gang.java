@@ -68,6 +68,11 @@ final class Gang {
     /// The domains in which kube-scheduler has not accepted it.
     final Set<String> tried = new TreeSet<>();
 
+    @Nullable Restart restart;
+
+    /// An attempt whose pods are being deleted, so that the gang starts again as a whole.
+    record Restart(long epoch, long since, String why) {}
+
     Gang(String namespace, String name) {
         this.namespace = namespace;
         this.name = name;

@@ -3,7 +3,6 @@ package io.stoker.kubernetes;
 import io.stoker.control.decide.Decider;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
-import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
@@ -57,10 +56,7 @@ final class GangStep {
             gang.applied = null;
             job = null;
         }
-        for (Tracked one : gang.waiting) {
-            one.place = null;
-            one.release(Extender.Answer.error("its gang is placed again"));
-        }
+        gang.waiting.forEach(Tracked::unplace);
         regroup(state, gang, job != null && job.firstStartedAt() != 0);
         if (job == null && gang.waiting.isEmpty()) {
             cache.drop(gang);

@@ -16,7 +16,6 @@ import io.stoker.model.JobState;
 import io.stoker.model.Order;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerState;
-import io.stoker.model.feature.PodJob;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -31,11 +30,6 @@ import java.util.stream.Collectors;
 /// Brings the pods of one job in line with its workers, and reports what the pods do. A worker's
 /// GPUs are given back only when its pod has ended or is gone.
 final class JobStep {
-    /// How long a gang that restarts holds all its places for its slowest pod.
-    private static final long STOP_TOGETHER_MILLIS = 60_000;
-
-    /// No plan is to see only some of its workers' exits.
-    private static final long EXITS_MILLIS = 200;
 
     private final Cache cache;
     private final PodCalls calls;
@@ -124,30 +118,15 @@ final class JobStep {
     }
 
     private void stop(Job job, List<Slot> slots, boolean own) {
-        boolean together = false;
+        boolean deferred = false;
+        // A victim without pods must not be placed, or preempt, once its last worker has left.
         if (!slots.isEmpty()
                 && job.state() == JobState.PENDING
-                && cache.gangOfJob.get(job.id()) instanceof Gang gang) {
-            // A victim without pods must not be placed, or preempt, once its last worker has left.
-            if (gang.waiting.isEmpty()
-                    && !job.spec().labels().containsKey(PodJob.WAITS)
-                    && gang.problem == null) {
-                together = true;
-                cache.markAt(cache.now + 100, gang);
-            }
-            // Else a smaller job would take the first place that is free.
-            if (cache.now < gang.expectedUntil
-                    && !cache.expired(
-                            gang,
-                            slots.getFirst().worker().attempt().endedAt(),
-                            STOP_TOGETHER_MILLIS)) {
-                gang.expectedUntil = cache.now + RunningGangs.EXPECTED_MILLIS;
-                cache.markAt(cache.now + 1_000, gang);
-                together |= slots.stream().anyMatch(Slot::occupied);
-                if (!together) {
-                    cache.effects.tell(new Input.PausePlanning(cache.now + EXITS_MILLIS));
-                }
-            }
+                && cache.gangOfJob.get(job.id()) instanceof Gang gang
+                && gang.problem == null
+                && gang.waiting.isEmpty()) {
+            deferred = true;
+            cache.markAt(cache.now + 100, gang);
         }
         for (Slot slot : slots) {
             Cause cause = Objects.requireNonNullElse(slot.worker().attempt().cause(), Cause.NODE);
@@ -163,7 +142,7 @@ final class JobStep {
                                                     job.id(),
                                                     cause.name().toLowerCase(Locale.ROOT)));
                 }
-            } else if (!together) {
+            } else if (!deferred) {
                 cache.exit(slot.as(), new WorkerExit(143, cause, "stopped"));
             }
         }

@@ -1,5 +1,6 @@
 package io.stoker.kubernetes;
 
+import io.stoker.control.Input;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.kubernetes.object.KubeNode;
@@ -18,7 +19,12 @@ import java.util.stream.Stream;
 /// Follows a placed gang whose pods others make: pods end, fail and are replaced one by one.
 final class RunningGangs {
     /// How long a restarted gang keeps its turn without its pods. A Job waits 10 s after a failure.
-    static final long EXPECTED_MILLIS = 15_000;
+    private static final long EXPECTED_MILLIS = 15_000;
+
+    /// How long a gang that restarts holds all its places for its slowest pod.
+    private static final long STOP_MILLIS = 60_000;
+
+    private static final long PAUSE_MILLIS = 250;
 
     /// How long a gang may run below its minimum.
     static final long REPLACEMENT_MILLIS = 30_000;
@@ -26,6 +32,7 @@ final class RunningGangs {
     private final Cache cache;
     private final PodCalls calls;
     private final Binder binder;
+    private long pausedAt;
 
     RunningGangs(Cache cache, PodCalls calls, Binder binder) {
         this.cache = cache;
@@ -34,6 +41,11 @@ final class RunningGangs {
     }
 
     void step(ClusterState state, Gang gang, Job job, List<Slot> slots) {
+        if (gang.restart instanceof Gang.Restart restart
+                && restart.epoch() == slots.getFirst().as().epoch()) {
+            restart(state, gang, job, slots, restart);
+            return;
+        }
         List<Slot> unplaced = new ArrayList<>();
         List<Slot> lost = new ArrayList<>();
         int alive = 0;
@@ -110,8 +122,43 @@ final class RunningGangs {
         }
         boolean keepsTurn =
                 othersRun || !gang.waiting.isEmpty() && lost.size() == job.spec().workers();
-        gang.expectedUntil = keepsTurn ? cache.now + EXPECTED_MILLIS : 0;
-        cache.requeue(state, job, why, keepsTurn);
+        if (keepsTurn) {
+            gang.restart =
+                    new Gang.Restart(
+                            Objects.requireNonNull(job.liveAttempt()).epoch(), cache.now, why);
+            cache.mark(gang);
+        } else {
+            cache.requeue(state, job, why, false);
+        }
+    }
+
+    /// The attempt ends only after its pods, because younger jobs may claim the room of one that is
+    /// stopping.
+    private void restart(
+            ClusterState state, Gang gang, Job job, List<Slot> slots, Gang.Restart restart) {
+        gang.problem = new Waits("the old pods of gang %s are still stopping".formatted(gang.name));
+        gang.waiting.forEach(Tracked::unplace);
+        List<Slot> occupied = slots.stream().filter(Slot::occupied).toList();
+        occupied.forEach(slot ->
+                calls.stop(
+                        Objects.requireNonNull(slot.tracked()),
+                        false,
+                        "job %d restarts: %s".formatted(job.id(), restart.why())));
+        if (!occupied.isEmpty() && !cache.expired(gang, restart.since(), STOP_MILLIS)) {
+            return;
+        }
+        // No plan is to see only some of the following commands, but restarts must not stop
+        // planning.
+        if (cache.now > pausedAt + 4 * PAUSE_MILLIS) {
+            pausedAt = cache.now;
+            cache.effects.tell(new Input.PausePlanning(cache.now + PAUSE_MILLIS));
+        }
+        gang.expectedUntil = cache.now + EXPECTED_MILLIS;
+        cache.requeue(state, job, restart.why(), true);
+        slots.stream()
+                .filter(slot -> !slot.occupied())
+                .forEach(slot ->
+                        cache.exit(slot.as(), new WorkerExit(143, Cause.REQUEUED, "stopped")));
     }
 
     private static Stream<Cause> exits(Job job) {

@@ -101,6 +101,11 @@ final class Tracked {
         }
     }
 
+    void unplace() {
+        place = null;
+        release(Extender.Answer.error("the pod is placed again"));
+    }
+
     Needs needs() {
         return pod.needs().orElseThrow();
     }
