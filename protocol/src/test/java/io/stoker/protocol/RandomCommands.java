@@ -16,6 +16,7 @@ import io.stoker.model.SecretCommand;
 import io.stoker.model.UserCommand;
 import io.stoker.model.UserSecret;
 import io.stoker.model.Workflow;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -145,7 +146,8 @@ final class RandomCommands extends RandomCluster {
                     List.copyOf(ServiceExamples.commands(at).values())
                             .get(draws.below(ServiceExamples.commands(at).size()));
             case 54 -> {
-                var examples = List.copyOf(PoolExamples.commands(at).values());
+                var examples = new ArrayList<>(PoolExamples.commands(at).values());
+                examples.addAll(PodExamples.commands(at).values());
                 yield examples.get(draws.below(examples.size()));
             }
             case 56 ->

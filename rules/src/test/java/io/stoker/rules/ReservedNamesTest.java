@@ -3,6 +3,7 @@ package io.stoker.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.NodeSelector;
+import io.stoker.model.Workload;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.KubeNodes;
@@ -29,6 +30,7 @@ class ReservedNamesTest {
                                 KubeNodes.CORDONED,
                                 KubeNodes.TEMPLATE,
                                 NodeSelector.GPU_COUNT,
+                                Workload.PODS_LABEL_PREFIX,
                                 Capability.RUNTIME));
         Stream.of(JobFeature.values()).forEach(one -> known.addAll(one.reservedNames()));
 

@@ -6,6 +6,7 @@ import io.stoker.control.state.Job;
 import io.stoker.model.Allocation;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.PendingReason;
+import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.cost.LimitReached;
 import io.stoker.scheduler.explain.Obstacles;
 import io.stoker.scheduler.job.PendingJob;
@@ -52,6 +53,7 @@ final class Blockers {
             case PendingReason.PreemptionInProgress _ ->
                     running(gang -> !gang.live() && standsOnClaim(gang, job.jobId()));
             case PendingReason.Held _,
+                    PodJob.Waiting _,
                     PendingReason.Paused _,
                     PendingReason.QueuePaused _,
                     PendingReason.StillStopping _,

@@ -170,7 +170,7 @@ class KubeconfigTest {
                                 "expirationTimestamp",
                                 Instant.now().toString()));
                 do {
-                    Thread.sleep(50);
+
                     assertThat(get(api).reply()).isEqualTo(new Call.Reply(200, ""));
                 } while (!calls.getLast().getSSLSession().getPeerCertificates()[0].equals(issued));
             }
