@@ -56,7 +56,14 @@ record Group(int size, int running, int succeeded, Needs.OnFailure onFailure) {
                 object.size(),
                 running,
                 counted ? 0 : succeeded < object.size() ? succeeded : ofOwner,
-                object.independent() ? Needs.OnFailure.CONTINUE : member.onFailure());
+                onFailure(member.onFailure(), object));
+    }
+
+    private static Needs.OnFailure onFailure(Needs.OnFailure asked, Related object) {
+        if (object.independent() && asked != Needs.OnFailure.RESTART) {
+            return Needs.OnFailure.CONTINUE;
+        }
+        return asked == Needs.OnFailure.AS_JOB ? Needs.OnFailure.RESTART : asked;
     }
 
     private static boolean isStopping(ClusterState state, Tracked one) {
@@ -79,14 +86,14 @@ record Group(int size, int running, int succeeded, Needs.OnFailure onFailure) {
                 return 0;
             }
             if (traits.owner().isJob()) {
-                // The Job controller's backoff grows to six minutes.
+                // The Job controller's backoff grows to ten minutes.
                 return cache.read(
                                         gang,
                                         Related.key(
                                                 Related.JOB, gang.namespace, traits.owner().name()))
                                 .filter(job -> job.size() > 0)
                                 .isPresent()
-                        ? 420_000
+                        ? 660_000
                         : 0;
             }
         }

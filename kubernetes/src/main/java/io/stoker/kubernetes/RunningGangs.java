@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /// Follows a placed gang whose pods others make: pods end, fail and are replaced one by one.
 final class RunningGangs {
-    /// How long a restarted gang keeps its turn without its pods. A Job waits 10 s after a failure.
+    /// How long a restarted gang keeps its turn without its pods.
     private static final long EXPECTED_MILLIS = 15_000;
 
     /// How long a gang that restarts holds all its places for its slowest pod.
@@ -77,6 +77,7 @@ final class RunningGangs {
         if (!lost.isEmpty()
                 && (alive == 0
                         || group.onFailure() == Needs.OnFailure.RESTART
+                                && !isScaledDown(group, lost)
                         || !GangJobs.canChange(state))) {
             end(state, gang, job, lost, alive > 0);
         } else if (!unplaced.isEmpty()
@@ -88,6 +89,10 @@ final class RunningGangs {
             lost.addAll(unplaced);
             replace(state, gang, job, group, lost);
         }
+    }
+
+    private static boolean isScaledDown(Group group, List<Slot> lost) {
+        return group.missing() <= 0 && lost.stream().allMatch(Slot::deleted);
     }
 
     private void release(ClusterState state, Slot slot, WorkerExit exit) {
@@ -153,7 +158,11 @@ final class RunningGangs {
             pausedAt = cache.now;
             cache.effects.tell(new Input.PausePlanning(cache.now + PAUSE_MILLIS));
         }
-        gang.expectedUntil = cache.now + EXPECTED_MILLIS;
+        // A Job waits 10 s, doubled for each further failed pod. For more pods that is too long to
+        // hold GPUs.
+        boolean backsOff = gang.traits != null && gang.traits.owner().isJob() && slots.size() <= 3;
+        gang.expectedUntil =
+                cache.now + (backsOff ? 5_000 + (5_000L << slots.size()) : EXPECTED_MILLIS);
         cache.requeue(state, job, restart.why(), true);
         slots.stream()
                 .filter(slot -> !slot.occupied())

@@ -22,7 +22,11 @@ final class MemberReader {
         Needs.Member member = convention(pod);
         String word = notes.path(ON_FAILURE).asText(member.onFailure().name());
         Needs.OnFailure onFailure =
-                Stream.of(Needs.OnFailure.values())
+                Stream.of(
+                                member.onFailure(),
+                                Needs.OnFailure.RESTART,
+                                Needs.OnFailure.REPLACE,
+                                Needs.OnFailure.CONTINUE)
                         .filter(one -> one.name().equalsIgnoreCase(word))
                         .findFirst()
                         .orElseThrow(() ->
@@ -124,7 +128,7 @@ final class MemberReader {
                 (job ? "job/" : "podgroup/") + name,
                 0,
                 Related.key(kind, metadata.path("namespace").asText(), name),
-                job ? Needs.OnFailure.RESTART : Needs.OnFailure.REPLACE,
+                job ? Needs.OnFailure.AS_JOB : Needs.OnFailure.REPLACE,
                 false);
     }
 }

@@ -23,6 +23,8 @@ public record Needs(
         String problem) {
     /// What becomes of a running gang that loses a pod.
     public enum OnFailure {
+        /// [#CONTINUE] for a Job whose indexes take turns, else [#RESTART].
+        AS_JOB,
         /// The other pods are deleted.
         RESTART,
         /// A new pod joins. The others are deleted only if the gang stays below its size.

@@ -7,11 +7,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Pod;
+import io.stoker.kubernetes.object.Related;
+import io.stoker.kubernetes.object.Traits;
 import io.stoker.model.Cause;
 import io.stoker.model.Draws;
 import io.stoker.model.NodeSelector;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class PodReaderTest {
@@ -119,6 +122,63 @@ class PodReaderTest {
                     .as(size)
                     .contains("stoker.io/gang-size");
         }
+    }
+
+    @Test
+    void kubernetesOwnPodGroupGivesTheMinimum() throws IOException {
+        Needs.Member member =
+                pod("", ", 'schedulingGroup': {'podGroupName': 'g'}", "").traits().member();
+        String group =
+                "{'metadata': {'name': 'g', 'namespace': 'ml'}, 'spec': {'schedulingPolicy': {%s}}}";
+        for (var policy :
+                Map.of(
+                                "'gang': {'minCount': 4}",
+                                Related.sized(member.group(), 4, false),
+                                "'basic': {}",
+                                Related.sized(member.group(), 1, true))
+                        .entrySet()) {
+            assertThat(
+                            ObjectReader.related(
+                                    ObjectReader.KUBERNETES_GROUP,
+                                    ApiServer.JSON.readTree(
+                                            group.formatted(policy.getKey()).replace('\'', '"'))))
+                    .isEqualTo(policy.getValue());
+        }
+    }
+
+    @Test
+    void theAnnotationsOfAnIndexSayHowItDependsOnTheOthers() throws IOException {
+        String index =
+                ", 'ownerReferences': [{'kind': 'Job', 'name': 'j'}], 'annotations': {'batch.kubernetes.io/job-completion-index': '0' %s}";
+        assertThat(pod(index.formatted(""), "", "").traits().member())
+                .isEqualTo(
+                        new Needs.Member("job/j", 0, "Job j in ml", Needs.OnFailure.AS_JOB, false));
+        assertThat(
+                        pod(
+                                        index.formatted(
+                                                ", 'batch.kubernetes.io/job-index-failure-count': '0'"),
+                                        "",
+                                        "")
+                                .traits()
+                                .member())
+                .isEqualTo(Needs.Member.ALONE);
+        assertThat(
+                        pod(
+                                        index.formatted(
+                                                ", 'alpha.jobset.sigs.k8s.io/exclusive-topology': 'pool', 'stoker.io/on-failure': 'replace'"),
+                                        "",
+                                        "")
+                                .traits()
+                                .member())
+                .isEqualTo(
+                        new Needs.Member("job/j", 0, "Job j in ml", Needs.OnFailure.REPLACE, true));
+        assertThat(problem(index.formatted(", 'stoker.io/on-failure': 'retry'"), ""))
+                .contains("found retry");
+        assertThat(
+                        pod(", 'ownerReferences': [{'kind': 'Job', 'name': '../j'}]", "", "")
+                                .traits()
+                                .owner())
+                .isEqualTo(Traits.Owner.NONE);
     }
 
     @Test

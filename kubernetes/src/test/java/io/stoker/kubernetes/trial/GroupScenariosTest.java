@@ -224,6 +224,16 @@ class GroupScenariosTest {
     }
 
     @Test
+    void aJobThatIsScaledDownKeepsItsOtherPods() {
+        var s = new Scenario(Binding.EXTENDER, "a1");
+        s.pods("j0 j1 j2", 1, s.indexedJob(3, false));
+        s.indexedJob(2, false);
+        s.delete("j2");
+        s.pass(60);
+        assertThat(s.running()).containsExactly("j0", "j1");
+    }
+
+    @Test
     void jobsOutlastAnUpgrade() {
         var s = new Scenario(Binding.EXTENDER, FeatureLevel.SEVENTH, "a1");
         s.pods("g0 g1", 4, s.podGroup(2));

@@ -94,7 +94,7 @@ final class Scenario {
     Consumer<Manifest> indexedJob(int size, boolean independent) {
         put(Related.sized("Job j in ml", size, independent));
         return pod -> {
-            pod.member = new Needs.Member("job/j", 0, "Job j in ml");
+            pod.member = new Needs.Member("job/j", 0, "Job j in ml", Needs.OnFailure.AS_JOB, false);
             pod.owner = new Traits.Owner(Related.JOB, "j", "2");
         };
     }
