@@ -10,6 +10,8 @@ leaderElection:
   resourceName: stoker-scheduler
 # Stoker plans with all suitable nodes, including full ones, on which it may preempt.
 percentageOfNodesToScore: 100
+# Pods that wait at a limit are retried this often. Stoker keeps a place for 45 s.
+podMaxBackoffSeconds: 20
 profiles:
   - schedulerName: stoker
     plugins:

@@ -9,6 +9,7 @@ import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Traits;
+import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;

@@ -4,6 +4,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.kubernetes.object.Call;
 import io.stoker.kubernetes.object.Extender;
+import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.JobState;
 import io.stoker.model.PendingReason;
 import io.stoker.model.feature.PodJob;

@@ -1,6 +1,7 @@
 package io.stoker.kubernetes;
 
 import io.stoker.kubernetes.object.Traits;
+import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.JobSpec;
 import java.util.Comparator;
 import java.util.LinkedHashSet;

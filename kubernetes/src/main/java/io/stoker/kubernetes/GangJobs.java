@@ -3,6 +3,7 @@ package io.stoker.kubernetes;
 import io.stoker.control.state.ClusterState;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Needs;
+import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.FailureRules;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;

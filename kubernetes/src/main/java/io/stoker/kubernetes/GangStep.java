@@ -4,6 +4,7 @@ import io.stoker.control.decide.Decider;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.kubernetes.object.Needs;
+import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
 import io.stoker.model.OnePerNode;

@@ -8,6 +8,7 @@ import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Traits;
+import io.stoker.kubernetes.object.Waits;
 
 /// How the pods that name one gang stand against its size.
 ///

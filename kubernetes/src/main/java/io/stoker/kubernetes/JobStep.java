@@ -8,6 +8,7 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.kubernetes.object.KubeNode;
+import io.stoker.kubernetes.object.OwnJobs;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.model.Cause;

@@ -2,6 +2,7 @@ package io.stoker.kubernetes;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.kubernetes.object.Related;
+import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;

@@ -6,6 +6,7 @@ import io.stoker.control.state.Worker;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.Call;
 import io.stoker.kubernetes.object.KubeNode;
+import io.stoker.kubernetes.object.OwnJobs;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.QueueTemplate;

@@ -4,6 +4,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.Pod;
+import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.feature.PodJob;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Taint;
+import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.HostList;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;

@@ -6,6 +6,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.kubernetes.object.Binding;
+import io.stoker.kubernetes.object.Effects;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;

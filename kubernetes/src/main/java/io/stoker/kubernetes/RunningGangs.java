@@ -7,6 +7,7 @@ import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
+import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.Cause;
 import io.stoker.model.PodCommand;
 import io.stoker.model.WorkerExit;

@@ -3,6 +3,7 @@ package io.stoker.kubernetes;
 import io.stoker.control.state.ClusterState;
 import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Extender.Answer;
+import io.stoker.kubernetes.object.Waits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

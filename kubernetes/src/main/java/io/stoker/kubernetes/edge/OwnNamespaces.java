@@ -1,7 +1,7 @@
 package io.stoker.kubernetes.edge;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.stoker.kubernetes.OwnJobs;
+import io.stoker.kubernetes.object.OwnJobs;
 import io.stoker.model.SigningKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;

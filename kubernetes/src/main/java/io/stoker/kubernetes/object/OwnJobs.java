@@ -1,4 +1,4 @@
-package io.stoker.kubernetes;
+package io.stoker.kubernetes.object;
 
 import io.stoker.model.SigningKey;
 import io.stoker.server.view.AccessBook;

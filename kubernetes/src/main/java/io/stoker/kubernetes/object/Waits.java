@@ -1,31 +1,31 @@
-package io.stoker.kubernetes;
+package io.stoker.kubernetes.object;
 
 /// Why a gang waits.
-final class Waits extends Exception {
-    static final String INCOMPLETE = "Incomplete";
+public final class Waits extends Exception {
+    public static final String INCOMPLETE = "Incomplete";
 
     /// kube-scheduler has not offered nodes for every pod.
-    static final String UNFILTERED = "Unfiltered";
+    public static final String UNFILTERED = "Unfiltered";
 
     private static final long serialVersionUID = 1;
 
     /// Changes with the reason, but not with the figures in its message.
-    final String code;
+    public final String code;
 
     /// Whether more nodes would let it start.
-    final boolean nodesHelp;
+    public final boolean nodesHelp;
 
-    Waits(String why) {
+    public Waits(String why) {
         this(why, why, false);
     }
 
-    Waits(String code, String why, boolean nodesHelp) {
+    public Waits(String code, String why, boolean nodesHelp) {
         super(why.substring(0, Math.min(why.length(), 900)), null, false, false);
         this.code = code;
         this.nodesHelp = nodesHelp;
     }
 
-    String why() {
+    public String why() {
         return String.valueOf(getMessage());
     }
 }

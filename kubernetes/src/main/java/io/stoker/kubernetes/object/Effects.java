@@ -1,15 +1,14 @@
-package io.stoker.kubernetes;
+package io.stoker.kubernetes.object;
 
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
-import io.stoker.kubernetes.object.Call;
 import io.stoker.model.Command;
 import io.stoker.model.PendingReason;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/// What the [Reconciler] does to the world. Answers come later, on the thread that steps it.
+/// What the reconciler does to the world. Answers come later, on the thread that steps it.
 public interface Effects {
     /// @param done gets nothing when the outcome is unknown
     void propose(LongFunction<Command> command, Consumer<Optional<Outcome>> done);
