@@ -202,6 +202,46 @@ run: |
     assert "exit code 3" in k.stoker("job", failing)
 
 
+def check_templates() -> None:
+    k.kubectl("create", "namespace", "team")
+    k.kubectl("label", "namespace", "team", "pod-security.kubernetes.io/enforce=restricted")
+    k.kubectl("-n", "team", "create", "role", "jobs", "--verb=create,patch,get", "--resource=pods,pods/log")
+    k.kubectl("-n", "team", "create", "rolebinding", "jobs", "--role=jobs", "--user=stoker")
+    k.kubectl("-n", "team", "create", "configmap", "data", "--from-literal=text=mounted")
+    k.kubectl("-n", "team", "create", "serviceaccount", "trainer")
+    k.kubectl("create", "priorityclass", "team", "--value", "7")
+    k.kubectl("taint", "node", "real", "team=a:NoSchedule")
+    k.stoker("queue", "create", "team")
+    template = """apiVersion: v1
+kind: PodTemplate
+metadata: {name: team, annotations: {stoker.io/queue: team}}
+template:
+  metadata: {namespace: team}
+  spec:
+    serviceAccountName: trainer
+    priorityClassName: team
+    tolerations: [{key: team, value: a}]
+    securityContext: {runAsNonRoot: true, runAsUser: 1234}
+    volumes: [{name: data, configMap: {name: data}}]
+    containers:
+      - name: any
+        image: replaced:1
+        env: [{name: A, value: default}, {name: B, value: default}]
+        securityContext: {capabilities: {drop: [ALL]}}
+        volumeMounts: [{name: data, mountPath: /data}]
+"""
+    k.kubectl("apply", "-f", "-", stdin=template)
+    k.wait("the node suits the queue", lambda: "stoker/template/team" in json.dumps(k.get("nodes/real")))
+    job = submit("queue: team\nenv: {B: own}\nrun: echo $(id -u) $(cat /data/text) $A $B; sleep 600")
+    k.wait("the job runs", lambda: state(job) == "running")
+    k.kubectl("delete", "podtemplate", "team")
+    k.wait("its log arrives", lambda: "1234 mounted default own" in k.stoker("logs", job, check=False))
+    k.stoker("cancel", job)
+    k.kubectl("-n", "team", "wait", "--for=jsonpath={.status.phase}=Failed", "--timeout=90s", "pods", "--all")
+    k.kubectl("taint", "node", "real", "team-")
+    k.wait("the taint is gone", lambda: "stoker/tainted" not in json.dumps(k.get("nodes/real")))
+
+
 def check_service() -> None:
     submit("kind: Service\nname: web\ngpus: 1\nrun: echo served >/tmp/page; httpd -f -p $PORT -h /tmp")
     url = "http://127.0.0.1:7423/s/web/page"
@@ -212,6 +252,7 @@ def main() -> None:
     k.run(k.HERE / "control-plane", k.PLANE, "up")
     os.environ["STOKER_SERVER"] = "http://127.0.0.1:7420"
     words = "up --http 127.0.0.1:7420 --insecure-loopback --policy-preemption priority".split()
+    words += ["--kube-template-namespace", "default"]
     k.start("stoker.log", k.LAUNCHER, *words, "--data-dir", k.FOLDER / "data", "--kubeconfig", k.PLANE / "stoker.conf")
     k.wait("Stoker is ready", lambda: k.call(os.environ["STOKER_SERVER"] + "/readyz"))
     k.run_checks(globals())

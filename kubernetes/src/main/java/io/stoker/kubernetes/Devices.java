@@ -5,8 +5,10 @@ import io.stoker.kubernetes.object.DeviceClaim;
 import io.stoker.kubernetes.object.DeviceClass;
 import io.stoker.kubernetes.object.DeviceSlice;
 import io.stoker.kubernetes.object.KubeNode;
+import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.model.GpuSpec;
+import io.stoker.model.NodeSelector;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,10 @@ public final class Devices {
 
     /// For each driver, how many of its slices are not countable.
     private final Map<String, Integer> uncountable = new LinkedHashMap<>();
+
+    // These may keep a device from the next pod although a worker has ended.
+    private final Map<String, DeviceSlice> inexactSlices = new LinkedHashMap<>();
+    private final Map<String, DeviceClaim> sharedClaims = new LinkedHashMap<>();
 
     /// For each claim, the one waiting pod whose request includes it.
     private final Map<String, String> charged = new LinkedHashMap<>();
@@ -60,6 +66,7 @@ public final class Devices {
     }
 
     private void index(DeviceSlice slice, int sign) {
+        inexactSlices.compute(slice.name(), (_, _) -> sign > 0 && !slice.exact() ? slice : null);
         if (!slice.countable()) {
             uncountable.merge(slice.driver(), sign, (a, b) -> a + b == 0 ? null : a + b);
             return;
@@ -73,6 +80,8 @@ public final class Devices {
     }
 
     public void claim(String key, @Nullable DeviceClaim found) {
+        sharedClaims.compute(
+                key, (_, _) -> found != null && found.users().size() > 1 ? found : null);
         if (found == null) {
             claims.remove(key);
             charged.remove(key);
@@ -132,6 +141,48 @@ public final class Devices {
                 .map(this::wanted)
                 .reduce(Amounts::plus)
                 .flatMap(added -> added.lacking(held(others), offered(node)));
+    }
+
+    /// kube-scheduler offers no node whose devices are in use, so it cannot confirm a preemption.
+    ///
+    /// @return whether a pod is sure to pass its filters on a declared node where the counts
+    ///   suffice
+    boolean countsSuffice(Tracked one) {
+        List<String> keys = counted(one.pod.requests());
+        return !keys.isEmpty()
+                && one.needs().filters().unsupported().startsWith(DeviceClaim.FILTER)
+                && one.pod.traits().exclusive().size() == 1
+                && one.pod.traits().claims().isEmpty()
+                && keys.stream()
+                        .allMatch(key ->
+                                claims.get(key) instanceof DeviceClaim claim
+                                        && claim.exact()
+                                        && claim.requests().stream()
+                                                .map(List::getFirst)
+                                                .allMatch(request -> isExact(request, one.needs())))
+                && cache.avoiders.stream()
+                        .flatMap(other -> other.pod.traits().avoids().stream())
+                        .noneMatch(term -> term.matches(one.pod));
+    }
+
+    private boolean isExact(DeviceClaim.Request request, Needs needs) {
+        if (!(classes.get(request.deviceClass()) instanceof DeviceClass known)
+                || !known.exact()
+                || resources(request).isEmpty()) {
+            return false;
+        }
+        String driver = known.resources().getFirst();
+        return Stream.concat(
+                        inexactSlices.values().stream()
+                                .filter(one -> one.driver().equals(driver))
+                                .map(DeviceSlice::node),
+                        sharedClaims.values().stream()
+                                .filter(one -> one.allocated().get(driver) > 0)
+                                .flatMap(this::boundUsers)
+                                .map(Pod::node))
+                .flatMap(name -> Stream.ofNullable(cache.nodes.get(name)))
+                .map(KubeNode::spec)
+                .noneMatch(NodeSelector.matcher(String.join(",", needs.selector())));
     }
 
     /// Without classes or slices the API may be away or forbidden, which must stop no pod.

@@ -206,11 +206,14 @@ final class GangJobs {
         job = OnePerNode.with(job, rules.onePerNode() && OnePerNode.conflict(job).isEmpty());
         boolean checked =
                 !cache.extender
-                        || !later
-                                && rules.planned()
+                        || rules.planned()
                                 && rules.onePerNode() == OnePerNode.of(job)
                                 && gang.conflicts == 0
-                                && members.stream().allMatch(one -> one.offer != null);
+                                && members.stream()
+                                        .allMatch(one ->
+                                                later && !one.pod.traits().exclusive().isEmpty()
+                                                        ? cache.devices.countsSuffice(one)
+                                                        : one.offer != null);
         if (checked && members.stream().noneMatch(one -> one.needs().neverPreempts())) {
             return job;
         }

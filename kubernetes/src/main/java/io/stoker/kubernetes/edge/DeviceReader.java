@@ -73,10 +73,14 @@ final class DeviceReader {
                                                     + EQUALS))
                             .ifPresent(type -> resources.add(resources.getFirst() + "/" + type));
                 });
-        return Optional.of(new DeviceClass(object.at("/metadata/name").asText(), resources));
+        return Optional.of(
+                new DeviceClass(
+                        object.at("/metadata/name").asText(),
+                        resources,
+                        !terms.isEmpty() && terms.size() == resources.size()));
     }
 
-    /// {@return the terms of `a && b`, without what is in parentheses; none for other expressions}
+    /// {@return the terms of `a && b`, without what is in parentheses; else an empty term}
     private static Stream<String> conjuncts(String expression) {
         var outer = new StringBuilder();
         int depth = 0;
@@ -87,7 +91,7 @@ final class DeviceReader {
             depth += c == '(' ? 1 : c == ')' ? -1 : 0;
         }
         return depth != 0 || Stream.of("||", "?", "//").anyMatch(outer.toString()::contains)
-                ? Stream.empty()
+                ? Stream.of("")
                 : Stream.of(outer.toString().split("&&"));
     }
 
@@ -138,7 +142,12 @@ final class DeviceReader {
                         resource,
                         countable,
                         new Amounts(counts),
-                        gpu));
+                        gpu,
+                        lacks(spec, "taints", "consumesCounters")));
+    }
+
+    private static boolean lacks(JsonNode object, String... fields) {
+        return Stream.of(fields).allMatch(field -> object.findValue(field) == null);
     }
 
     private static String attribute(JsonNode device, String driver, String name) {
@@ -166,7 +175,16 @@ final class DeviceReader {
                         object.at("/status/reservedFor")
                                 .valueStream()
                                 .map(one -> namespace + "/" + one.path("name").asText())
-                                .toList()));
+                                .toList(),
+                        lacks(
+                                        object.path("spec"),
+                                        "selectors",
+                                        "constraints",
+                                        "firstAvailable",
+                                        "capacity",
+                                        "adminAccess")
+                                && !object.findValuesAsText("allocationMode").contains("All")
+                                && !object.path("status").has("allocation")));
     }
 
     private static List<DeviceClaim.Request> alternatives(JsonNode request) {

@@ -1,6 +1,7 @@
 package io.stoker.kubernetes.edge;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.stoker.kubernetes.object.DeviceClaim;
 import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.PodSelector;
@@ -68,7 +69,7 @@ final class FilterReader {
         } else if (spreads) {
             what = "a topology spread constraint with DoNotSchedule";
         } else if (traits.exclusive().contains(Traits.DEVICES)) {
-            what = "a resource claim (DRA)";
+            what = DeviceClaim.FILTER;
         }
         String other =
                 ofNodes.isEmpty() && !traits.exclusive().isEmpty()
@@ -87,7 +88,7 @@ final class FilterReader {
                         .findFirst()
                         .orElse("");
         return new Needs.Filters(
-                what.isEmpty() ? other : what + Needs.Filters.UNSUPPORTED,
+                what.isEmpty() || !ofNodes.isEmpty() ? other : what + Needs.Filters.UNSUPPORTED,
                 seeks,
                 spreads,
                 unschedulable.contains(Extender.REASON) ? Extender.REASON : unschedulable);

@@ -9,10 +9,12 @@ import java.util.Optional;
 /// @param countable whether each device is on `node` and serves one claim
 /// @param devices by driver, and by driver and type
 /// @param gpu what its attributes say of its GPUs
+/// @param exact whether each free device can be had: none is tainted or overlaps another
 public record DeviceSlice(
         String name,
         String node,
         String driver,
         boolean countable,
         Amounts devices,
-        Optional<GpuSpec> gpu) {}
+        Optional<GpuSpec> gpu,
+        boolean exact) {}

@@ -11,6 +11,7 @@ import io.stoker.model.Realm;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DeviceClaimsTest {
@@ -85,6 +86,18 @@ class DeviceClaimsTest {
                 "device.driver == 'imex' && device.attributes['imex'].type == 'channel' && (a || b)");
         cluster.gang("p", 2, "", OWN_CLAIM);
         assertThat(cluster.nodesOf("p")).containsExactly("a", "b");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 0", "&& device.capacity.x > 1, 1"})
+    void aPodPreemptsForDevicesOnlyIfAnyWillDo(String more, int kept) {
+        node("a", "gpu.nvidia.com", "{}");
+        claims("device.driver == 'gpu.nvidia.com'" + more);
+        cluster.pods("low", 1, "", OWN_CLAIM);
+        cluster.offers = _ -> cluster.nodesOf("low").isEmpty();
+        cluster.pods("high", 1, "", "priority: 9, resourceClaims: [{resourceClaimName: c3}]");
+        assertThat(cluster.nodesOf("low")).hasSize(kept);
+        assertThat(cluster.nodesOf("high")).hasSize(1 - kept);
     }
 
     @Test

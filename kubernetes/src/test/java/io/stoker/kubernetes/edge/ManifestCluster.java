@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
@@ -45,6 +46,7 @@ final class ManifestCluster implements Effects {
     final List<String> warnings = new ArrayList<>();
     final Map<String, Pod> pods = new TreeMap<>();
     Reconciler reconciler;
+    Predicate<String> offers = _ -> true;
 
     private final Map<String, KubeNode> nodes = new TreeMap<>();
     private final ArrayDeque<Runnable> inbox = new ArrayDeque<>();
@@ -198,7 +200,7 @@ final class ManifestCluster implements Effects {
                         now,
                         pod.key(),
                         pod.uid(),
-                        List.copyOf(nodes.keySet()),
+                        nodes.keySet().stream().filter(offers).toList(),
                         answer -> {
                             if (answer.kind() == Extender.Kind.NODE) {
                                 inbox.add(() ->
