@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// What the labels of GPU operators and clouds say about a node's GPUs.
 public final class GpuLabels {
     private static final String PRODUCT = "nvidia.com/gpu.product";
-    private static final Pattern SIZE = Pattern.compile("(?i)(?:^|[-_ ])(\\d{1,4})GB?(?:$|[-_ ])");
+    private static final Pattern SIZE = Pattern.compile("(?i)(?:^|[-_ ])(\\d{1,4})gb?(?:$|[-_ ])");
     private static final Pattern PROFILE = Pattern.compile("([1-8])g\\.\\d+gb");
 
     /// EKS without Karpenter names only the instance type.
