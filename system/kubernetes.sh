@@ -29,9 +29,12 @@ else
 fi
 
 system/test-host --check || exit 0
-system/test-host python3 system/kubernetes/extender.py || exit 1
-if ! command -v containerd >/dev/null || [[ ! -x /usr/lib/cni/bridge ]]; then
+# Each has its own test host, and mostly waits.
+system/test-host python3 system/kubernetes/extender.py &
+extender=$! status=0
+if command -v containerd >/dev/null && [[ -x /usr/lib/cni/bridge ]]; then
+  system/test-host python3 system/kubernetes/check.py || status=1
+else
   echo "skipped: the checks of direct binding need containerd and the CNI plugins"
-  exit 0
 fi
-system/test-host python3 system/kubernetes/check.py
+wait "$extender" && exit "$status"

@@ -134,7 +134,7 @@ def check_other_conventions() -> None:
     k.bound("plugins-2")
 
 
-def check_faults() -> None:
+def nightly_faults() -> None:
     for name in "f-0", "f-1", "f-2":
         k.make(name, 8, gang("f", 3))
     k.bound("f-0", "f-1", "f-2")
@@ -157,7 +157,7 @@ def check_faults() -> None:
 
 
 def check_kubelet() -> None:
-    for name in "a", "b":
+    for name in "a", "b", "c":
         k.api("DELETE", "/api/v1/nodes/" + name)
     k.run(k.HERE / "kubelet", k.PLANE / "admin.conf")
     k.run(k.HERE / "control-plane", k.PLANE, "controllers")
@@ -190,6 +190,9 @@ run: |
     k.wait("the gang completes", lambda: state(job) not in ("pending", "scheduled", "running"))
     log = k.stoker("logs", job)
     assert state(job) == "completed" and "rank 1 of 2, $(RANK) $$" in log and "hello" in log, log
+
+
+def nightly_own_jobs_fail_and_are_cancelled() -> None:
     run = ["run", "--image", "localhost/busybox:1", "--", "expr", "6000", "+", "543"]
     assert "6543" in k.run(k.LAUNCHER, *run)
     failing = submit("retries: 0\nrun: exit 3")
