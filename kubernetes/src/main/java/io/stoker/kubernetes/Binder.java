@@ -36,7 +36,7 @@ final class Binder {
     private static final long FILTER_MILLIS = 45_000;
 
     /// Longer than kube-scheduler waits for volumes and devices.
-    private static final long PREPARE_MILLIS = 660_000;
+    static final long PREPARE_MILLIS = 660_000;
 
     /// The devices of a pod that has just ended are free a moment later.
     private static final long DEALLOCATE_MILLIS = 3_000;
@@ -91,7 +91,14 @@ final class Binder {
         if (cache.extender && !allHeld(state, gang, job, chosen)) {
             return;
         }
-        if (misfit(state, gang, chosen).orElse(null) instanceof Map.Entry<Slot, String> misfit) {
+        // A gang that has kept its turn was placed before these pods existed.
+        boolean placedEarly =
+                gang.expectedUntil != 0
+                        || cache.now < gang.adoptedUntil && slots.size() == job.spec().workers();
+        if (placedEarly && !jobs.asksTheSame(state, gang, job.spec())) {
+            requeue(state, gang, job, "its pods have changed");
+        } else if (misfit(state, gang, chosen).orElse(null)
+                instanceof Map.Entry<Slot, String> misfit) {
             // The attempt ends at no cost to its retries.
             cache.exit(misfit.getKey().as(), new WorkerExit(126, Cause.NODE, misfit.getValue()));
             explanations.backoff(
@@ -101,6 +108,27 @@ final class Binder {
             gang.conflicts = 0;
             gang.expectedUntil = 0;
             gang.tried.clear();
+        }
+    }
+
+    /// Takes further pods back from their waiting jobs where they suit the places of lost pods.
+    void recall(ClusterState state, Gang gang, Job job, List<Slot> slots) {
+        for (Slot slot : slots.stream().skip(gang.waiting.size()).toList()) {
+            for (Tracked one : cache.group(gang)) {
+                if (one.gang instanceof Gang own
+                        && own.alone()
+                        && !one.needs().member().first()
+                        && state.jobs().get(own.jobId) instanceof Job waiting
+                        && !waiting.holds()
+                        && !waiting.claimed()
+                        && waiting.heldBy().isEmpty()
+                        && waiting.spec().queue().equals(job.spec().queue())
+                        && waiting.spec().worker().equals(job.spec().workerOf(slot.worker().rank()))
+                        && nodes.matching(nodes.declared(state, own, one)).contains(slot.node())) {
+                    cache.update(one, () -> cache.drop(own));
+                    break;
+                }
+            }
         }
     }
 

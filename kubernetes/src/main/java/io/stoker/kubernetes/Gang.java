@@ -38,6 +38,9 @@ final class Gang {
     /// What its pods last asked for, without the changes of an operator.
     @Nullable JobSpec applied;
 
+    /// The priority of its first bound pod, for a new leader that has no [#applied].
+    @Nullable Integer boundPriority;
+
     /// Of one of its pods; null when this leader has seen none.
     @Nullable Traits traits;
 

@@ -266,7 +266,7 @@ final class GangJobs {
                         cut(members.size() == 1 ? members.getFirst().pod.name() : gang.name, 128))
                 .queue(queue)
                 .user(user(gang.namespace))
-                .priority(priority(state, queue, first))
+                .priority(priority(state, queue, first.priority()))
                 .workers(members.size())
                 .workload(
                         new Workload.Builtin(
@@ -280,12 +280,40 @@ final class GangJobs {
                 .build();
     }
 
+    /// {@return what a gang's earlier pods asked for, as far as this leader knows}
+    static JobSpec askedBefore(ClusterState state, Gang gang, JobSpec wanted) {
+        if (gang.applied != null) {
+            return gang.applied;
+        }
+        return gang.boundPriority == null
+                ? wanted
+                : wanted.toBuilder()
+                        .priority(priority(state, wanted.queue(), gang.boundPriority))
+                        .build();
+    }
+
+    /// {@return whether new pods ask for the size, queue and rules with which their job was placed}
+    boolean asksTheSame(ClusterState state, Gang gang, JobSpec placed) {
+        try {
+            JobSpec wanted = plain(state, gang, members(state, gang));
+            JobSpec before = askedBefore(state, gang, wanted);
+            return wanted.workers() <= placed.workers()
+                    && wanted.queue().equals(placed.queue())
+                    && wanted.priority() == before.priority()
+                    && wanted.time().equals(before.time())
+                    && (wanted.topology().required().isEmpty()
+                            || wanted.topology().required().equals(placed.topology().required()));
+        } catch (Waits | IllegalArgumentException refused) {
+            return false;
+        }
+    }
+
     /// A pod without a PriorityClass has the value 0, and its queue caps that default.
-    private static int priority(ClusterState state, String queue, Needs pod) {
-        if (pod.priority() == 0) {
+    private static int priority(ClusterState state, String queue, int value) {
+        if (value == 0) {
             return QueueAdmission.of(queue, state.queues()::get).capped(JobSpec.NORMAL_PRIORITY);
         }
-        int priority = PodJob.priority(pod.priority());
+        int priority = PodJob.priority(value);
         return canChange(state) ? priority : Math.clamp(priority, -1_000_000, 1_000_000);
     }
 }

@@ -7,6 +7,7 @@ import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
 import io.stoker.model.OnePerNode;
 import io.stoker.model.PodCommand;
 import io.stoker.model.QueueAdmission;
@@ -17,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
@@ -48,6 +48,8 @@ final class GangStep {
             gang.partialSince = 0;
             return;
         }
+        // The further pods of a gang that has completed wait for nobody.
+        boolean over = gang.waiting.isEmpty() && (job == null || job.state() == JobState.COMPLETED);
         if (job == null || job.state().terminal()) {
             if (job != null) {
                 cancellations.follow(job);
@@ -58,7 +60,9 @@ final class GangStep {
             job = null;
         }
         gang.waiting.forEach(Tracked::unplace);
-        regroup(state, gang, job != null && job.firstStartedAt() != 0);
+        if (!over) {
+            regroup(state, gang, job != null && job.firstStartedAt() != 0);
+        }
         if (job == null && gang.waiting.isEmpty()) {
             cache.drop(gang);
         } else if (job != null && isAbandoned(gang, job)) {
@@ -257,7 +261,7 @@ final class GangStep {
         if (job == null) {
             return wanted.withHeld(cancellations.holds(gang));
         }
-        JobSpec before = Objects.requireNonNullElse(gang.applied, wanted);
+        JobSpec before = GangJobs.askedBefore(state, gang, wanted);
         boolean stays = wanted.queue().equals(job.spec().queue());
         return wanted.toBuilder()
                 .held(job.spec().held())
@@ -299,12 +303,12 @@ final class GangStep {
             }
             spec = GangJobs.labelled(spec, PodJob.WAITS, problem.why());
         }
+        gang.applied = job != null && wanted == job.spec() ? gang.applied : wanted;
         if (job == null) {
-            gang.applied = wanted;
             cache.propose(gang, command(null, spec), () -> cache.mark(gang));
         } else if (!spec.equals(job.spec())
                 && !Decider.decide(state, command(job, spec).apply(cache.now)).events().isEmpty()) {
-            gang.applied = wanted == job.spec() ? gang.applied : wanted;
+
             cache.proposeForJob(job.id(), command(job, spec));
         }
     }

@@ -16,6 +16,11 @@ import io.stoker.kubernetes.object.Waits;
 /// @param running bound pods that are to keep running
 /// @param succeeded pods that count as done
 record Group(int size, int running, int succeeded, Needs.OnFailure onFailure) {
+    private static final long RETURN_MILLIS = 60_000;
+
+    /// The Job controller's backoff grows to ten minutes.
+    private static final long JOB_RETURN_MILLIS = 660_000;
+
     /// {@return how many more pods it needs}
     int missing() {
         return size - running - succeeded;
@@ -39,16 +44,13 @@ record Group(int size, int running, int succeeded, Needs.OnFailure onFailure) {
                         : cache.require(gang, member.group());
         int running = 0;
         int succeeded = 0;
-        int ofOwner = 0;
+        int ofThisRun = 0;
         for (Tracked one : cache.group(gang)) {
             if (one.alive() && !isStopping(state, one)) {
                 running++;
             } else if (one.pod.status().phase() == Pod.Phase.SUCCEEDED && !one.pod.deleting()) {
                 succeeded++;
-                ofOwner +=
-                        traits.owner().isJob() && one.pod.traits().owner().equals(traits.owner())
-                                ? 1
-                                : 0;
+                ofThisRun += isOfThisRun(gang, traits.owner(), one.pod) ? 1 : 0;
             }
         }
         // A Job subtracts its completions itself. A whole gang of another owner was an earlier run.
@@ -56,8 +58,14 @@ record Group(int size, int running, int succeeded, Needs.OnFailure onFailure) {
         return new Group(
                 object.size(),
                 running,
-                counted ? 0 : succeeded < object.size() ? succeeded : ofOwner,
+                counted ? 0 : succeeded < object.size() ? succeeded : ofThisRun,
                 onFailure(member.onFailure(), object));
+    }
+
+    private static boolean isOfThisRun(Gang gang, Traits.Owner owner, Pod pod) {
+        return !owner.equals(Traits.Owner.NONE) && pod.traits().owner().equals(owner)
+                || gang.jobId != 0
+                        && pod.placement().filter(as -> as.jobId() >= gang.jobId).isPresent();
     }
 
     private static Needs.OnFailure onFailure(Needs.OnFailure asked, Related object) {
@@ -80,24 +88,36 @@ record Group(int size, int running, int succeeded, Needs.OnFailure onFailure) {
         if (gang.alone()) {
             return 0;
         }
-        if (gang.traits instanceof Traits traits) {
-            String group = traits.member().group();
-            if (traits.owner().equals(Traits.Owner.NONE)
-                    || !group.isEmpty() && cache.read(gang, group).isEmpty()) {
-                return 0;
-            }
-            if (traits.owner().isJob()) {
-                // The Job controller's backoff grows to ten minutes.
-                return cache.read(
-                                        gang,
-                                        Related.key(
-                                                Related.JOB, gang.namespace, traits.owner().name()))
-                                .filter(job -> job.size() > 0)
-                                .isPresent()
-                        ? 660_000
-                        : 0;
-            }
+        Traits traits = gang.traits;
+        if (traits == null) {
+            return gang.name.startsWith(Needs.Member.OF_JOB)
+                    ? returnMillis(cache, gang, gang.name.substring(Needs.Member.OF_JOB.length()))
+                    : RETURN_MILLIS;
         }
-        return 60_000;
+        if (traits.owner().equals(Traits.Owner.NONE)) {
+            return 0;
+        }
+        String group = traits.member().group();
+        if (!group.isEmpty() && cache.read(gang, group).isEmpty()) {
+            return withoutObject(cache, gang);
+        }
+        return traits.owner().isJob()
+                ? returnMillis(cache, gang, traits.owner().name())
+                : RETURN_MILLIS;
+    }
+
+    private static long returnMillis(Cache cache, Gang gang, String jobName) {
+        return cache.read(gang, Related.key(Related.JOB, gang.namespace, jobName))
+                .map(job -> job.size() > 0 ? JOB_RETURN_MILLIS : 0)
+                .orElseGet(() -> withoutObject(cache, gang));
+    }
+
+    /// A new leader may not have listed the Jobs and PodGroups yet.
+    private static long withoutObject(Cache cache, Gang gang) {
+        if (cache.now >= gang.adoptedUntil) {
+            return 0;
+        }
+        cache.markAt(gang.adoptedUntil, gang);
+        return RETURN_MILLIS;
     }
 }

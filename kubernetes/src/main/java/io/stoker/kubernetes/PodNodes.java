@@ -5,6 +5,7 @@ import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Pod;
+import io.stoker.kubernetes.object.PodSelector;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Taint;
 import io.stoker.kubernetes.object.Waits;
@@ -86,6 +87,9 @@ final class PodNodes {
         }
         if (agents(state)) {
             all.add(NodeSelector.KUBERNETES);
+        }
+        if (!cache.extender) {
+            all.addAll(avoided(gang, one));
         }
         return all;
     }
@@ -218,8 +222,8 @@ final class PodNodes {
             return false;
         }
         try {
-            requireKnownNeighbours(gang, one);
-            return true;
+            requireVolumes(gang, one);
+            return avoided(gang, one).isEmpty();
         } catch (Waits more) {
             return false;
         }
@@ -266,7 +270,7 @@ final class PodNodes {
                                 : obstacle(one, node)
                                         .orElse(
                                                 !suited.contains(name)
-                                                        ? "without its volumes or devices"
+                                                        ? "without its volumes or devices, or closed by anti-affinity"
                                                         : Collections.binarySearch(refused, name)
                                                                         >= 0
                                                                 ? "refused by kube-scheduler"
@@ -303,21 +307,36 @@ final class PodNodes {
         if (!unsupported.isEmpty()) {
             throw new Waits("pod %s: %s".formatted(one.pod.name(), unsupported));
         }
-        requireKnownNeighbours(gang, one);
+        requireVolumes(gang, one);
+        Set<String> avoided = avoided(gang, one);
+        if (!avoided.isEmpty() && matching(avoided).isEmpty()) {
+            throw new Waits(
+                    "pod %s: the anti-affinity of running pods rules out all nodes"
+                            .formatted(one.pod.name()));
+        }
     }
 
-    private void requireKnownNeighbours(Gang gang, Tracked one) throws Waits {
+    private void requireVolumes(Gang gang, Tracked one) throws Waits {
         for (String claim : one.pod.traits().claims()) {
             cache.require(gang, cache.require(gang, claim).volume());
         }
+    }
+
+    /// {@return conditions against the domains that the anti-affinity of bound pods closes to a
+    /// pod}
+    private Set<String> avoided(Gang gang, Tracked one) {
+        Set<String> conditions = new TreeSet<>();
         for (Tracked other : cache.avoiders) {
-            if (other.pod.traits().avoids().stream().anyMatch(term -> term.matches(one.pod))) {
-                cache.review(gang);
-                throw new Waits(
-                        "pod %s: the anti-affinity of a pod on node %s is not supported; run Stoker as an extender"
-                                .formatted(one.pod.name(), other.pod.node()));
+            for (PodSelector term : other.pod.traits().avoids()) {
+                if (term.matches(one.pod)
+                        && cache.nodes.get(other.pod.node()) instanceof KubeNode node
+                        && node.spec().labels().get(term.topologyKey()) instanceof String value) {
+                    conditions.add("!" + term.topologyKey() + "=" + value);
+                    cache.review(gang);
+                }
             }
         }
+        return conditions;
     }
 
     /// {@return why a node may be unable to attach the volumes of these further pods}

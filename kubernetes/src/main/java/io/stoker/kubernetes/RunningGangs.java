@@ -27,6 +27,9 @@ final class RunningGangs {
 
     private static final long PAUSE_MILLIS = 250;
 
+    /// How much later than the deletion of its pods a smaller Job may be seen.
+    private static final long SCALE_DOWN_MILLIS = 500;
+
     /// How long a gang may run below its minimum.
     static final long REPLACEMENT_MILLIS = 30_000;
 
@@ -42,8 +45,10 @@ final class RunningGangs {
     }
 
     void step(ClusterState state, Gang gang, Job job, List<Slot> slots) {
-        if (gang.restart instanceof Gang.Restart restart
-                && restart.epoch() == slots.getFirst().as().epoch()) {
+        if (gang.restart != null && gang.restart.epoch() != slots.getFirst().as().epoch()) {
+            gang.restart = null;
+        }
+        if (gang.restart instanceof Gang.Restart restart && cache.now >= restart.since()) {
             restart(state, gang, job, slots, restart);
             return;
         }
@@ -53,6 +58,9 @@ final class RunningGangs {
         for (Slot slot : slots) {
             Tracked one = slot.tracked();
             gang.traits = gang.traits == null && one != null ? one.pod.traits() : gang.traits;
+            if (one != null && slot.worker().rank() == 0) {
+                gang.boundPriority = one.pod.traits().priority();
+            }
             if (slot.unplaced()) {
                 unplaced.add(slot);
             } else if (one != null && Slot.succeeded(one)) {
@@ -65,16 +73,40 @@ final class RunningGangs {
             }
         }
         gang.problem = null;
-        if (cache.proposing.containsKey(job.id())) {
-            return;
+        if (!cache.proposing.containsKey(job.id())) {
+            decide(state, gang, job, unplaced, lost, alive);
         }
+    }
+
+    private void decide(
+            ClusterState state,
+            Gang gang,
+            Job job,
+            List<Slot> unplaced,
+            List<Slot> lost,
+            int alive) {
         Group group;
         try {
             group = Group.of(cache, state, gang);
         } catch (Waits missing) {
+            // A new leader may not have listed the Jobs and PodGroups yet.
+            if (alive > 0
+                    && !lost.isEmpty()
+                    && cache.now < gang.adoptedUntil
+                    && lost.stream().map(Slot::node).allMatch(cache.nodes::containsKey)) {
+                gang.problem = missing;
+                cache.markAt(gang.adoptedUntil, gang);
+                return;
+            }
             // Without its size, nothing says that the other pods must stop.
             group = new Group(0, alive, 0, Needs.OnFailure.CONTINUE);
         }
+        if (gang.restart instanceof Gang.Restart restart
+                && (alive == 0 || !isScaledDown(group, lost))) {
+            cache.markAt(restart.since(), gang);
+            return;
+        }
+        gang.restart = null;
         if (!lost.isEmpty()
                 && (alive == 0
                         || group.onFailure() == Needs.OnFailure.RESTART
@@ -129,10 +161,14 @@ final class RunningGangs {
         boolean keepsTurn =
                 othersRun || !gang.waiting.isEmpty() && lost.size() == job.spec().workers();
         if (keepsTurn) {
+            boolean scales =
+                    gang.name.startsWith(Needs.Member.OF_JOB)
+                            && othersRun
+                            && GangJobs.canChange(state);
+            long since = cache.now + (scales ? SCALE_DOWN_MILLIS : 0);
             gang.restart =
-                    new Gang.Restart(
-                            Objects.requireNonNull(job.liveAttempt()).epoch(), cache.now, why);
-            cache.mark(gang);
+                    new Gang.Restart(Objects.requireNonNull(job.liveAttempt()).epoch(), since, why);
+            cache.markAt(since, gang);
         } else {
             cache.requeue(state, job, why, false);
         }
@@ -196,6 +232,9 @@ final class RunningGangs {
                                         && cache.nodes.get(slot.node()) instanceof KubeNode node
                                         && node.closed().isEmpty())
                         .toList();
+        if (gang.shortSince == 0) {
+            binder.recall(state, gang, job, kept);
+        }
         Map<Tracked, Slot> joining = binder.join(state, gang, job, kept);
         for (Tracked one : List.copyOf(gang.waiting)) {
             if (joining.containsKey(one)) {
@@ -219,41 +258,49 @@ final class RunningGangs {
             if ((!slot.occupied() || !cache.nodes.containsKey(slot.node()))
                     && !joining.containsValue(slot)
                     && (othersWait || !kept.contains(slot))) {
-                release(
-                        state,
-                        slot,
-                        slot.status()
-                                .exit()
-                                .filter(_ -> !slot.deleted())
-                                .orElse(
-                                        new WorkerExit(
-                                                143,
-                                                below ? Cause.REQUEUED : Cause.RESIZED,
-                                                slot.loss())));
+                release(state, slot, slot.exit(below ? Cause.REQUEUED : Cause.RESIZED));
             }
         }
-        // A minimum that was raised is no loss.
-        boolean damaged =
-                !lost.isEmpty()
-                        || exits(job)
-                                .anyMatch(
-                                        cause -> cause != Cause.SUCCESS && cause != Cause.RESIZED);
-        if (!below || !damaged) {
+        if (!below || lost.isEmpty() && gang.shortSince == 0 && !hasLostPods(job, group, unseen)) {
             gang.shortSince = 0;
-            return;
-        }
-        // Many owners make the replacement only when the old pod is gone.
-        boolean stopping = kept.stream().anyMatch(Slot::occupied);
-        if (gang.shortSince == 0 || stopping) {
-            gang.shortSince = cache.now;
-        }
-        if (stopping) {
-            cache.markAt(cache.now + 1_000, gang);
-        }
-        if (cache.expired(gang, gang.shortSince, REPLACEMENT_MILLIS)
+        } else if (isOverdue(state, gang, lost)
                 && !cache.proposing.containsKey(job.id())
                 && joining.keySet().stream().noneMatch(Tracked::usesNode)) {
             end(state, gang, job, lost, true);
         }
+    }
+
+    /// A minimum that was raised is no loss.
+    private static boolean hasLostPods(Job job, Group group, long unseen) {
+        return group.running() + group.succeeded() + unseen < job.spec().workers()
+                && exits(job).anyMatch(cause -> cause != Cause.SUCCESS && cause != Cause.RESIZED);
+    }
+
+    private boolean isOverdue(ClusterState state, Gang gang, List<Slot> lost) {
+        // Many owners make the replacement only when the old pod is gone, which takes a ready node.
+        boolean stopping =
+                lost.stream()
+                        .anyMatch(slot ->
+                                slot.occupied()
+                                        && cache.nodes.get(slot.node()) instanceof KubeNode node
+                                        && (node.closed().isEmpty()
+                                                || !node.conditions().isEmpty()));
+        // A replacement that has a place may still wait for victims, volumes or devices.
+        boolean arriving =
+                cache.group(gang).stream()
+                        .anyMatch(one ->
+                                one.place != null
+                                        || one.gang instanceof Gang own
+                                                && own != gang
+                                                && state.jobs().get(own.jobId) instanceof Job job
+                                                && (job.claimed() || job.holds()));
+        if (gang.shortSince == 0 || stopping) {
+            gang.shortSince = cache.now;
+        }
+        if (stopping || arriving) {
+            cache.markAt(cache.now + 1_000, gang);
+        }
+        return cache.expired(
+                gang, gang.shortSince, arriving ? Binder.PREPARE_MILLIS : REPLACEMENT_MILLIS);
     }
 }

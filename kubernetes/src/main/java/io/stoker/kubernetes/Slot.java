@@ -3,6 +3,8 @@ package io.stoker.kubernetes;
 import io.stoker.control.state.Worker;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
+import io.stoker.model.Cause;
+import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerState;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,11 @@ record Slot(Worker worker, String node, @Nullable Tracked tracked) {
 
     boolean deleted() {
         return tracked == null || tracked.gone || tracked.pod.deleting();
+    }
+
+    /// {@return its pod's own failure, or else an exit with this cause}
+    WorkerExit exit(Cause cause) {
+        return status().exit().filter(_ -> !deleted()).orElse(new WorkerExit(143, cause, loss()));
     }
 
     /// {@return why it has no running pod}

@@ -125,7 +125,7 @@ final class MemberReader {
         }
         boolean job = kind.equals(Related.JOB);
         return new Needs.Member(
-                (job ? "job/" : "podgroup/") + name,
+                (job ? Needs.Member.OF_JOB : "podgroup/") + name,
                 0,
                 Related.key(kind, metadata.path("namespace").asText(), name),
                 job ? Needs.OnFailure.AS_JOB : Needs.OnFailure.REPLACE,

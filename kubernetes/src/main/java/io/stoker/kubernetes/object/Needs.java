@@ -40,6 +40,9 @@ public record Needs(
     public record Member(String gang, int size, String group, OnFailure onFailure, boolean first) {
         public static final Member ALONE = new Member("", 1, "");
 
+        /// Begins the name of an Indexed Job's gang.
+        public static final String OF_JOB = "job/";
+
         public Member(String gang, int size, String group) {
             this(gang, size, group, OnFailure.RESTART, false);
         }

@@ -49,6 +49,10 @@ public final class PodTrial {
     final List<Call> calls = new ArrayList<>();
     final Binding binding;
     long now = START;
+
+    /// How much longer than usual a deleted pod takes to stop.
+    long graceMillis;
+
     @Nullable SchedulerModel scheduler;
 
     private final TreeMap<Long, ArrayDeque<Runnable>> agenda = new TreeMap<>();
@@ -362,7 +366,7 @@ public final class PodTrial {
         boolean first = started.add(pod.uid());
         if (first || pod.deleting()) {
             after(
-                    draws.between(10, 2_000),
+                    draws.between(10, 2_000) + (pod.deleting() ? graceMillis : 0),
                     () ->
                             api.pod(pod.key())
                                     .filter(same -> same.uid().equals(pod.uid()))
