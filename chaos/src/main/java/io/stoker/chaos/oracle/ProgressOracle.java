@@ -143,6 +143,7 @@ public final class ProgressOracle {
         }
         Set<String> kept = promisedToOthers(job);
         kept.addAll(reservedAfterWindows(job));
+        kept.addAll(reservedAfterPreferences(job));
         for (int before = -1; before < kept.size(); ) {
             before = kept.size();
             for (Job other : contenders) {
@@ -188,6 +189,24 @@ public final class ProgressOracle {
                         .filter(other ->
                                 other != job && !cluster.fits(other) && later.mayFit(other))
                         .forEach(other -> nodes.addAll(later.usable(other)));
+            }
+        }
+        return nodes;
+    }
+
+    /// Backfilling may reserve a start for a gang that fits only once its `preferredFor` is over.
+    private List<String> reservedAfterPreferences(Job job) {
+        List<String> nodes = new ArrayList<>();
+        for (Job other : policy.backfill().equals("none") ? List.<Job>of() : cluster.waiting()) {
+            long until =
+                    other.pending().waitsSince() + other.spec().topology().preferredForMillis();
+            if (until > cluster.now()
+                    && until < cluster.endAt(job)
+                    && !contenders.contains(other)
+                    && queues.limitsAllow(other.spec())
+                    && isProtected(other, job)) {
+                Capacity later = cluster.empty().at(until + 1);
+                nodes.addAll(later.mayFit(other) ? later.usable(other) : List.of());
             }
         }
         return nodes;
