@@ -12,6 +12,7 @@ leaderElection:
 percentageOfNodesToScore: 100
 # Pods that wait at a limit are retried this often. Stoker keeps a place for 45 s.
 podMaxBackoffSeconds: 20
+parallelism: 2
 profiles:
   - schedulerName: stoker
     plugins:

@@ -1,6 +1,7 @@
 package io.stoker.kubernetes;
 
 import io.stoker.kubernetes.object.Call;
+import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.model.Command;
@@ -59,6 +60,10 @@ final class PodCalls {
                     tracked,
                     call,
                     reply -> {
+                        if (reply.ok()) {
+                            tracked.release(
+                                    new Extender.Answer(Extender.Kind.NODE, call.pod().node()));
+                        }
                         boolean made = call instanceof Call.Create;
                         if (tracked.unconfirmed == null
                                 || tracked.gone

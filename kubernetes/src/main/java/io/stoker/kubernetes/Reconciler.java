@@ -292,17 +292,21 @@ public final class Reconciler {
         if (!nodesKnown) {
             cache.gangOfJob.values().forEach(gang -> gang.adoptedUntil = now + ADOPTED_MILLIS);
         }
+        scheduler.bindable.clear();
         cache.runTimers();
         budgets.step(state);
-        scheduler.step(state);
+        answer(now, state);
         reconcile(state);
-        scheduler.step(state);
+        answer(now, state);
     }
 
     /// Answers those calls of kube-scheduler that need no [#step].
     public void answer(long now, ClusterState state) {
         cache.now = now;
-        if (cache.extender) {
+        if (cache.extender && nodesKnown) {
+            while (!scheduler.bindable.isEmpty()) {
+                jobStep.step(state, scheduler.bindable.removeFirst());
+            }
             scheduler.step(state);
         }
     }
@@ -338,6 +342,7 @@ public final class Reconciler {
                 gangStep.step(state, gang);
                 explanations.follow(state, gang);
             } else {
+                nodesKnown |= cache.proposals == 0;
                 return;
             }
         }

@@ -5,9 +5,11 @@ import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Extender.Answer;
 import io.stoker.kubernetes.object.Waits;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,9 @@ public final class SchedulerCalls {
 
     private static final int SMALL_GANG = 16;
     private static final Answer UNPLANNED = Answer.error("Stoker has not planned the pod yet");
+
+    /// Jobs whose only waiting pod can be bound now.
+    final SequencedSet<Long> bindable = new LinkedHashSet<>();
 
     private final Cache cache;
     private final PodNodes nodes;
@@ -60,6 +65,9 @@ public final class SchedulerCalls {
         one.release(Answer.error("a later call replaces this one"));
         one.held = done;
         cache.mark(one.gang);
+        if (one.gang.waiting.size() == 1) {
+            bindable.add(one.gang.jobId);
+        }
         Runnable drop =
                 () -> {
                     if (one.held == done) {
@@ -80,9 +88,12 @@ public final class SchedulerCalls {
         return open.isEmpty();
     }
 
+    /// Refuses slowly, or kube-scheduler would put its whole queue into backoff.
     void refuseAll(String why) {
         for (Filter call : List.copyOf(open)) {
-            finish(call, find(call.key(), call.uid()), Answer.error(why));
+            if (cache.now >= call.since() + DECISION_MILLIS) {
+                finish(call, find(call.key(), call.uid()), Answer.error(why));
+            }
         }
     }
 

@@ -249,6 +249,9 @@ final class Leadership implements Effects, AutoCloseable {
                 }
             });
         });
+        // kube-scheduler keeps two idle connections, and opens a new one for each further open
+        // bind.
+        hurry();
         return answer;
     }
 
@@ -314,7 +317,14 @@ final class Leadership implements Effects, AutoCloseable {
 
     @Override
     public void call(Call call, Consumer<Call.Reply> done) {
-        requests.submit(call, reply -> post((_, _) -> done.accept(reply)));
+        requests.submit(
+                call,
+                reply -> {
+                    post((_, _) -> done.accept(reply));
+                    if (call instanceof Call.Bind(_, boolean announced) && !announced) {
+                        hurry();
+                    }
+                });
     }
 
     @Override
