@@ -12,7 +12,6 @@ leaderElection:
 percentageOfNodesToScore: 100
 # Pods that wait at a limit are retried this often. Stoker keeps a place for 45 s.
 podMaxBackoffSeconds: 20
-parallelism: 2
 profiles:
   - schedulerName: stoker
     plugins:
@@ -20,7 +19,7 @@ profiles:
         disabled:
           - name: NodeResourcesFit
           - name: DefaultPreemption
-# Each entry has its own connections and timeout. All pods wait behind a filter call; a bind waits for its gang.
+# Each entry has its own connections and timeout. All pods wait behind a filter call; a bind waits for its gang or its queue.
 extenders:
   - urlPrefix: "${STOKER_SERVER}/extender"
     filterVerb: filter
@@ -29,4 +28,4 @@ extenders:
   - urlPrefix: "${STOKER_SERVER}/extender"
     bindVerb: bind
     nodeCacheCapable: true
-    httpTimeout: 60s
+    httpTimeout: 10m

@@ -19,7 +19,7 @@ profiles:
         disabled:
           - name: NodeResourcesFit
           - name: DefaultPreemption
-# Each entry has its own connections and timeout. All pods wait behind a filter call; a bind waits for its gang.
+# Each entry has its own connections and timeout. All pods wait behind a filter call; a bind waits for its gang or its queue.
 extenders:
   - urlPrefix: "${STOKER_SERVER}/extender"
     filterVerb: filter
@@ -28,4 +28,4 @@ extenders:
   - urlPrefix: "${STOKER_SERVER}/extender"
     bindVerb: bind
     nodeCacheCapable: true
-    httpTimeout: 60s
+    httpTimeout: 10m

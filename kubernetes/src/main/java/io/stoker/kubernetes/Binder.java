@@ -260,9 +260,14 @@ final class Binder {
             missing = one;
             preparing |= place.accepted && !GangJobs.isPlain(one);
         }
+        // kube-scheduler may still be working through the pods that came earlier.
+        long since =
+                missing != null && missing.answered == null && !missing.needs().filters().rejected()
+                        ? Math.clamp(
+                                cache.newPodAt, gang.progressAt, gang.progressAt + PREPARE_MILLIS)
+                        : gang.progressAt;
         if (missing != null
-                && cache.expired(
-                        gang, gang.progressAt, preparing ? PREPARE_MILLIS : FILTER_MILLIS)) {
+                && cache.expired(gang, since, preparing ? PREPARE_MILLIS : FILTER_MILLIS)) {
             chosen.keySet().stream()
                     .filter(one -> one.held == null)
                     .forEach(one -> one.offer = null);

@@ -8,6 +8,7 @@ import io.stoker.kubernetes.object.Effects;
 import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Needs;
+import io.stoker.kubernetes.object.ParkedPods;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Related;
@@ -55,6 +56,7 @@ final class Cache {
     /// The nodes, jobs and gangs for which a command is on its way through the journal.
     final Map<Object, Integer> proposing = new LinkedHashMap<>();
 
+    final ParkedPods parked = new ParkedPods();
     final Effects effects;
     final Usage usage = new Usage(this);
     final Devices devices = new Devices(this);
@@ -74,6 +76,9 @@ final class Cache {
 
     /// When a kube-scheduler last called; 0 for never.
     long filteredAt;
+
+    /// When it last asked about a pod for the first time.
+    long newPodAt;
 
     /// Bound pods with required anti-affinity.
     final Set<Tracked> avoiders = new LinkedHashSet<>();
@@ -158,6 +163,9 @@ final class Cache {
             tracked.release(new Extender.Answer(Extender.Kind.NODE, tracked.seen.node()));
         } else if (tracked.gone || tracked.place == null && tracked.unconfirmed == null) {
             tracked.release(Extender.Answer.error("the pod has lost its place"));
+        }
+        if (parked.changed(pod, tracked.gone)) {
+            tracked.unparkedAt = now;
         }
         index(tracked, true);
     }

@@ -105,7 +105,10 @@ final class Explanations {
             placeholders.displaceFor(state, gang);
         }
         for (Tracked one : gang.waiting) {
-            if (!cache.extender) {
+            if (why != null && why.nodesHelp || one.offer == null) {
+                cache.parked.release(one.pod);
+            }
+            if (!cache.extender || cache.parked.has(one.pod)) {
                 if (why != null) {
                     write(one, why);
                 }
@@ -171,6 +174,7 @@ final class Explanations {
 
     /// Makes kube-scheduler ask again about a pod that it has set aside as unschedulable.
     void wake(Tracked one) {
+        cache.parked.release(one.pod);
         boolean setAside =
                 one.answered == null
                         ? !one.needs().filters().unschedulable().isEmpty()

@@ -194,7 +194,13 @@ public final class Reconciler {
                     if (tracked.unconfirmed != null && pod.node().isEmpty()) {
                         tracked.pod = pod.boundTo(tracked.pod.node(), tracked.pod.placement());
                     } else {
-                        tracked.pod = pod;
+                        // Editing its annotations does not take a pod out of its job.
+                        boolean known =
+                                tracked.unconfirmed == null
+                                        && tracked.pod.placement().isPresent()
+                                        && !pod.node().isEmpty();
+                        tracked.pod =
+                                known ? pod.boundTo(pod.node(), tracked.pod.placement()) : pod;
                         tracked.unconfirmed = null;
                     }
                 });

@@ -3,6 +3,7 @@ package io.stoker.kubernetes;
 import io.stoker.control.state.ClusterState;
 import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Extender.Answer;
+import io.stoker.kubernetes.object.ParkedPods;
 import io.stoker.kubernetes.object.Waits;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -21,8 +22,14 @@ public final class SchedulerCalls {
     /// How long a gang's first pod waits for the others. A refusal would cost a backoff.
     private static final long GATHER_MILLIS = 200;
 
-    /// Shorter than the timeout of kube-scheduler's request.
+    /// After this the pod is filtered again, so that no bind rests on old checks.
     private static final long HOLD_MILLIS = 50_000;
+
+    /// Time for kube-scheduler to forget the nodes of released pods.
+    private static final long UNPARK_MILLIS = 5_000;
+
+    /// The waiting jobs from which on pods are parked.
+    private static final int LONG_QUEUE = 200;
 
     private static final int SMALL_GANG = 16;
     private static final Answer UNPLANNED = Answer.error("Stoker has not planned the pod yet");
@@ -54,6 +61,16 @@ public final class SchedulerCalls {
     /// @return what to run when the caller has disconnected
     public Runnable bind(String key, String uid, String node, Consumer<Answer> done) {
         Tracked one = find(key, uid);
+        if (one != null && cache.parked.has(one.pod)) {
+            Runnable end = cache.parked.hold(one.pod, done, one.told);
+            // Pods that came together do not return together.
+            cache.at(
+                    cache.now
+                            + ParkedPods.MAX_MILLIS
+                            - Math.floorMod(uid.hashCode(), ParkedPods.MAX_MILLIS / 3),
+                    end);
+            return end;
+        }
         if (one == null
                 || one.gang == null
                 || one.place == null
@@ -102,7 +119,11 @@ public final class SchedulerCalls {
         for (Filter call : List.copyOf(open)) {
             Tracked one = find(call.key(), call.uid());
             boolean late = cache.now >= call.since() + DECISION_MILLIS;
-            if (one != null && one.gang instanceof Gang gang) {
+            if (one != null && call.since() < one.unparkedAt + UNPARK_MILLIS) {
+                finish(call, one, UNPLANNED);
+            } else if (one != null && one.gang instanceof Gang gang) {
+                cache.parked.release(one.pod);
+                cache.newPodAt = one.answered == null ? cache.now : cache.newPodAt;
                 one.filter = call;
                 one.release(Answer.error("a later call replaces this one"));
                 decide(state, gang, one, call, late).ifPresent(answer -> finish(call, one, answer));
@@ -165,6 +186,21 @@ public final class SchedulerCalls {
         }
         // kube-scheduler tries a pod again when its message changes, so the message changes rarely.
         explanations.tell(one, why);
+        if (!why.nodesHelp
+                && gang.problem == null
+                && state.pendingCount() >= LONG_QUEUE
+                && GangJobs.isPlain(one)
+                && cache.parked.add(one.pod)) {
+            // kube-scheduler writes no condition for a pod that it is binding.
+            one.toldCode = one.answered == Extender.Kind.NODE ? one.toldCode : "";
+            return Optional.of(
+                    new Answer(
+                            Extender.Kind.NODE,
+                            call.nodes()
+                                    .get(
+                                            Math.floorMod(
+                                                    call.uid().hashCode(), call.nodes().size()))));
+        }
         return Optional.of(
                 new Answer(
                         why.nodesHelp ? Extender.Kind.UNSCHEDULABLE : Extender.Kind.ERROR,

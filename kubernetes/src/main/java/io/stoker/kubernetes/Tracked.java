@@ -58,6 +58,9 @@ final class Tracked {
     /// Whether kube-scheduler was told to try it again since that answer.
     boolean woken;
 
+    /// When parked pods were released because its filters depend on them.
+    long unparkedAt;
+
     /// A worker that is to get this pod.
     static final class Place {
         final Placement as;

@@ -5,6 +5,7 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Extender.Answer;
+import io.stoker.kubernetes.object.ParkedPods;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.server.http.Json;
 import io.stoker.server.http.Reply;
@@ -32,7 +33,7 @@ public final class ExtenderRoutes {
     static final int MAX_HELD_BINDS = HttpLimits.DEFAULT.maxConnections() / 2;
 
     private static final long LEADER_MILLIS = 3_000;
-    private static final long ANSWER_SECONDS = 55;
+    private static final long ANSWER_SECONDS = ParkedPods.MAX_MILLIS / 1_000 + 30;
 
     private final Extender extender;
     private final LeaderLookout lookout;

@@ -11,6 +11,8 @@ import io.stoker.model.QueueSpec;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -94,6 +96,34 @@ class ExtenderScenariosTest {
         s.pods("leader", 8, group);
         s.pass(10);
         assertThat(s.running()).containsExactly("leader", "worker");
+    }
+
+    @Test
+    void aLongQueueIsParkedWithoutMisleadingOtherPods() {
+        var s = new Scenario(Binding.EXTENDER, "a1", "b1");
+        s.send(
+                new Command.PutQueue(
+                        s.trial.now,
+                        new QueueSpec("limited", false).toBuilder().maxGpuMilli(1_000).build(),
+                        "ops"));
+        s.pods("first", 1, pod -> pod.queue = "limited");
+        s.pods(
+                IntStream.range(100, 320).mapToObj(i -> "w" + i).collect(Collectors.joining(" ")),
+                1,
+                pod -> pod.queue = "limited");
+        s.pass(60);
+        s.trial.explained.clear();
+        s.pass(60);
+        assertThat(s.trial.explained).as("pods that were tried again").isEmpty();
+        s.end("first", Pod.Phase.SUCCEEDED);
+        assertThat(s.running()).containsExactly("w100");
+        s.pods("near", 1, pod -> pod.seeks = Scenario.term("w", "zone"));
+        s.pods("apart", 1, pod -> pod.avoids = Scenario.term("w", "zone"));
+        s.pass(30);
+        assertThat(s.running()).containsExactly("apart", "near", "w100");
+        assertThat(s.pod("near").node())
+                .isEqualTo(s.pod("w100").node())
+                .isNotEqualTo(s.pod("apart").node());
     }
 
     @Test

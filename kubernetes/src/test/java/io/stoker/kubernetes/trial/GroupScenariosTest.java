@@ -11,6 +11,7 @@ import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobState;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -231,6 +232,15 @@ class GroupScenariosTest {
         s.delete("j2");
         s.pass(60);
         assertThat(s.running()).containsExactly("j0", "j1");
+    }
+
+    @Test
+    void aPodWithoutItsAnnotationsStaysInItsJob() {
+        var s = new Scenario(Binding.DIRECT, "a1");
+        s.pods("x", 1);
+        s.trial.api.put(s.pod("x").boundTo("a1", Optional.empty()));
+        s.pass(5);
+        assertThat(s.job(1).state()).isEqualTo(JobState.RUNNING);
     }
 
     @Test
