@@ -56,26 +56,9 @@ final class AffinityDomains {
             KubeNode node = Objects.requireNonNull(cache.nodes.get(name));
             if (node.spec().labels().get(near.label()) instanceof String value
                     && node.closed().isEmpty()) {
-                ToIntFunction<Predicate<Pod>> beside =
-                        stays ->
-                                fitting(
-                                        each,
-                                        cache.usage.occupants(name).stream()
-                                                .filter(stays)
-                                                .map(cache.devices::needed)
-                                                .reduce(Amounts.NONE, Amounts::plus),
-                                        cache.devices.offered(node),
-                                        max);
+
                 rooms.merge(
-                        near.label() + "=" + value,
-                        new Room(
-                                beside.applyAsInt(_ -> true),
-                                beside.applyAsInt(pod ->
-                                        pod.placement().isEmpty()
-                                                || pod.traits().priority()
-                                                        >= largest.needs().priority()),
-                                beside.applyAsInt(_ -> false)),
-                        Room::plus);
+                        near.label() + "=" + value, room(cache, node, largest, max), Room::plus);
             }
         }
         if (rooms.entrySet().stream()
@@ -96,6 +79,26 @@ final class AffinityDomains {
                         .orElse(near.label());
         near.pods().forEach(one -> one.inDomain = true);
         cache.review(gang);
+    }
+
+    private static Room room(Cache cache, KubeNode node, Tracked largest, int max) {
+        Amounts each = cache.devices.needed(largest.pod);
+        ToIntFunction<Predicate<Pod>> beside =
+                stays ->
+                        fitting(
+                                each,
+                                cache.usage.occupants(node.spec().name()).stream()
+                                        .filter(stays)
+                                        .map(cache.devices::needed)
+                                        .reduce(Amounts.NONE, Amounts::plus),
+                                cache.devices.offered(node),
+                                max);
+        return new Room(
+                beside.applyAsInt(_ -> true),
+                beside.applyAsInt(pod ->
+                        pod.placement().isEmpty()
+                                || pod.traits().priority() >= largest.needs().priority()),
+                beside.applyAsInt(_ -> false));
     }
 
     private static int fitting(Amounts each, Amounts before, Amounts allocatable, int max) {

@@ -8,6 +8,7 @@ import io.stoker.kubernetes.object.Extender.Kind;
 import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
 import io.stoker.model.Command;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.access.TokenText;
 import io.stoker.server.api.HttpFaces;
@@ -100,7 +101,7 @@ class ExtenderRoutesTest {
         authority = Authority.open(Doorkeeper.authorityIn(data), InstantSource.system());
         Metrics metrics = keep(Metrics.of(shell, "0"));
         HttpConfig config =
-                HttpConfig.loopback(0, "0")
+                HttpConfig.loopback(FreePorts.next(), "0")
                         .withAccess(AccessConfig.TOKENS.withRequestsPerSecond(1))
                         .withClients(new ClientCertificates(door.credentials()));
         var routes = new ExtenderRoutes(new Answers(), shell.lookout(), true, metrics.registry());
