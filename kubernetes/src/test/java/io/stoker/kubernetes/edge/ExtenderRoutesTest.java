@@ -45,7 +45,6 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -160,12 +159,10 @@ class ExtenderRoutesTest {
 
     @Test
     void holdsBindsBeyondTheRateLimitUntilTheyAreAnswered() throws Exception {
-        var calls =
-                Stream.generate(() -> post(scheduler, "/extender/bind", BIND))
-                        .limit(Integer.getInteger("binds", 20))
-                        .toList();
+        List<CompletableFuture<HttpResponse<String>>> calls = new ArrayList<>();
         List<CompletableFuture<Answer>> answers = new ArrayList<>();
-        while (answers.size() < calls.size()) {
+        while (calls.size() < 20) {
+            calls.add(post(scheduler, "/extender/bind", BIND));
             answers.add(held.take());
         }
         assertThat(status(scheduler)).isEqualTo(200);
