@@ -95,7 +95,8 @@ def names_without_a_personal_account() -> None:
 
 def account_on_one_node() -> None:
     text = output("cleo", "submit", "--wait", job_file("cleo", "any", array="0-3", run="id -un >> $HOME/ran"))
-    assert (TOP / "cleo/ran").read_text() == "cleo\n" * 4, text
+    ran = (TOP / "cleo/ran").read_text()
+    assert ran == "cleo\n" * 4, (ran, text)
 
 
 def start_private_job() -> tuple[str, int]:
@@ -267,7 +268,6 @@ def main() -> None:
     together(
         names_without_a_personal_account,
         batch_script,
-        account_on_one_node,
         identity,
         container,
         folders_of_others_are_refused,
@@ -275,6 +275,8 @@ def main() -> None:
         lab.queues_bind_inside_jobs,
         lab.packaged_policies_apply,
     )
+    # Its tasks borrow GPUs, and would run twice if the other checks' jobs reclaimed them.
+    together(account_on_one_node)
     if "STOKER_SHORT" in os.environ:
         print("skipped: the pages of docs/jobs: needs ./verify --nightly")
     else:

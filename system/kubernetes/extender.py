@@ -130,8 +130,8 @@ def check_device_claim() -> None:
     offer = {"driver": driver, "nodeName": "dra", "pool": pool, "devices": [{"name": "gpu-0"}]}
     k.api("POST", DEVICES + "/resourceslices", {"metadata": {"name": "dra"}, "spec": offer})
     claims = DEVICES + "/namespaces/default/resourceclaims"
-    wish = {"devices": {"requests": [{"name": "gpu", "exactly": {"deviceClassName": driver}}]}}
-    k.api("POST", claims, {"metadata": {"name": "gpu"}, "spec": wish})
+    spec = {"devices": {"requests": [{"name": "gpu", "exactly": {"deviceClassName": driver}}]}}
+    k.api("POST", claims, {"metadata": {"name": "gpu"}, "spec": spec})
     k.make("claims", 0, resourceClaims=[{"name": "gpu", "resourceClaimName": "gpu"}])
     k.bound("claims")
     assert k.node_of("claims") == "dra"
@@ -201,6 +201,25 @@ def nightly_leader_dies_during_a_bind() -> None:
     k.wait("another leads", lambda: any(role(n) == "leader" for n in range(CONTROLLERS) if n != first))
     start_controller(first)
     volume_lets_gang_start("failover")
+
+
+def nightly_parked_pods_start_under_a_new_leader() -> None:
+    k.stoker("queue", "create", "long", "--max-gpus", "1")
+    names = [f"long-{i}" for i in range(230)]
+    for name in names:
+        k.make(name, 1, {"stoker.io/queue": "long"}, tolerations=TOLERATE)
+    k.bound(names[0])
+    holds(len(names) - 1)
+    k.waits(names[-1], "QueueLimit")
+    first = leader()
+    processes[f"c{first}"].kill()
+    start_controller(first)
+    holds(len(names) - 1)
+    k.remove(names[0])
+    k.bound(names[1])
+    assert sum("nodeName" in pod["spec"] for pod in k.pods("long-")) == 1
+    k.remove(*names[1:])
+    holds(0)
 
 
 def nightly_revoked_certificate_is_replaced() -> None:

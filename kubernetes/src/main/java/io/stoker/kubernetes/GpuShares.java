@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// How much of a GPU a pod gets for one unit of a resource. That depends on the node, which is not
-/// chosen yet, so the pod counts the most of any node that it may use.
+/// chosen yet, so the pod counts the maximum of any node that it may use.
 final class GpuShares {
     private static final int MAX_ANSWERS = 10_000;
 
@@ -72,15 +72,15 @@ final class GpuShares {
 
     private int answer(Question asked) {
         Predicate<NodeSpec> selected = NodeSelector.matcher(String.join(",", asked.selector()));
-        int most = 0;
+        int largest = 0;
         for (Offer offer : offers.values()) {
             int milli = offer.milliEach().getOrDefault(asked.resource(), 0);
-            if (milli > most
+            if (milli > largest
                     && selected.test(offer.node().spec())
                     && Taint.tolerated(offer.node().lastingTaints(), asked.tolerations())) {
-                most = milli;
+                largest = milli;
             }
         }
-        return most == 0 ? GpuRequest.WHOLE_MILLI : most;
+        return largest == 0 ? GpuRequest.WHOLE_MILLI : largest;
     }
 }

@@ -71,15 +71,15 @@ final class Usage {
         if (milli.isEmpty()) {
             return GpuRequest.NONE;
         }
-        var most = Collections.max(milli.entrySet(), Map.Entry.comparingByValue());
+        var largest = Collections.max(milli.entrySet(), Map.Entry.comparingByValue());
         return new GpuRequest(
                 Math.clamp(
-                        Math.ceilDiv(most.getValue(), GpuRequest.WHOLE_MILLI),
+                        Math.ceilDiv(largest.getValue(), GpuRequest.WHOLE_MILLI),
                         1,
                         Integer.MAX_VALUE),
-                Math.clamp(most.getValue(), 1, GpuRequest.WHOLE_MILLI),
+                Math.clamp(largest.getValue(), 1, GpuRequest.WHOLE_MILLI),
                 0,
-                most.getKey().isEmpty() ? List.of() : List.of(most.getKey()));
+                largest.getKey().isEmpty() ? List.of() : List.of(largest.getKey()));
     }
 
     /// {@return what a worker holds, by the names of Kubernetes and in the planner's units}

@@ -16,7 +16,7 @@ public record NamedResources(SortedMap<String, Long> counts) {
     public static final int MAX_NAMES = 16;
     public static final long MAX_COUNT = 1_000_000_000;
 
-    /// The most that a Kubernetes node or a pod may name.
+    /// The maximum that a Kubernetes node or a pod may name.
     public static final int MAX_STORED_NAMES = 256;
 
     /// Begins the names for pod slots, slices of GPUs and claimed devices on Kubernetes nodes.

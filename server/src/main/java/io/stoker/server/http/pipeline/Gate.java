@@ -168,7 +168,7 @@ public final class Gate {
         try {
             identify(request, false, TokenScope.Kind.GATEWAY);
             return true;
-        } catch (ProblemException stranger) {
+        } catch (ProblemException unauthorized) {
             return isScheduler(request);
         }
     }
@@ -176,7 +176,7 @@ public final class Gate {
     private boolean isScheduler(Request request) {
         try {
             return scheduler(request).isPresent();
-        } catch (ProblemException stranger) {
+        } catch (ProblemException unauthorized) {
             return false;
         }
     }
