@@ -16,6 +16,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.Role;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.feature.PodJob;
 import io.stoker.server.http.StoredText;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -87,8 +88,14 @@ final class Binder {
             }
             return;
         }
+        if (nodes.conflicts.overtakes(gang, chosen)) {
+            assign(gang, Map.of());
+            return;
+        }
         assign(gang, chosen);
-        if (cache.extender && !allHeld(state, gang, job, chosen)) {
+        if (cache.extender
+                && (awaitsVictims(state, gang, job, chosen)
+                        || !allHeld(state, gang, job, chosen))) {
             return;
         }
         // A gang that has kept its turn was placed before these pods existed.
@@ -109,6 +116,29 @@ final class Binder {
             gang.expectedUntil = 0;
             gang.tried.clear();
         }
+    }
+
+    private boolean awaitsVictims(
+            ClusterState state, Gang gang, Job job, Map<Tracked, Slot> chosen) {
+        if (!gang.stopsConflicts
+                || job.spec().labels().containsKey(PodJob.NEVER_PREEMPTS)
+                || misfit(state, gang, chosen).isPresent()
+                || !nodes.conflicts.clear(state, gang, job, chosen)) {
+            return false;
+        }
+        gang.progressAt = cache.now;
+        chosen.forEach((one, slot) -> {
+            Tracked.Place place = Objects.requireNonNull(one.place);
+            place.since = cache.now;
+            place.rejected = false;
+            if (refuses(one, slot)) {
+                scheduler.answer(
+                        one,
+                        Extender.Answer.error(
+                                "waiting for preempted pods to leave node " + slot.node()));
+            }
+        });
+        return true;
     }
 
     /// Takes further pods back from their waiting jobs where they suit the places of lost pods.
@@ -172,7 +202,8 @@ final class Binder {
             try {
                 if (!chosen.containsKey(one)) {
                     byShape.computeIfAbsent(
-                                    jobs.shape(state, gang, one, false), _ -> new ArrayDeque<>())
+                                    jobs.shape(state, gang, one, Conflicts.Reach.OFFERED),
+                                    _ -> new ArrayDeque<>())
                             .add(one);
                 }
             } catch (Waits unusable) {
@@ -246,7 +277,14 @@ final class Binder {
             if (one.held != null || MemberRules.follows(one, chosen.keySet())) {
                 continue;
             }
-            if (place.rejected
+            // A plain pod's first plan may be older than kube-scheduler's refusal.
+            boolean outdated =
+                    one.needs().filters().rejected()
+                            && !Conflicts.hasRules(one)
+                            && one.answered == null
+                            && job.attemptCount() == 1
+                            && job.spec().labels().containsKey(PodJob.NEVER_PREEMPTS);
+            if ((place.rejected || outdated)
                     && !place.accepted
                     && cache.expired(gang, place.since, DEALLOCATE_MILLIS)) {
                 giveUp(

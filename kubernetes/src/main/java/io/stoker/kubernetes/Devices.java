@@ -150,19 +150,14 @@ public final class Devices {
     boolean countsSuffice(Tracked one) {
         List<String> keys = counted(one.pod.requests());
         return !keys.isEmpty()
-                && one.needs().filters().unsupported().startsWith(DeviceClaim.FILTER)
-                && one.pod.traits().exclusive().size() == 1
-                && one.pod.traits().claims().isEmpty()
                 && keys.stream()
                         .allMatch(key ->
                                 claims.get(key) instanceof DeviceClaim claim
                                         && claim.exact()
                                         && claim.requests().stream()
                                                 .map(List::getFirst)
-                                                .allMatch(request -> isExact(request, one.needs())))
-                && cache.avoiders.stream()
-                        .flatMap(other -> other.pod.traits().avoids().stream())
-                        .noneMatch(term -> term.matches(one.pod));
+                                                .allMatch(
+                                                        request -> isExact(request, one.needs())));
     }
 
     private boolean isExact(DeviceClaim.Request request, Needs needs) {

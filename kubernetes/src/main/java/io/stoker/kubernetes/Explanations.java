@@ -1,5 +1,6 @@
 package io.stoker.kubernetes;
 
+import io.stoker.control.kubernetes.ScaleUp;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.kubernetes.object.Call;
@@ -24,7 +25,7 @@ final class Explanations {
     private final Cache cache;
     private final PodNodes nodes;
     private final Placeholders placeholders;
-    private final ScaleUp scaleUp = new ScaleUp();
+    private final ScaleUp<Gang> scaleUp = new ScaleUp<>();
 
     Explanations(Cache cache, PodNodes nodes, Placeholders placeholders) {
         this.cache = cache;

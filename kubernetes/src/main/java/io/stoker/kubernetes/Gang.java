@@ -2,7 +2,6 @@ package io.stoker.kubernetes;
 
 import io.stoker.kubernetes.object.Traits;
 import io.stoker.kubernetes.object.Waits;
-import io.stoker.model.JobSpec;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,11 +34,8 @@ final class Gang {
     /// The version of nodes and queues at which the problem was found.
     long problemVersion;
 
-    /// What its pods last asked for, without the changes of an operator.
-    @Nullable JobSpec applied;
-
-    /// The priority of its first bound pod, for a new leader that has no [#applied].
-    @Nullable Integer boundPriority;
+    /// Whether its job was planned with [Conflicts.Reach#PREEMPTING].
+    boolean stopsConflicts;
 
     /// Of one of its pods; null when this leader has seen none.
     @Nullable Traits traits;

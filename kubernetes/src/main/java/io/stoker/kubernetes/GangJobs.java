@@ -32,6 +32,10 @@ import java.util.stream.Stream;
 
 /// The job that stands for a gang's waiting pods.
 final class GangJobs {
+    // These labels keep what the pods asked for, so that any leader can tell an operator's change.
+    static final String PRIORITY = "pod-priority";
+    static final String LIMIT = "pod-time-limit";
+
     /// A failed pod is never run again; the pause is for places that turn out to be taken.
     private static final RetryRules RETRIES = new RetryRules(0, 1_000, 30_000);
 
@@ -105,8 +109,7 @@ final class GangJobs {
                 && one.pod.traits().claims().isEmpty();
     }
 
-    /// @param later see [PodNodes#allowed]
-    Shape shape(ClusterState state, Gang gang, Tracked one, boolean later) throws Waits {
+    Shape shape(ClusterState state, Gang gang, Tracked one, Conflicts.Reach reach) throws Waits {
         if (!one.needs().problem().isEmpty()) {
             throw new Waits("pod %s: %s".formatted(one.pod.name(), one.needs().problem()));
         }
@@ -115,7 +118,7 @@ final class GangJobs {
         }
         try {
             return new Shape(
-                    cache.usage.request(state, one.pod), nodes.allowed(state, gang, one, later));
+                    cache.usage.request(state, one.pod), nodes.allowed(state, gang, one, reach));
         } catch (IllegalArgumentException uncountable) {
             throw new Waits("pod %s: %s".formatted(one.pod.name(), uncountable.getMessage()));
         }
@@ -159,7 +162,9 @@ final class GangJobs {
     private boolean fitsSomewhere(ClusterState state, Gang gang, Tracked one) {
         try {
             return (one.offer != null || !one.needs().filters().rejected())
-                    && nodes.matching(shape(state, gang, one, false).conditions()).stream()
+                    && nodes
+                            .matching(shape(state, gang, one, Conflicts.Reach.OFFERED).conditions())
+                            .stream()
                             .anyMatch(name ->
                                     cache.nodes.get(name) instanceof KubeNode node
                                             && cache.usage.exceeds(one.pod, node).isEmpty());
@@ -168,13 +173,13 @@ final class GangJobs {
         }
     }
 
-    /// @param later see [PodNodes#allowed]
-    JobSpec job(ClusterState state, Gang gang, List<Tracked> members, boolean later) throws Waits {
+    JobSpec job(ClusterState state, Gang gang, List<Tracked> members, Conflicts.Reach reach)
+            throws Waits {
         for (Tracked one : members) {
             one.inDomain = false;
             nodes.offeredNone(state, gang, one);
         }
-        Map<Shape, Integer> shapes = shapes(state, gang, members, later);
+        Map<Shape, Integer> shapes = shapes(state, gang, members, reach);
         MemberRules rules =
                 MemberRules.of(
                         members,
@@ -190,9 +195,9 @@ final class GangJobs {
                     cache,
                     gang,
                     rules,
-                    one -> nodes.matching(nodes.allowed(state, gang, one, later)));
+                    one -> nodes.matching(nodes.allowed(state, gang, one, reach)));
             shapes.clear();
-            shapes.putAll(shapes(state, gang, members, later));
+            shapes.putAll(shapes(state, gang, members, reach));
         }
         JobSpec job;
         try {
@@ -211,9 +216,14 @@ final class GangJobs {
                                 && gang.conflicts == 0
                                 && members.stream()
                                         .allMatch(one ->
-                                                later && !one.pod.traits().exclusive().isEmpty()
-                                                        ? cache.devices.countsSuffice(one)
-                                                        : one.offer != null);
+                                                switch (reach) {
+                                                    case OFFERED -> one.offer != null;
+                                                    case PREEMPTING ->
+                                                            one.offer != null
+                                                                    || nodes.conflicts.explain(
+                                                                            gang, one, reach);
+                                                    case WAITING -> false;
+                                                });
         if (checked && members.stream().noneMatch(one -> one.needs().neverPreempts())) {
             return job;
         }
@@ -224,10 +234,11 @@ final class GangJobs {
     }
 
     private Map<Shape, Integer> shapes(
-            ClusterState state, Gang gang, List<Tracked> members, boolean later) throws Waits {
+            ClusterState state, Gang gang, List<Tracked> members, Conflicts.Reach reach)
+            throws Waits {
         Map<Shape, Integer> shapes = new LinkedHashMap<>();
         for (Tracked one : members) {
-            shapes.merge(shape(state, gang, one, later), 1, Integer::sum);
+            shapes.merge(shape(state, gang, one, reach), 1, Integer::sum);
         }
         return shapes;
     }
@@ -252,6 +263,7 @@ final class GangJobs {
         });
         labels.values().removeIf(String::isEmpty);
         labels.values().forEach(NodeSelector::parse);
+        labels.putAll(plain.labels());
         return plain.toBuilder()
                 .worker(roles.getFirst().worker())
                 .roles(roles.size() > 1 ? roles : List.of())
@@ -262,11 +274,19 @@ final class GangJobs {
     private JobSpec plain(ClusterState state, Gang gang, List<Tracked> members) throws Waits {
         Needs first = members.getFirst().needs();
         String queue = queues.of(state, gang, first.queue());
+        int priority = priority(state, queue, first.priority());
         return JobSpec.builder(
                         cut(members.size() == 1 ? members.getFirst().pod.name() : gang.name, 128))
                 .queue(queue)
                 .user(user(gang.namespace))
-                .priority(priority(state, queue, first.priority()))
+                .priority(priority)
+                .labels(
+                        new TreeMap<>(
+                                Map.of(
+                                        PRIORITY,
+                                        String.valueOf(priority),
+                                        LIMIT,
+                                        first.limitMillis() / 1_000 + "s")))
                 .workers(members.size())
                 .workload(
                         new Workload.Builtin(
@@ -280,27 +300,21 @@ final class GangJobs {
                 .build();
     }
 
-    /// {@return what a gang's earlier pods asked for, as far as this leader knows}
-    static JobSpec askedBefore(ClusterState state, Gang gang, JobSpec wanted) {
-        if (gang.applied != null) {
-            return gang.applied;
-        }
-        return gang.boundPriority == null
-                ? wanted
-                : wanted.toBuilder()
-                        .priority(priority(state, wanted.queue(), gang.boundPriority))
-                        .build();
+    /// A job of an earlier release has no such label.
+    static boolean unchanged(String label, JobSpec job, JobSpec wanted) {
+        return !(job.labels().get(label) instanceof String before)
+                || before.equals(wanted.labels().get(label));
     }
 
     /// {@return whether new pods ask for the size, queue and rules with which their job was placed}
     boolean asksTheSame(ClusterState state, Gang gang, JobSpec placed) {
         try {
             JobSpec wanted = plain(state, gang, members(state, gang));
-            JobSpec before = askedBefore(state, gang, wanted);
+
             return wanted.workers() <= placed.workers()
                     && wanted.queue().equals(placed.queue())
-                    && wanted.priority() == before.priority()
-                    && wanted.time().equals(before.time())
+                    && unchanged(PRIORITY, placed, wanted)
+                    && unchanged(LIMIT, placed, wanted)
                     && (wanted.topology().required().isEmpty()
                             || wanted.topology().required().equals(placed.topology().required()));
         } catch (Waits | IllegalArgumentException refused) {

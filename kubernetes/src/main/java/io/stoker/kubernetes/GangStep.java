@@ -56,7 +56,7 @@ final class GangStep {
             }
             cache.gangOfJob.remove(gang.jobId);
             gang.jobId = 0;
-            gang.applied = null;
+
             job = null;
         }
         gang.waiting.forEach(Tracked::unplace);
@@ -125,6 +125,7 @@ final class GangStep {
 
     private void plan(ClusterState state, Gang gang, @Nullable Job job) {
         gang.problem = null;
+        gang.stopsConflicts = false;
         gang.problemVersion = cache.version;
         JobSpec wanted = job == null ? null : job.spec();
         try {
@@ -136,7 +137,7 @@ final class GangStep {
                 cache.markAt(gang.adoptedUntil, gang);
                 return;
             }
-            wanted = jobs.job(state, gang, members, false);
+            wanted = jobs.job(state, gang, members, Conflicts.Reach.OFFERED);
             gang.problem = obstacle(state, gang, job, members, wanted);
             if (gang.problem != null && cache.extender && cache.now >= gang.pausedUntil) {
                 wanted = widened(state, gang, job, members).orElse(wanted);
@@ -154,18 +155,29 @@ final class GangStep {
     /// in its turn, or smaller jobs would pass it for ever.
     private Optional<JobSpec> widened(
             ClusterState state, Gang gang, @Nullable Job job, List<Tracked> members) throws Waits {
-        if (members.stream().allMatch(one -> one.pod.traits().exclusive().isEmpty())
+        if (members.stream()
+                        .noneMatch(one ->
+                                Conflicts.hasRules(one)
+                                        || one.offer != null && !one.offer.refused().isEmpty())
                 || members.stream()
                         .anyMatch(one -> one.offer == null && !one.needs().filters().rejected())) {
             return Optional.empty();
         }
-        JobSpec wide = jobs.job(state, gang, members, true);
-        if (refusal(state, gang, job, wide).isPresent()) {
-            return Optional.empty();
+        if (GangJobs.preempts(state)) {
+            cache.review(gang);
         }
-        gang.tried.remove(gang.domain);
-        gang.problem = null;
-        return Optional.of(wide);
+        for (Conflicts.Reach reach : List.of(Conflicts.Reach.PREEMPTING, Conflicts.Reach.WAITING)) {
+            JobSpec wide = jobs.job(state, gang, members, reach);
+            boolean preempts = !wide.labels().containsKey(PodJob.NEVER_PREEMPTS);
+            if ((preempts || reach == Conflicts.Reach.WAITING)
+                    && refusal(state, gang, job, wide).isEmpty()) {
+                gang.tried.remove(gang.domain);
+                gang.problem = null;
+                gang.stopsConflicts = preempts;
+                return Optional.of(wide);
+            }
+        }
+        return Optional.empty();
     }
 
     /// {@return why the job exists but cannot be planned; null when it can}
@@ -261,16 +273,16 @@ final class GangStep {
         if (job == null) {
             return wanted.withHeld(cancellations.holds(gang));
         }
-        JobSpec before = GangJobs.askedBefore(state, gang, wanted);
+
         boolean stays = wanted.queue().equals(job.spec().queue());
         return wanted.toBuilder()
                 .held(job.spec().held())
                 .priority(
-                        stays && before.priority() == wanted.priority()
+                        stays && GangJobs.unchanged(GangJobs.PRIORITY, job.spec(), wanted)
                                 ? job.spec().priority()
                                 : wanted.priority())
                 .time(
-                        stays && before.time().equals(wanted.time())
+                        stays && GangJobs.unchanged(GangJobs.LIMIT, job.spec(), wanted)
                                 ? job.spec().time()
                                 : QueueAdmission.of(wanted.queue(), state.queues()::get)
                                         .withDefaults(wanted)
@@ -303,7 +315,7 @@ final class GangStep {
             }
             spec = GangJobs.labelled(spec, PodJob.WAITS, problem.why());
         }
-        gang.applied = job != null && wanted == job.spec() ? gang.applied : wanted;
+
         if (job == null) {
             cache.propose(gang, command(null, spec), () -> cache.mark(gang));
         } else if (!spec.equals(job.spec())

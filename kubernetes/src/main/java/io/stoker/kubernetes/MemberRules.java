@@ -38,7 +38,10 @@ record MemberRules(
             return NONE;
         }
         List<KubeNode> allowed = nodes.get();
-        boolean planned = members.stream().noneMatch(one -> one.needs().filters().spreads());
+        boolean planned =
+                holders(members, one -> one.needs().filters().spreads()).entrySet().stream()
+                        .allMatch(term ->
+                                spreadsAnyway(term.getKey(), term.getValue(), members, allowed));
         boolean onePerNode = false;
         Optional<Level> together = Optional.empty();
         Optional<Near> near = Optional.empty();
@@ -83,6 +86,17 @@ record MemberRules(
             }
         }
         return new MemberRules(onePerNode, together, near, planned);
+    }
+
+    /// Pods on different nodes do not raise each other's skew by node.
+    private static boolean spreadsAnyway(
+            PodSelector term, List<Tracked> holders, List<Tracked> members, List<KubeNode> nodes) {
+        List<Tracked> meant = meant(members, term);
+        return meant.isEmpty()
+                || sameDomains(nodes, term, NodeSpec::name)
+                        && !mayShare(
+                                Stream.concat(meant.stream(), holders.stream()).distinct().toList(),
+                                nodes);
     }
 
     /// {@return whether no node passes for a pod before another of its gang is bound}

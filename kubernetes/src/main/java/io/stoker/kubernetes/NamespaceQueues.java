@@ -36,12 +36,25 @@ final class NamespaceQueues {
                 && !top.equals(JobSpec.DEFAULT_QUEUE)
                 && state.queues().containsKey(named)
                 && QueueAdmission.of(named, state.queues()::get).members().isEmpty()
-                && cache.read(gang, Related.key(Related.NAMESPACE, "", top)).isPresent()) {
+                && isNamespace(gang, top)) {
             throw new Waits(
                     "stoker.io/queue: queue %s belongs to namespace %s; remove the label, or ask an operator to make %s a member of the queue"
                             .formatted(named, top, GangJobs.user(gang.namespace)));
         }
         return named;
+    }
+
+    /// Without the pod's own namespace in the list, a missing name proves nothing.
+    private boolean isNamespace(Gang gang, String name) throws Waits {
+        if (cache.read(gang, Related.key(Related.NAMESPACE, "", name)).isPresent()) {
+            return true;
+        }
+        if (cache.read(gang, Related.key(Related.NAMESPACE, "", gang.namespace)).isEmpty()) {
+            throw new Waits(
+                    "stoker.io/queue: queue %s may belong to another namespace; let Stoker list namespaces, or give the queue members"
+                            .formatted(name));
+        }
+        return false;
     }
 
     private static String own(ClusterState state, String namespace) {

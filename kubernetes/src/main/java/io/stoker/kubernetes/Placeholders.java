@@ -54,7 +54,9 @@ final class Placeholders {
         Map<GangJobs.Shape, ArrayDeque<Pod>> left = new LinkedHashMap<>();
         try {
             for (Tracked one : jobs.members(state, gang)) {
-                left.computeIfAbsent(jobs.shape(state, gang, one, false), _ -> new ArrayDeque<>())
+                left.computeIfAbsent(
+                                jobs.shape(state, gang, one, Conflicts.Reach.OFFERED),
+                                _ -> new ArrayDeque<>())
                         .add(one.pod);
             }
         } catch (Waits changed) {

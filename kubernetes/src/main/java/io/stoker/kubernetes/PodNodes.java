@@ -1,9 +1,7 @@
 package io.stoker.kubernetes;
 
 import io.stoker.control.state.ClusterState;
-import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.KubeNode;
-import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.PodSelector;
 import io.stoker.kubernetes.object.Related;
@@ -35,7 +33,10 @@ final class PodNodes {
     /// So many of the longest names fit into a selector.
     private static final int MAX_ALLOWED_NAMES = 3_000;
 
+    final Conflicts conflicts;
+
     private final Cache cache;
+    private final Map<String, Boolean> identifying = new LinkedHashMap<>();
     private final Map<Set<String>, Set<String>> matches = new LinkedHashMap<>();
     private final Map<List<Object>, String> diagnoses = new LinkedHashMap<>();
     private List<String> lastRefused = List.of();
@@ -48,6 +49,7 @@ final class PodNodes {
 
     PodNodes(Cache cache) {
         this.cache = cache;
+        conflicts = new Conflicts(cache, this);
     }
 
     /// {@return whether the cluster has nodes outside Kubernetes; a change marks all gangs}
@@ -95,13 +97,12 @@ final class PodNodes {
     }
 
     /// {@return the declared conditions, narrowed by kube-scheduler's last offer}
-    ///
-    /// @param later whether nodes count on which only a port or device in use may be the obstacle
-    SortedSet<String> allowed(ClusterState state, Gang gang, Tracked one, boolean later) {
+    SortedSet<String> allowed(ClusterState state, Gang gang, Tracked one, Conflicts.Reach reach) {
         SortedSet<String> declared = declared(state, gang, one);
         if (one.inDomain && !gang.domain.isEmpty()) {
             declared.add(gang.domain);
         }
+        boolean later = reach != Conflicts.Reach.OFFERED;
         Set<String> refused =
                 new TreeSet<>(
                         one.offer != null
@@ -110,7 +111,7 @@ final class PodNodes {
                                         ? matching(declared)
                                         : List.of());
         if (later) {
-            refused.removeIf(node -> isOccupied(one.pod, node));
+            refused.removeIf(conflicts.usable(state, gang, one, reach));
         }
 
         if (refused.isEmpty()) {
@@ -137,18 +138,18 @@ final class PodNodes {
                 .toList();
     }
 
-    /// The planner does not choose such a node before a worker there has ended.
-    private boolean isOccupied(Pod pod, String node) {
-        return holders(pod, node).anyMatch(other -> other.placement().isPresent())
-                && cache.nodes.get(node) instanceof KubeNode found
-                && cache.devices
-                        .needed(pod)
-                        .lacking(
-                                cache.usage.occupants(node).stream()
-                                        .map(cache.devices::needed)
-                                        .reduce(Amounts.NONE, Amounts::plus),
-                                cache.devices.offered(found))
-                        .isPresent();
+    /// {@return whether each node has a value of its own for this label}
+    boolean identifiesNode(String label) {
+        forgetOutdated();
+        return identifying.computeIfAbsent(
+                label,
+                _ ->
+                        cache.nodes.values().stream()
+                                        .flatMap(node ->
+                                                Stream.ofNullable(node.spec().labels().get(label)))
+                                        .distinct()
+                                        .count()
+                                == cache.nodes.size());
     }
 
     /// {@return the names of the nodes that meet these conditions, in order; read only}
@@ -167,9 +168,10 @@ final class PodNodes {
 
     private void forgetOutdated() {
         if (nodeVersion != cache.nodeVersion
-                || matches.size() + diagnoses.size() > MAX_REMEMBERED) {
+                || matches.size() + diagnoses.size() + identifying.size() > MAX_REMEMBERED) {
             nodeVersion = cache.nodeVersion;
             matches.clear();
+            identifying.clear();
             diagnoses.clear();
         }
     }
@@ -181,7 +183,7 @@ final class PodNodes {
         // The holders of ports change without a change of the offer.
         long fingerprint =
                 cache.nodeVersion
-                        + (one.pod.traits().exclusive().isEmpty() ? 0 : cache.now / 5_000);
+                        + (Conflicts.hasRules(one) || nodes.isEmpty() ? cache.now / 5_000 : 0);
         for (String node : nodes) {
             long mixed = node.hashCode() * 0x9E3779B97F4A7C15L;
             fingerprint += mixed * (mixed >>> 32);
@@ -191,16 +193,23 @@ final class PodNodes {
             return false;
         }
         Set<String> passed = new LinkedHashSet<>(nodes);
-        boolean portsOnly = hasPortsOnly(gang, one);
         // A closed node is drained anyway.
         List<String> refused =
                 matching(declared(state, gang, one)).stream()
                         .filter(name ->
                                 !passed.contains(name)
                                         && cache.nodes.get(name) instanceof KubeNode node
-                                        && node.closed().isEmpty()
-                                        && !(portsOnly && displacesHolders(one.pod, node)))
+                                        && node.closed().isEmpty())
                         .toList();
+        if (!refused.isEmpty()) {
+            refused =
+                    refused.stream()
+                            .filter(
+                                    conflicts
+                                            .usable(state, gang, one, Conflicts.Reach.OFFERED)
+                                            .negate())
+                            .toList();
+        }
         // Similar pods come in a row, and share one list.
         lastRefused = refused.equals(lastRefused) ? lastRefused : refused;
         one.offer = new Tracked.Offer(fingerprint, lastRefused, nodes.isEmpty());
@@ -211,43 +220,20 @@ final class PodNodes {
     void offeredNone(ClusterState state, Gang gang, Tracked one) {
         if (one.needs().filters().rejected()
                 && (one.offer == null || one.offer.empty())
-                && hasPortsOnly(gang, one)) {
+                && conflicts.mayHave(one)
+                && conflicts.explain(gang, one, Conflicts.Reach.OFFERED)) {
             offered(state, gang, one, List.of());
             cache.review(gang);
         }
     }
 
-    private boolean hasPortsOnly(Gang gang, Tracked one) {
-        if (!one.needs().filters().unsupported().equals(Needs.Filters.HOST_PORT)) {
-            return false;
-        }
+    boolean hasBoundVolumes(Gang gang, Tracked one) {
         try {
             requireVolumes(gang, one);
-            return avoided(gang, one).isEmpty();
-        } catch (Waits more) {
+            return true;
+        } catch (Waits unbound) {
             return false;
         }
-    }
-
-    /// {@return whether a node has room for a pod only after all holders of its ports have left}
-    /// The planner may then wait for that node, or preempt there.
-    private boolean displacesHolders(Pod pod, KubeNode node) {
-        List<Pod> holders = holders(pod, node.spec().name()).toList();
-        return !holders.isEmpty()
-                && holders.stream()
-                        .allMatch(other ->
-                                other.placement().isPresent()
-                                        && pod.requests()
-                                                .lacking(other.requests(), node.allocatable())
-                                                .isPresent());
-    }
-
-    private Stream<Pod> holders(Pod pod, String node) {
-        return cache.on(node).stream()
-                .map(other -> other.pod)
-                .filter(other ->
-                        !Collections.disjoint(
-                                other.traits().exclusive(), pod.traits().exclusive()));
     }
 
     /// {@return how many nodes suit a pod, and what rules out the others}

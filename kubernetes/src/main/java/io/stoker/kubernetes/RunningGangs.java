@@ -55,16 +55,20 @@ final class RunningGangs {
         List<Slot> unplaced = new ArrayList<>();
         List<Slot> lost = new ArrayList<>();
         int alive = 0;
+        boolean complete =
+                slots.stream().anyMatch(Slot::deleted) && hasLauncherSucceeded(gang, job);
         for (Slot slot : slots) {
             Tracked one = slot.tracked();
             gang.traits = gang.traits == null && one != null ? one.pod.traits() : gang.traits;
-            if (one != null && slot.worker().rank() == 0) {
-                gang.boundPriority = one.pod.traits().priority();
-            }
+
             if (slot.unplaced()) {
                 unplaced.add(slot);
             } else if (one != null && Slot.succeeded(one)) {
                 release(state, slot, WorkerExit.SUCCESS);
+            } else if (complete && slot.deleted()) {
+                if (!slot.occupied()) {
+                    release(state, slot, WorkerExit.SUCCESS);
+                }
             } else if (one == null || !one.alive() || !cache.nodes.containsKey(slot.node())) {
                 lost.add(slot);
             } else {
@@ -76,6 +80,20 @@ final class RunningGangs {
         if (!cache.proposing.containsKey(job.id())) {
             decide(state, gang, job, unplaced, lost, alive);
         }
+    }
+
+    private boolean hasLauncherSucceeded(Gang gang, Job job) {
+        return cache.group(gang).stream()
+                .anyMatch(one ->
+                        Slot.succeeded(one)
+                                && one.pod.traits().isLauncher()
+                                && one.pod
+                                        .placement()
+                                        .filter(as ->
+                                                as.epoch()
+                                                        >= Objects.requireNonNull(job.liveAttempt())
+                                                                .epoch())
+                                        .isPresent());
     }
 
     private void decide(
@@ -152,8 +170,11 @@ final class RunningGangs {
             }
         }
         String why = lost.isEmpty() ? "it has too few pods" : lost.getFirst().loss();
-        // An operator deletes the workers when their launcher has succeeded.
-        boolean done = !othersRun && exits(job).anyMatch(Cause.SUCCESS::equals);
+        // Some operators delete the other pods when one has succeeded. A Job makes them again.
+        boolean done =
+                !othersRun
+                        && !gang.name.startsWith(Needs.Member.OF_JOB)
+                        && exits(job).anyMatch(Cause.SUCCESS::equals);
         if (gang.waiting.isEmpty() && (done || Group.returnMillis(cache, gang) == 0)) {
             cache.cancel(job.id(), why);
             return;

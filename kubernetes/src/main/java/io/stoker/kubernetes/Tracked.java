@@ -65,7 +65,7 @@ final class Tracked {
     static final class Place {
         final Placement as;
         final String node;
-        final long since;
+        long since;
 
         /// Whether kube-scheduler got this node as an answer.
         boolean accepted;

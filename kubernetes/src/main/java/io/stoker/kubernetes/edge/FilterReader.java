@@ -1,7 +1,6 @@
 package io.stoker.kubernetes.edge;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.stoker.kubernetes.object.DeviceClaim;
 import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.PodSelector;
@@ -32,7 +31,7 @@ final class FilterReader {
                         .flatMap(one -> one.path("ports").valueStream())
                         .filter(port -> port.path("hostPort").asInt() != 0)
                         .map(port ->
-                                port.path("hostIP").asText()
+                                port.path("hostIP").asText().replaceFirst("^0\\.0\\.0\\.0$", "")
                                         + ":"
                                         + port.path("hostPort").asInt()
                                         + "/"
@@ -57,24 +56,29 @@ final class FilterReader {
     /// @param ofNodes what Stoker does not support of the pod's node affinity; empty for nothing
     static Needs.Filters filters(JsonNode pod, Traits traits, String ofNodes) {
         List<PodSelector> seeks = terms(pod, "podAffinity");
-        boolean spreads =
-                pod.path("spec")
-                        .path("topologySpreadConstraints")
+        List<PodSelector> spreads =
+                pod.at("/spec/topologySpreadConstraints")
                         .valueStream()
-                        .anyMatch(one ->
-                                one.path("whenUnsatisfiable").asText().equals("DoNotSchedule"));
+                        .filter(one ->
+                                one.path("whenUnsatisfiable").asText().equals("DoNotSchedule"))
+                        .map(one ->
+                                selector(
+                                        one.path("labelSelector"),
+                                        List.of(pod.at("/metadata/namespace").asText()),
+                                        Constraints.key(one.path("topologyKey").asText())))
+                        .toList();
         String what = "";
-        if (!seeks.isEmpty() || !traits.avoids().isEmpty()) {
-            what = "required pod affinity or anti-affinity";
-        } else if (spreads) {
-            what = "a topology spread constraint with DoNotSchedule";
+        if (!ofNodes.isEmpty()) {
+            what = ofNodes;
+        } else if (!seeks.isEmpty() || !traits.avoids().isEmpty()) {
+            what = Needs.Filters.AFFINITY;
+        } else if (!spreads.isEmpty()) {
+            what = Needs.Filters.SPREAD;
         } else if (traits.exclusive().contains(Traits.DEVICES)) {
-            what = DeviceClaim.FILTER;
+            what = Needs.Filters.CLAIM;
+        } else if (!traits.exclusive().isEmpty()) {
+            what = Needs.Filters.HOST_PORT;
         }
-        String other =
-                ofNodes.isEmpty() && !traits.exclusive().isEmpty()
-                        ? Needs.Filters.HOST_PORT
-                        : ofNodes;
         // kube-scheduler's message begins "0/5 nodes are available"; Stoker writes this condition
         // too.
         String unschedulable =
@@ -88,7 +92,7 @@ final class FilterReader {
                         .findFirst()
                         .orElse("");
         return new Needs.Filters(
-                what.isEmpty() || !ofNodes.isEmpty() ? other : what + Needs.Filters.UNSUPPORTED,
+                what,
                 seeks,
                 spreads,
                 unschedulable.contains(Extender.REASON) ? Extender.REASON : unschedulable);

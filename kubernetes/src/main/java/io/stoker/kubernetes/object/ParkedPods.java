@@ -68,7 +68,9 @@ public final class ParkedPods {
         }
         Needs.Filters filters = pod.needs().map(Needs::filters).orElse(Needs.Filters.NONE);
         boolean depends =
-                filters.spreads() || !filters.seeks().isEmpty() || !pod.traits().avoids().isEmpty();
+                !filters.spreads().isEmpty()
+                        || !filters.seeks().isEmpty()
+                        || !pod.traits().avoids().isEmpty();
         Pod before = depends && waits ? dependent.put(pod.uid(), pod) : dependent.remove(pod.uid());
         List<Pod> meant =
                 depends && before == null
@@ -83,8 +85,8 @@ public final class ParkedPods {
 
     private static boolean means(Pod pod, Pod other) {
         Needs.Filters filters = pod.needs().map(Needs::filters).orElse(Needs.Filters.NONE);
-        return filters.spreads() && pod.namespace().equals(other.namespace())
-                || Stream.concat(filters.seeks().stream(), pod.traits().avoids().stream())
-                        .anyMatch(term -> term.matches(other));
+        return Stream.of(filters.spreads(), filters.seeks(), pod.traits().avoids())
+                .flatMap(List::stream)
+                .anyMatch(term -> term.matches(other));
     }
 }

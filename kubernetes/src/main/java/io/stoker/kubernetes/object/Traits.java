@@ -29,6 +29,25 @@ public record Traits(
         }
     }
 
+    /// A port on all addresses, such as `:22/TCP`, overlaps with that port on any one.
+    public boolean sharesPort(Traits other) {
+        return exclusive.stream()
+                .filter(port -> !port.equals(DEVICES))
+                .anyMatch(port ->
+                        other.exclusive.stream()
+                                .anyMatch(used -> covers(port, used) || covers(used, port)));
+    }
+
+    private static boolean covers(String port, String other) {
+        return port.equals(other) || port.lastIndexOf(':') == 0 && other.endsWith(port);
+    }
+
+    /// {@return whether its operator deletes the other pods when this one has succeeded}
+    public boolean isLauncher() {
+        return List.of("launcher", "master")
+                .contains(labels.getOrDefault("training.kubeflow.org/job-role", ""));
+    }
+
     public static Traits of(Needs.Member member, Owner owner, int priority) {
         return new Traits(member, owner, priority, Map.of(), "", List.of(), List.of(), List.of());
     }

@@ -18,6 +18,13 @@ final class GangOwner {
     /// kube-scheduler.
     private static final long PARTLY_MILLIS = 55_000;
 
+    private static final List<PodSelector> APART =
+            List.of(
+                    new PodSelector(
+                            List.of("ml"),
+                            List.of(new PodSelector.Requirement("rule", false, List.of("4"))),
+                            PodTrial.HOST));
+
     final String name;
     boolean done;
 
@@ -49,7 +56,8 @@ final class GangOwner {
                                 PodTrial.ZONE));
         List<String> ports = rule == 0 || rule == 1 ? List.of("port " + rule) : List.of();
         // There are two zones with at least two nodes each.
-        List<PodSelector> avoids = rule == 2 && member.size() <= 2 ? zone : List.of();
+        List<PodSelector> avoids =
+                rule == 2 && member.size() <= 2 ? zone : rule == 4 ? APART : List.of();
         List<PodSelector> seeks = rule == 3 && member.size() * gpus <= 16 ? zone : List.of();
         needs =
                 Needs.of(member, 100 * draws.below(3))
@@ -57,9 +65,13 @@ final class GangOwner {
                                 new Needs.Filters(
                                         rule == 0
                                                 ? Needs.Filters.HOST_PORT
-                                                : rule > 0 && rule < 4 ? "needs filters" : "",
+                                                : rule == 4
+                                                        ? Needs.Filters.AFFINITY
+                                                        : rule > 0 && rule < 4
+                                                                ? "needs filters"
+                                                                : "",
                                         seeks,
-                                        false,
+                                        List.of(),
                                         ""));
         traits =
                 new Traits(
@@ -68,7 +80,7 @@ final class GangOwner {
                                 ? new Traits.Owner("StatefulSet", name, name)
                                 : Traits.Owner.NONE,
                         needs.priority(),
-                        Map.of("gang", name),
+                        Map.of("gang", name, "rule", "" + rule),
                         "",
                         avoids,
                         ports,

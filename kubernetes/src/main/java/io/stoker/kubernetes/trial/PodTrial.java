@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// bound, and none be lost.
 public final class PodTrial {
     static final String ZONE = "zone";
+    static final String HOST = "host";
 
     private static final int GPUS = 8;
     private static final long START = 1_000_000;
@@ -225,7 +226,13 @@ public final class PodTrial {
                 NodeSpec.simulated(name, GPUS, "H100").toBuilder()
                         .labels(
                                 new TreeMap<>(
-                                        Map.of("v", "" + now, ZONE, "z" + name.charAt(1) % 2)))
+                                        Map.of(
+                                                "v",
+                                                "" + now,
+                                                HOST,
+                                                name,
+                                                ZONE,
+                                                "z" + name.charAt(1) % 2)))
                         .build();
         put(KubeNode.of(spec, Amounts.of(GPUS, 64_000, 65_536, 110), List.of(), ""));
     }

@@ -137,12 +137,19 @@ class ExtenderScenariosTest {
     }
 
     @Test
-    void aPodPreemptsTheHolderOfItsPort() {
+    void aQueueWithoutMembersIsClosedWhileNamespacesAreUnknown() {
         var s = new Scenario(Binding.EXTENDER, "a1");
-        s.pods("x", 8, PORT);
-        s.pods("high", 8, PORT.andThen(pod -> pod.priority = 9));
+        s.send(new Command.PutQueue(s.trial.now, new QueueSpec("rich", false), "ops"));
+        s.trial.related.clear();
+        s.trial.restartLeader();
         s.pass(10);
-        assertThat(s.running()).containsExactly("high");
+        s.pods("x", 1, pod -> pod.queue = "rich");
+        s.pods("y", 1);
+        assertThat(s.running()).containsExactly("y");
+        assertThat(s.reason("x")).contains("list namespaces");
+        s.put(Related.sized("Namespace ml", 1, false));
+        s.pass(25);
+        assertThat(s.running()).containsExactly("x", "y");
     }
 
     @Test

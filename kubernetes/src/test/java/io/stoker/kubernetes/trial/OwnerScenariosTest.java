@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,7 +34,7 @@ class OwnerScenariosTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aGangThatComesBackWithAnotherPriorityLosesTheOldOne(boolean newLeader) {
+    void aGangThatComesBackWithOtherRequestsLosesTheOldOnes(boolean newLeader) {
         var s = new Scenario(Binding.EXTENDER, "a1");
         var job = s.indexedJob(2, false);
         s.pods("j0 j1", 4, job.andThen(pod -> pod.priority = 9));
@@ -42,9 +43,37 @@ class OwnerScenariosTest {
             s.pass(6);
         }
         s.delete("j0");
-        s.pods("j2 j3", 4, job.andThen(pod -> pod.priority = 1));
+        s.pods(
+                "j2 j3",
+                4,
+                job.andThen(pod -> pod.priority = 1).andThen(pod -> pod.limitMillis = 600_000));
         s.pass(20);
         assertThat(s.job(s.jobOf("j2")).spec().priority()).isEqualTo(501);
+        assertThat(s.job(s.jobOf("j2")).spec().time().limitMillis()).isEqualTo(600_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"launcher, COMPLETED", "worker, CANCELLED"})
+    void workersThatAreDeletedAfterTheirLauncherHaveSucceeded(String role, JobState end) {
+        var s = new Scenario(Binding.EXTENDER, "a1");
+        var group = s.podGroup(3);
+        s.pods("l", 0, group.andThen(pod -> pod.role = role));
+        s.pods("w0 w1", 4, group);
+        s.end("l", Pod.Phase.SUCCEEDED);
+        s.delete("w0");
+        s.delete("w1");
+        assertThat(s.job(1).state()).isEqualTo(end);
+    }
+
+    @Test
+    void theLastIndexOfAJobKeepsItsJobWhenItIsEvicted() {
+        var s = new Scenario(Binding.EXTENDER, "a1");
+        s.pods("j0 j1", 4, s.indexedJob(2, false));
+        s.end("j0", Pod.Phase.SUCCEEDED);
+        var job = s.indexedJob(1, false);
+        s.delete("j1");
+        s.pods("j2", 4, job);
+        assertThat(s.jobOf("j2")).isEqualTo(1);
     }
 
     @Test

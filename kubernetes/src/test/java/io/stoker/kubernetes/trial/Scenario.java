@@ -45,6 +45,9 @@ final class Scenario {
         List<String> claims = List.of();
         List<PodSelector> seeks = List.of();
         List<PodSelector> avoids = List.of();
+        List<PodSelector> spreads = List.of();
+        long limitMillis;
+        String role = "worker";
     }
 
     Scenario(Binding binding, String... nodes) {
@@ -58,6 +61,7 @@ final class Scenario {
                         trial.now,
                         PolicySpec.DEFAULT.withOrder("priority").withPreemption("priority"),
                         "test"));
+        put(Related.sized("Namespace ml", 1, false));
         Stream.of(nodes).forEach(name -> node(name, 8));
         pass(1);
     }
@@ -125,12 +129,17 @@ final class Scenario {
     private Pod made(String name, int gpus, Consumer<Manifest> edit) {
         var m = new Manifest();
         edit.accept(m);
-        boolean plain = m.ports.isEmpty() && m.seeks.isEmpty() && m.avoids.isEmpty();
+        boolean plain =
+                m.ports.isEmpty() && m.seeks.isEmpty() && m.avoids.isEmpty() && m.spreads.isEmpty();
         var filters =
                 new Needs.Filters(
-                        plain ? "" : m.ports.isEmpty() ? "affinity" : Needs.Filters.HOST_PORT,
+                        plain
+                                ? ""
+                                : m.ports.isEmpty()
+                                        ? Needs.Filters.AFFINITY
+                                        : Needs.Filters.HOST_PORT,
                         m.seeks,
-                        false,
+                        m.spreads,
                         "");
         return new Pod(
                         m.namespace,
@@ -147,7 +156,7 @@ final class Scenario {
                                 m.queue,
                                 m.priority,
                                 m.neverPreempts,
-                                0,
+                                m.limitMillis,
                                 TopologyRules.NONE,
                                 m.selector,
                                 m.tolerations,
@@ -157,7 +166,11 @@ final class Scenario {
                                 m.member,
                                 m.owner,
                                 m.priority,
-                                Map.of("app", name.substring(0, 1)),
+                                Map.of(
+                                        "app",
+                                        name.substring(0, 1),
+                                        "training.kubeflow.org/job-role",
+                                        m.role),
                                 "",
                                 m.avoids,
                                 m.ports,

@@ -109,6 +109,19 @@ public final class Preemption {
                 new PriorityQueue<>((a, b) -> order.before(stopped(a), stopped(b)) ? -1 : 1);
     }
 
+    /// {@return whether the policy lets a job stop a gang of its own queue and of a lower priority
+    /// now}
+    public static boolean outranks(
+            SchedulerState state,
+            PolicySpec policy,
+            PendingJob wanted,
+            RunningGang gang,
+            long now) {
+        return gang.job().spec().queue().equals(wanted.spec().queue())
+                && gang.job().priority() < wanted.priority()
+                && Rivalry.of(policy, state, Optional.empty(), now).yieldsInQueue(gang, wanted);
+    }
+
     /// {@return the job as it waits once it is stopped}
     private PendingJob stopped(RunningGang gang) {
         return gang.job().afterStop(gang.runsSince(now), now);

@@ -1,4 +1,4 @@
-package io.stoker.kubernetes;
+package io.stoker.control.kubernetes;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -14,15 +14,17 @@ import java.util.Map;
 import java.util.Objects;
 
 /// Which gangs ask an autoscaler for nodes: those that lack room, up to the limits of their queue.
-final class ScaleUp {
-    private final Map<Gang, JobSpec> granted = new LinkedHashMap<>();
+///
+/// @param <G> identifies a gang
+public final class ScaleUp<G> {
+    private final Map<G, JobSpec> granted = new LinkedHashMap<>();
 
     /// The granted jobs by queue, and by queue and user.
     private final Map<List<String>, Total> totals = new LinkedHashMap<>();
 
     private record Total(long jobs, long gpuMilli) {}
 
-    static boolean lacksRoom(PendingReason why) {
+    public static boolean lacksRoom(PendingReason why) {
         return switch (why) {
             case PendingReason.NoNodes _,
                     PendingReason.NoCapacityOfType _,
@@ -45,7 +47,7 @@ final class ScaleUp {
     }
 
     /// {@return whether the job could start on new nodes, together with those granted before}
-    boolean grant(ClusterState state, Gang gang, Job job) {
+    public boolean grant(ClusterState state, G gang, Job job) {
         withdraw(gang);
         JobSpec spec = job.spec();
         Tenants tenants = state.scheduling().running().tenants();
@@ -71,7 +73,7 @@ final class ScaleUp {
         return allowed;
     }
 
-    void withdraw(Gang gang) {
+    public void withdraw(G gang) {
         if (granted.remove(gang) instanceof JobSpec spec) {
             count(spec, -1);
         }

@@ -1,0 +1,272 @@
+package io.stoker.kubernetes;
+
+import io.stoker.control.kubernetes.PodMoves;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.kubernetes.object.Amounts;
+import io.stoker.kubernetes.object.KubeNode;
+import io.stoker.kubernetes.object.Needs;
+import io.stoker.kubernetes.object.Pod;
+import io.stoker.kubernetes.object.PodSelector;
+import io.stoker.kubernetes.object.Traits;
+import io.stoker.model.feature.PodJob;
+import io.stoker.scheduler.preemption.Preemption;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Running pods that keep a waiting pod off their node by a host port, anti-affinity or a spread
+/// constraint. kube-scheduler does not offer such a node and does not say why, so a plan may use it
+/// only if nothing else can be the reason.
+final class Conflicts {
+    private static final long POLL_MILLIS = 250;
+
+    /// The nodes that a gang is planned for. It gets the first set that could hold it.
+    enum Reach {
+        /// Also those on which it has room only after the conflicting pods have left.
+        OFFERED,
+        /// Also those with devices in use, or with conflicting pods that it may stop.
+        PREEMPTING,
+        /// Also those that may pass later. It keeps its turn for them, and preempts nobody.
+        WAITING
+    }
+
+    private final Cache cache;
+    private final PodNodes nodes;
+
+    /// Placed pods for which others were stopped.
+    private final Set<Tracked> preemptors = new LinkedHashSet<>();
+
+    Conflicts(Cache cache, PodNodes nodes) {
+        this.cache = cache;
+        this.nodes = nodes;
+    }
+
+    static boolean hasRules(Tracked one) {
+        return !one.pod.traits().exclusive().isEmpty()
+                || !one.pod.traits().avoids().isEmpty()
+                || !one.needs().filters().spreads().isEmpty();
+    }
+
+    boolean mayHave(Tracked one) {
+        return hasRules(one) || termsAgainst(one).findAny().isPresent();
+    }
+
+    private Stream<PodSelector> termsAgainst(Tracked one) {
+        return cache.avoiders.stream()
+                .flatMap(other -> other.pod.traits().avoids().stream())
+                .filter(term -> term.matches(one.pod));
+    }
+
+    /// {@return whether the pods on a declared node are all that can rule it out}
+    boolean explain(Gang gang, Tracked one, Reach reach) {
+        Needs.Filters filters = one.needs().filters();
+        return filters.declaresNodes()
+                && filters.seeks().isEmpty()
+                && (!claimsDevices(one.pod)
+                        || reach != Reach.OFFERED && cache.devices.countsSuffice(one))
+                && nodes.hasBoundVolumes(gang, one)
+                // Namespace selectors are not evaluated.
+                && Stream.of(
+                                one.pod.traits().avoids().stream(),
+                                filters.spreads().stream(),
+                                termsAgainst(one))
+                        .flatMap(terms -> terms)
+                        .allMatch(term ->
+                                !term.namespaces().isEmpty()
+                                        && nodes.identifiesNode(term.topologyKey()));
+    }
+
+    /// {@return which of the nodes that kube-scheduler has refused the plan may use}
+    Predicate<String> usable(ClusterState state, Gang gang, Tracked one, Reach reach) {
+        if (reach == Reach.WAITING) {
+            return name ->
+                    isFull(one.pod, name)
+                            && cache.on(name).stream()
+                                    .anyMatch(other ->
+                                            other.pod.placement().isPresent()
+                                                    && (collide(one.pod, other.pod)
+                                                            || claimsDevices(one.pod)
+                                                                    && claimsDevices(other.pod)));
+        }
+        if (!explain(gang, one, reach)) {
+            return _ -> false;
+        }
+        return name -> {
+            List<Pod> blocking =
+                    cache.on(name).stream()
+                            .map(other -> other.pod)
+                            .filter(other ->
+                                    collide(one.pod, other)
+                                            || one.needs().filters().spreads().stream()
+                                                    .anyMatch(term -> term.matches(other)))
+                            .toList();
+            return (!blocking.isEmpty()
+                            || claimsDevices(one.pod)
+                                    && usable(state, gang, one, Reach.WAITING).test(name))
+                    && nodes.tooManyVolumes(name, List.of(one.pod)).isEmpty()
+                    && blocking.stream()
+                            .allMatch(other ->
+                                    other.placement().isPresent()
+                                            && (lacksRoom(one.pod, name, List.of(other))
+                                                    || reach == Reach.PREEMPTING
+                                                            && collide(one.pod, other)
+                                                            && yields(state, gang, one, other)));
+        };
+    }
+
+    private static boolean claimsDevices(Pod pod) {
+        return pod.traits().exclusive().contains(Traits.DEVICES);
+    }
+
+    private static boolean collide(Pod one, Pod other) {
+        return one.traits().sharesPort(other.traits())
+                || one.traits().avoids().stream().anyMatch(term -> term.matches(other))
+                || other.traits().avoids().stream().anyMatch(term -> term.matches(one));
+    }
+
+    /// The planner does not choose such a node before a worker there has ended.
+    private boolean isFull(Pod pod, String node) {
+        return lacksRoom(pod, node, cache.usage.occupants(node));
+    }
+
+    private boolean lacksRoom(Pod pod, String node, List<Pod> beside) {
+        return cache.nodes.get(node) instanceof KubeNode found
+                && cache.devices
+                        .needed(pod)
+                        .lacking(
+                                beside.stream()
+                                        .map(cache.devices::needed)
+                                        .reduce(Amounts.NONE, Amounts::plus),
+                                cache.devices.offered(found))
+                        .isPresent();
+    }
+
+    /// Anybody can write annotations, but only on pods of their own namespace.
+    private Optional<Job> jobOf(ClusterState state, Pod pod) {
+        return pod.placement()
+                .map(as -> state.jobs().get(as.jobId()))
+                .filter(job ->
+                        GangJobs.pods(job.spec())
+                                .map(GangJobs::namespace)
+                                .equals(Optional.of(pod.namespace())));
+    }
+
+    /// {@return whether a pod may be stopped for a gang, or is being stopped for it}
+    private boolean yields(ClusterState state, Gang gang, Tracked one, Pod other) {
+        if (!GangJobs.preempts(state)
+                || !(state.jobs().get(gang.jobId) instanceof Job job)
+                || !(jobOf(state, other).orElse(null) instanceof Job victim)) {
+            return false;
+        }
+        if (other.deleting() || victim.liveAttempt() == null) {
+            return preemptors.contains(one) || job.claimed();
+        }
+        return !PodJob.isProtected(victim.spec())
+                && state.scheduling()
+                        .running()
+                        .find(other.placement().orElseThrow().epoch())
+                        .filter(running ->
+                                running.jobId() == victim.id()
+                                        && Preemption.outranks(
+                                                state.scheduling(),
+                                                state.policy(),
+                                                job.pending(),
+                                                running,
+                                                cache.now))
+                        .isPresent();
+    }
+
+    /// {@return whether a pod would take the port or node that was cleared for another}
+    boolean overtakes(Gang gang, Map<Tracked, Slot> chosen) {
+        preemptors.removeIf(one -> one.place == null);
+        boolean overtakes =
+                preemptors.stream()
+                        .anyMatch(first ->
+                                first.gang != gang
+                                        && chosen.entrySet().stream()
+                                                .anyMatch(pair ->
+                                                        pair.getValue()
+                                                                        .node()
+                                                                        .equals(
+                                                                                Objects
+                                                                                        .requireNonNull(
+                                                                                                first.place)
+                                                                                        .node)
+                                                                && collide(
+                                                                        first.pod,
+                                                                        pair.getKey().pod)));
+        if (overtakes) {
+            cache.markAt(cache.now + POLL_MILLIS, gang);
+        }
+        return overtakes;
+    }
+
+    /// Stops the jobs that conflict with a placed gang, unless its workers can move to free nodes.
+    /// The planner has left them running, because the gang fits beside them.
+    ///
+    /// @return whether the gang waits for that
+    boolean clear(ClusterState state, Gang gang, Job job, Map<Tracked, Slot> chosen) {
+        Map<Tracked, List<Pod>> blocked = new LinkedHashMap<>();
+        chosen.forEach((one, slot) -> blocked.put(one, colliding(one, slot.node())));
+        blocked.values().removeIf(List::isEmpty);
+        if (blocked.isEmpty()
+                || !blocked.entrySet().stream()
+                        .allMatch(pair ->
+                                explain(gang, pair.getKey(), Reach.PREEMPTING)
+                                        && pair.getValue().stream()
+                                                .allMatch(other ->
+                                                        yields(
+                                                                state,
+                                                                gang,
+                                                                pair.getKey(),
+                                                                other)))) {
+            return false;
+        }
+        cache.markAt(cache.now + POLL_MILLIS, gang);
+        if (blocked.keySet().stream()
+                .filter(one -> !preemptors.contains(one))
+                .anyMatch(one -> move(state, gang, one, Objects.requireNonNull(chosen.get(one))))) {
+            return true;
+        }
+        preemptors.addAll(chosen.keySet());
+        for (Pod other : blocked.values().stream().flatMap(List::stream).toList()) {
+            Job victim = jobOf(state, other).orElseThrow();
+            if (!other.deleting()
+                    && victim.liveAttempt() != null
+                    && !cache.proposing.containsKey(victim.id())) {
+                cache.requeue(
+                        state,
+                        victim,
+                        "preempted for job %d, which cannot share node %s with pod %s"
+                                .formatted(job.id(), other.node(), other.name()),
+                        false);
+            }
+        }
+        return true;
+    }
+
+    private List<Pod> colliding(Tracked one, String node) {
+        return cache.on(node).stream()
+                .map(other -> other.pod)
+                .filter(other -> collide(one.pod, other))
+                .toList();
+    }
+
+    private boolean move(ClusterState state, Gang gang, Tracked one, Slot slot) {
+        var move =
+                PodMoves.plan(
+                        state,
+                        cache.now,
+                        slot.worker(),
+                        node -> colliding(one, node.name()).isEmpty());
+        move.ifPresent(command -> cache.proposeForJob(gang.jobId, command));
+        return move.isPresent();
+    }
+}
