@@ -69,8 +69,7 @@ final class Conflicts {
         Needs.Filters filters = one.needs().filters();
         return filters.declaresNodes()
                 && filters.seeks().isEmpty()
-                && (!claimsDevices(one.pod)
-                        || reach != Reach.OFFERED && cache.devices.countsSuffice(one))
+                && (!claimsDevices(one.pod) || reach != Reach.OFFERED)
                 && nodes.hasBoundVolumes(gang, one)
                 // Namespace selectors are not evaluated.
                 && Stream.of(
@@ -110,6 +109,7 @@ final class Conflicts {
             return (!blocking.isEmpty()
                             || claimsDevices(one.pod)
                                     && usable(state, gang, one, Reach.WAITING).test(name))
+                    && (!claimsDevices(one.pod) || cache.devices.countsSuffice(one, name))
                     && nodes.tooManyVolumes(name, List.of(one.pod)).isEmpty()
                     && blocking.stream()
                             .allMatch(other ->

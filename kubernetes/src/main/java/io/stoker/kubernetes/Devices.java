@@ -1,22 +1,21 @@
 package io.stoker.kubernetes;
 
 import io.stoker.kubernetes.object.Amounts;
+import io.stoker.kubernetes.object.DeviceAttributes;
 import io.stoker.kubernetes.object.DeviceClaim;
 import io.stoker.kubernetes.object.DeviceClass;
+import io.stoker.kubernetes.object.DeviceInventory;
 import io.stoker.kubernetes.object.DeviceSlice;
 import io.stoker.kubernetes.object.KubeNode;
-import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Pod;
+import io.stoker.kubernetes.object.ResourceNames;
 import io.stoker.model.GpuSpec;
-import io.stoker.model.NodeSelector;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,15 +25,7 @@ public final class Devices {
     private final Cache cache;
     private final Map<String, DeviceClass> classes = new LinkedHashMap<>();
     private final Map<String, DeviceClaim> claims = new LinkedHashMap<>();
-    private final Map<String, DeviceSlice> slices = new LinkedHashMap<>();
-    private final Map<String, Map<String, DeviceSlice>> byNode = new LinkedHashMap<>();
-
-    /// For each driver, how many of its slices are not countable.
-    private final Map<String, Integer> uncountable = new LinkedHashMap<>();
-
-    // These may keep a device from the next pod although a worker has ended.
-    private final Map<String, DeviceSlice> inexactSlices = new LinkedHashMap<>();
-    private final Map<String, DeviceClaim> sharedClaims = new LinkedHashMap<>();
+    private final DeviceInventory inventory = new DeviceInventory();
 
     /// For each claim, the one waiting pod whose request includes it.
     private final Map<String, String> charged = new LinkedHashMap<>();
@@ -46,42 +37,19 @@ public final class Devices {
     public void deviceClass(String name, @Nullable DeviceClass found) {
         if (!Objects.equals(
                 found, found == null ? classes.remove(name) : classes.put(name, found))) {
-            markAll();
+            cache.dirtyNodes.addAll(cache.nodes.keySet());
+            cache.dirtyGangs.addAll(cache.gangs.values());
         }
     }
 
     public void slice(String name, @Nullable DeviceSlice found) {
-        boolean none = slices.isEmpty();
-        DeviceSlice before = found == null ? slices.remove(name) : slices.put(name, found);
-        Set<String> drivers = new TreeSet<>(uncountable.keySet());
-        if (before != null) {
-            index(before, -1);
+        if (inventory.put(name, found, cache.dirtyNodes::add)) {
+            cache.dirtyGangs.addAll(cache.gangs.values());
         }
-        if (found != null) {
-            index(found, 1);
-        }
-        if (none != slices.isEmpty() || !drivers.equals(uncountable.keySet())) {
-            markAll();
-        }
-    }
-
-    private void index(DeviceSlice slice, int sign) {
-        inexactSlices.compute(slice.name(), (_, _) -> sign > 0 && !slice.exact() ? slice : null);
-        if (!slice.countable()) {
-            uncountable.merge(slice.driver(), sign, (a, b) -> a + b == 0 ? null : a + b);
-            return;
-        }
-        var own = byNode.computeIfAbsent(slice.node(), _ -> new TreeMap<>());
-        own.compute(slice.name(), (_, _) -> sign > 0 ? slice : null);
-        if (own.isEmpty()) {
-            byNode.remove(slice.node());
-        }
-        cache.dirtyNodes.add(slice.node());
     }
 
     public void claim(String key, @Nullable DeviceClaim found) {
-        sharedClaims.compute(
-                key, (_, _) -> found != null && found.users().size() > 1 ? found : null);
+
         if (found == null) {
             claims.remove(key);
             charged.remove(key);
@@ -92,11 +60,6 @@ public final class Devices {
         cache.relatedChanged(key);
     }
 
-    private void markAll() {
-        cache.dirtyNodes.addAll(cache.nodes.keySet());
-        cache.dirtyGangs.addAll(cache.gangs.values());
-    }
-
     private Stream<Pod> boundUsers(DeviceClaim claim) {
         return claim.users().stream()
                 .flatMap(key -> Stream.ofNullable(cache.pods.get(key)))
@@ -104,29 +67,25 @@ public final class Devices {
                 .map(one -> one.pod);
     }
 
-    private Stream<DeviceSlice> on(String node) {
-        return byNode.getOrDefault(node, Map.of()).values().stream()
-                .filter(one -> !uncountable.containsKey(one.driver()));
-    }
-
     /// {@return all that a node offers, with its devices}
     Amounts offered(KubeNode node) {
-        return on(node.spec().name())
-                .map(DeviceSlice::devices)
-                .reduce(node.allocatable(), Amounts::plus);
+        Amounts devices = inventory.count(node.spec().name());
+        return devices.byName().isEmpty() ? node.allocatable() : node.allocatable().plus(devices);
     }
 
     Optional<GpuSpec> gpu(String node, String driver) {
-        return on(node).filter(one -> one.driver().equals(driver))
-                .flatMap(one -> one.gpu().stream())
-                .findFirst();
+        return inventory.on(node, driver).flatMap(one -> one.gpu().stream()).findFirst();
     }
 
     /// {@return the devices that the claims of some bound pods hold}
-    Amounts held(Amounts requests) {
+    Amounts held(String node, Amounts requests) {
         return known(requests)
-                .map(one -> wanted(one).max(one.allocated()))
+                .map(one -> one.allocated().isEmpty() ? wanted(one) : allocated(node, one))
                 .reduce(Amounts.NONE, Amounts::plus);
+    }
+
+    private Amounts allocated(String node, DeviceClaim claim) {
+        return DeviceInventory.count(inventory.devices(node, claim.allocated()));
     }
 
     /// {@return a pod's requests with the devices of all its claims}
@@ -140,49 +99,107 @@ public final class Devices {
                 .filter(one -> !others.claims().contains(one.key()))
                 .map(this::wanted)
                 .reduce(Amounts::plus)
-                .flatMap(added -> added.lacking(held(others), offered(node)));
+                .flatMap(added -> added.lacking(held(node.spec().name(), others), offered(node)));
     }
 
     /// kube-scheduler offers no node whose devices are in use, so it cannot confirm a preemption.
     ///
-    /// @return whether a pod is sure to pass its filters on a declared node where the counts
-    ///   suffice
-    boolean countsSuffice(Tracked one) {
-        List<String> keys = counted(one.pod.requests());
-        return !keys.isEmpty()
-                && keys.stream()
-                        .allMatch(key ->
-                                claims.get(key) instanceof DeviceClaim claim
-                                        && claim.exact()
-                                        && claim.requests().stream()
-                                                .map(List::getFirst)
-                                                .allMatch(
-                                                        request -> isExact(request, one.needs())));
-    }
-
-    private boolean isExact(DeviceClaim.Request request, Needs needs) {
-        if (!(classes.get(request.deviceClass()) instanceof DeviceClass known)
-                || !known.exact()
-                || resources(request).isEmpty()) {
+    /// @return whether a pod is sure to get its devices on a node once the plan has room for it
+    ///   there
+    boolean countsSuffice(Tracked one, String node) {
+        List<DeviceClaim> own = known(one.pod.requests()).toList();
+        if (own.size() < one.pod.requests().claims().size()
+                || !own.stream()
+                        .allMatch(claim ->
+                                claim.allocated().isEmpty() && !claim.signature().isEmpty())) {
             return false;
         }
-        String driver = known.resources().getFirst();
-        return Stream.concat(
-                        inexactSlices.values().stream()
-                                .filter(one -> one.driver().equals(driver))
-                                .map(DeviceSlice::node),
-                        sharedClaims.values().stream()
-                                .filter(one -> one.allocated().get(driver) > 0)
-                                .flatMap(this::boundUsers)
-                                .map(Pod::node))
-                .flatMap(name -> Stream.ofNullable(cache.nodes.get(name)))
-                .map(KubeNode::spec)
-                .noneMatch(NodeSelector.matcher(String.join(",", needs.selector())));
+        List<DeviceClaim.Request> requests =
+                own.stream()
+                        .flatMap(claim -> claim.requests().stream())
+                        .map(List::getFirst)
+                        .toList();
+        return requests.stream().allMatch(request -> areReleased(request, node))
+                && (own.stream().allMatch(DeviceClaim::exact)
+                                && requests.stream().allMatch(request -> takesAny(request, node))
+                        || replacesEqualClaims(one, node));
+    }
+
+    /// {@return whether the next pod can have the devices of a worker that has ended}
+    private boolean areReleased(DeviceClaim.Request request, String node) {
+        return resources(request).stream()
+                .limit(1)
+                .anyMatch(driver ->
+                        inventory.on(node, driver).allMatch(DeviceSlice::exact)
+                                && cache.on(node).stream()
+                                        .flatMap(other -> known(other.pod.requests()))
+                                        .noneMatch(claim ->
+                                                claim.users().size() > 1
+                                                        && allocated(node, claim).get(driver) > 0));
+    }
+
+    private boolean takesAny(DeviceClaim.Request request, String node) {
+        DeviceAttributes required = required(request);
+        String counted = required.resources().getLast();
+        return inventory
+                .devices(node)
+                .allMatch(device ->
+                        device.satisfies(required) || !device.resources().contains(counted));
+    }
+
+    /// The devices of a running pod meet its selectors and constraints, whatever those are.
+    ///
+    /// @return whether each pod like this has room only in place of one with the same claims
+    private boolean replacesEqualClaims(Tracked one, String node) {
+        List<String> signatures = signatures(one.pod);
+        List<Amounts> equal =
+                cache.on(node).stream()
+                        .map(other -> other.pod)
+                        .filter(other ->
+                                signatures(other).equals(signatures)
+                                        && known(other.requests())
+                                                .allMatch(claim ->
+                                                        !claim.allocated().isEmpty()
+                                                                && inventory
+                                                                                .devices(
+                                                                                        node,
+                                                                                        claim
+                                                                                                .allocated())
+                                                                                .count()
+                                                                        == claim.allocated()
+                                                                                .size()))
+                        .map(this::needed)
+                        .toList();
+        if (equal.isEmpty() || !(cache.nodes.get(node) instanceof KubeNode found)) {
+            return false;
+        }
+        Amounts needs = needed(one.pod);
+        Amounts has = offered(found);
+        boolean alone =
+                one.gang instanceof Gang gang && gang.waiting.size() == 1
+                        || needs.lacking(needs, has).isPresent();
+        // One larger victim would make room for two pods, and free devices for one.
+        return needs.byName().keySet().stream()
+                .anyMatch(name ->
+                        needs.get(name) > 0
+                                && needs.get(name)
+                                                + equal.stream()
+                                                        .mapToLong(other -> other.get(name))
+                                                        .sum()
+                                        > has.get(name)
+                                && (alone
+                                        || equal.stream()
+                                                .allMatch(other ->
+                                                        other.get(name) <= needs.get(name))));
+    }
+
+    private List<String> signatures(Pod pod) {
+        return known(pod.requests()).map(DeviceClaim::signature).sorted().toList();
     }
 
     /// Without classes or slices the API may be away or forbidden, which must stop no pod.
     private List<String> counted(Amounts requests) {
-        return classes.isEmpty() || slices.isEmpty() ? List.of() : requests.claims();
+        return classes.isEmpty() || inventory.isEmpty() ? List.of() : requests.claims();
     }
 
     private Stream<DeviceClaim> known(Amounts requests) {
@@ -232,7 +249,7 @@ public final class Devices {
                 counts.merge(
                         name,
                         any.stream()
-                                .mapToLong(one -> resources(one).contains(name) ? one.count() : 0)
+                                .mapToLong(one -> resources(one).contains(name) ? count(one) : 0)
                                 .min()
                                 .orElseThrow(),
                         Long::sum);
@@ -241,10 +258,23 @@ public final class Devices {
         return new Amounts(counts);
     }
 
-    private List<String> resources(DeviceClaim.Request request) {
+    /// Limits must see the GPUs of a request for all of them before its node is chosen.
+    private long count(DeviceClaim.Request request) {
+        return request.all()
+                        && request.count() > 0
+                        && ResourceNames.isGpu(resources(request).getFirst())
+                ? inventory.fewest(required(request))
+                : request.count();
+    }
+
+    private DeviceAttributes required(DeviceClaim.Request request) {
         return classes.get(request.deviceClass()) instanceof DeviceClass known
-                        && known.resources().stream().noneMatch(uncountable::containsKey)
-                ? known.resources()
-                : List.of();
+                ? known.required().and(request.required())
+                : DeviceAttributes.UNKNOWN;
+    }
+
+    private List<String> resources(DeviceClaim.Request request) {
+        List<String> names = required(request).resources();
+        return names.isEmpty() || inventory.isCountable(names.getFirst()) ? names : List.of();
     }
 }

@@ -146,6 +146,7 @@ final class NodeCapacity {
                                                     .orElse(Amounts.NONE)));
         }
         // A claim counts once, whichever of its pods has it in its worker.
-        return workers.values().stream().reduce(pods.max(cache.devices.held(pods)), Amounts::plus);
+        return workers.values().stream()
+                .reduce(pods.max(cache.devices.held(node.spec().name(), pods)), Amounts::plus);
     }
 }

@@ -1,7 +1,9 @@
 package io.stoker.kubernetes;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
 import io.stoker.kubernetes.object.Amounts;
+import io.stoker.kubernetes.object.GpuLabels;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.ResourceNames;
@@ -35,15 +37,13 @@ final class Usage {
         shares = new GpuShares(cache);
     }
 
-    /// A pod counts at least a thousandth of a core, so that a full node has no room for it.
-    ///
     /// @throws IllegalArgumentException that says why the pod cannot be counted, or not yet
     WorkerRequest request(ClusterState state, Pod pod) {
         boolean countsAll = state.featureLevel() >= FeatureLevel.PODS;
         Amounts wants = countsAll ? cache.devices.requested(pod).planned(true) : pod.requests();
         return new WorkerRequest(
                 countsAll ? gpus(pod, wants) : GpuRequest.whole(wants.count(Amounts.GPU)),
-                Math.max(1, wants.count(Amounts.CPU)),
+                Math.max(countsAll && !joinsOlderJob(state, pod) ? 0 : 1, wants.count(Amounts.CPU)),
                 wants.get(Amounts.MEMORY),
                 0,
                 countsAll ? wants.get(Amounts.DISK) : 0,
@@ -51,6 +51,20 @@ final class Usage {
                 countsAll
                         ? wants.named(name -> isSliced(name, shares.milliEach(pod, name)))
                         : NamedResources.NONE);
+    }
+
+    /// Older versions count at least a thousandth of a core, and a replacement must equal its
+    /// worker.
+    private boolean joinsOlderJob(ClusterState state, Pod pod) {
+        return cache.pods.get(pod.key()) instanceof Tracked one
+                && one.gang instanceof Gang gang
+                && state.jobs().get(gang.jobId) instanceof Job job
+                && job.liveAttempt() != null
+                && job.spec().roles().stream()
+                                .mapToInt(role -> role.worker().cpuMilli())
+                                .min()
+                                .orElse(job.spec().worker().cpuMilli())
+                        == 1;
     }
 
     /// Slices are placed by their number, as a named resource; their share of a GPU is for limits
@@ -66,7 +80,7 @@ final class Usage {
                 .forEach(name ->
                         milli.merge(
                                 ResourceNames.gpuResource(name),
-                                (long) wants.count(name) * shares.milliEach(pod, name),
+                                milli(pod, wants, name),
                                 Long::sum));
         if (milli.isEmpty()) {
             return GpuRequest.NONE;
@@ -80,6 +94,18 @@ final class Usage {
                 Math.clamp(largest.getValue(), 1, GpuRequest.WHOLE_MILLI),
                 0,
                 largest.getKey().isEmpty() ? List.of() : List.of(largest.getKey()));
+    }
+
+    /// A claimed MIG device is one of its driver's GPUs, and is charged by its profile.
+    private long milli(Pod pod, Amounts wants, String resource) {
+        int each = shares.milliEach(pod, resource);
+        long milli = (long) wants.count(resource) * each;
+        for (String name : wants.byName().keySet()) {
+            if (name.startsWith(resource + "/mig/")) {
+                milli -= (long) wants.count(name) * Math.max(0, each - GpuLabels.migMilli(name));
+            }
+        }
+        return milli;
     }
 
     /// {@return what a worker holds, by the names of Kubernetes and in the planner's units}

@@ -1,7 +1,9 @@
 package io.stoker.kubernetes.edge;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.kubernetes.object.Amounts;
+import io.stoker.kubernetes.object.DeviceAttributes;
 import io.stoker.kubernetes.object.DeviceClaim;
 import io.stoker.kubernetes.object.DeviceClass;
 import io.stoker.kubernetes.object.DeviceSlice;
@@ -12,10 +14,9 @@ import io.stoker.model.GpuSpec;
 import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Reads the objects of dynamic resource allocation (DRA), as far as counting devices needs them.
@@ -23,9 +24,6 @@ final class DeviceReader {
     static final String API = "/apis/resource.k8s.io/{v1,v1beta2,v1beta1}/";
 
     private static final String CLAIM = "ResourceClaim";
-    private static final String WORD = "[\\w.-]{1,64}";
-    private static final String EQUALS = "==['\"](" + WORD + ")['\"]";
-    private static final Pattern DRIVER = Pattern.compile("device\\.driver" + EQUALS);
 
     private DeviceReader() {}
 
@@ -51,75 +49,32 @@ final class DeviceReader {
         return keys;
     }
 
-    /// Only comparisons that must all hold are read, so a class has at most the devices that are
-    /// counted for it.
     static Optional<DeviceClass> deviceClass(JsonNode object) {
-        List<String> terms =
-                object.at("/spec/selectors")
-                        .valueStream()
-                        .map(one -> one.at("/cel/expression").asText().replaceAll("\\s", ""))
-                        .flatMap(DeviceReader::conjuncts)
-                        .toList();
-        var resources = new ArrayList<String>();
-        compared(terms, DRIVER)
-                .ifPresent(driver -> {
-                    resources.add(ResourceNames.CLAIMED + driver);
-                    compared(
-                                    terms,
-                                    Pattern.compile(
-                                            "device\\.attributes\\[['\"]"
-                                                    + Pattern.quote(driver)
-                                                    + "['\"]]\\.type"
-                                                    + EQUALS))
-                            .ifPresent(type -> resources.add(resources.getFirst() + "/" + type));
-                });
         return Optional.of(
                 new DeviceClass(
                         object.at("/metadata/name").asText(),
-                        resources,
-                        !terms.isEmpty() && terms.size() == resources.size()));
-    }
-
-    /// {@return the terms of `a && b`, without what is in parentheses; else an empty term}
-    private static Stream<String> conjuncts(String expression) {
-        var outer = new StringBuilder();
-        int depth = 0;
-        for (char c : expression.toCharArray()) {
-            if (depth == 0) {
-                outer.append(c);
-            }
-            depth += c == '(' ? 1 : c == ')' ? -1 : 0;
-        }
-        return depth != 0 || Stream.of("||", "?", "//").anyMatch(outer.toString()::contains)
-                ? Stream.of("")
-                : Stream.of(outer.toString().split("&&"));
-    }
-
-    private static Optional<String> compared(List<String> terms, Pattern comparison) {
-        return terms.stream()
-                .map(comparison::matcher)
-                .filter(Matcher::matches)
-                .map(found -> found.group(1))
-                .findFirst();
+                        DeviceSelectors.read(object.path("spec"))));
     }
 
     static Optional<DeviceSlice> slice(JsonNode object) {
         JsonNode spec = object.path("spec");
         String driver = spec.path("driver").asText();
-        String resource = ResourceNames.CLAIMED + driver;
+        var pool =
+                new DeviceSlice.Pool(
+                        ResourceNames.CLAIMED + driver,
+                        spec.at("/pool/name").asText(),
+                        spec.at("/pool/generation").asLong());
         String node = spec.path("nodeName").asText();
         boolean countable = !node.isEmpty();
-        var counts = new TreeMap<String, Long>();
+        var devices = new TreeMap<String, DeviceAttributes>();
         Optional<GpuSpec> gpu = Optional.empty();
         for (JsonNode entry : spec.path("devices")) {
             JsonNode device = entry.has("basic") ? entry.path("basic") : entry;
             countable &= !device.path("allowMultipleAllocations").asBoolean();
-            counts.merge(resource, 1L, Long::sum);
-            String type = attribute(device, driver, "type");
-            if (type.matches(WORD)) {
-                counts.merge(resource + "/" + type, 1L, Long::sum);
-            }
-            String product = attribute(device, driver, "productName");
+            DeviceAttributes attributes = attributes(device, driver);
+            devices.put(
+                    String.join("/", driver, pool.name(), entry.path("name").asText()), attributes);
+            String product = attributes.text("productName");
             if (gpu.isEmpty() && !product.isEmpty()) {
                 JsonNode size =
                         ApiServer.JSON
@@ -139,9 +94,9 @@ final class DeviceReader {
                 new DeviceSlice(
                         object.at("/metadata/name").asText(),
                         node,
-                        resource,
+                        pool,
                         countable,
-                        new Amounts(counts),
+                        devices,
                         gpu,
                         lacks(spec, "taints", "consumesCounters")));
     }
@@ -150,17 +105,31 @@ final class DeviceReader {
         return Stream.of(fields).allMatch(field -> object.findValue(field) == null);
     }
 
-    private static String attribute(JsonNode device, String driver, String name) {
-        JsonNode all = device.path("attributes");
-        return all.path(all.has(name) ? name : driver + "/" + name).path("string").asText();
+    /// Most names and values are the same on all nodes, so they are interned.
+    private static DeviceAttributes attributes(JsonNode device, String driver) {
+        var values = new TreeMap<>(Map.of(DeviceAttributes.DRIVER, DeviceAttributes.TEXT + driver));
+        device.path("attributes")
+                .forEachEntry((name, value) ->
+                        values.put(
+                                (name.contains("/") ? name : driver + "/" + name).intern(),
+                                (value.has("string")
+                                                ? DeviceAttributes.TEXT
+                                                        + value.path("string").asText()
+                                                : value.path(value.has("int") ? "int" : "bool")
+                                                        .asText())
+                                        .intern()));
+        return new DeviceAttributes(Map.copyOf(values));
     }
 
     static Optional<DeviceClaim> claim(JsonNode object) {
         String namespace = object.at("/metadata/namespace").asText();
+        JsonNode devices = object.at("/spec/devices");
+        boolean certain =
+                lacks(devices.path("requests"), "firstAvailable", "capacity", "adminAccess");
         return Optional.of(
                 new DeviceClaim(
                         Related.key(CLAIM, namespace, object.at("/metadata/name").asText()),
-                        object.at("/spec/devices/requests")
+                        devices.path("requests")
                                 .valueStream()
                                 .map(DeviceReader::alternatives)
                                 .toList(),
@@ -168,23 +137,29 @@ final class DeviceReader {
                                 .valueStream()
                                 .filter(one -> !one.path("adminAccess").asBoolean())
                                 .map(one ->
-                                        Amounts.of(
-                                                ResourceNames.CLAIMED + one.path("driver").asText(),
-                                                1))
-                                .reduce(Amounts.NONE, Amounts::plus),
+                                        String.join(
+                                                "/",
+                                                one.path("driver").asText(),
+                                                one.path("pool").asText(),
+                                                one.path("device").asText()))
+                                .toList(),
                         object.at("/status/reservedFor")
                                 .valueStream()
                                 .map(one -> namespace + "/" + one.path("name").asText())
                                 .toList(),
-                        lacks(
-                                        object.path("spec"),
-                                        "selectors",
-                                        "constraints",
-                                        "firstAvailable",
-                                        "capacity",
-                                        "adminAccess")
-                                && !object.findValuesAsText("allocationMode").contains("All")
-                                && !object.path("status").has("allocation")));
+                        certain
+                                && !devices.has("constraints")
+                                && !devices.findValuesAsText("allocationMode").contains("All"),
+                        certain ? signature(devices) : ""));
+    }
+
+    /// Leaves out the configuration, and the names of requests unless a constraint may use them.
+    private static String signature(JsonNode devices) {
+        JsonNode requests = devices.path("requests").deepCopy();
+        if (!devices.has("constraints")) {
+            requests.forEach(one -> ((ObjectNode) one).remove("name"));
+        }
+        return (requests + " " + devices.path("constraints")).intern();
     }
 
     private static List<DeviceClaim.Request> alternatives(JsonNode request) {
@@ -195,10 +170,12 @@ final class DeviceReader {
         return all.map(one ->
                         new DeviceClaim.Request(
                                 one.path("deviceClassName").asText(),
+                                DeviceSelectors.read(one),
                                 one.path("adminAccess").asBoolean()
                                         ? 0
                                         : Math.clamp(
-                                                one.path("count").asLong(1), 1, Integer.MAX_VALUE)))
+                                                one.path("count").asLong(1), 1, Integer.MAX_VALUE),
+                                one.path("allocationMode").asText().equals("All")))
                 .toList();
     }
 }

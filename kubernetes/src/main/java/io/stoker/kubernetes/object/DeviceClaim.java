@@ -6,18 +6,22 @@ import java.util.List;
 ///
 /// @param key see [Related]
 /// @param requests each with its alternatives
-/// @param allocated the devices that it has, by driver
+/// @param allocated its devices, as in [DeviceSlice#devices]
 /// @param users keys of the pods that it is reserved for
-/// @param exact whether any free devices of its classes will do
+/// @param exact whether any free devices that meet its selectors will do
+/// @param signature equal for claims that can use each other's devices; empty if that is not
+///   certain
 public record DeviceClaim(
         String key,
         List<List<Request>> requests,
-        Amounts allocated,
+        List<String> allocated,
         List<String> users,
-        boolean exact) {
+        boolean exact,
+        String signature) {
     /// Names the need for kube-scheduler of a pod with claims and without affinity to check.
     public static final String FILTER = "a resource claim (DRA)";
 
     /// @param count the least that it takes
-    public record Request(String deviceClass, long count) {}
+    /// @param all whether it takes all such devices of its node
+    public record Request(String deviceClass, DeviceAttributes required, long count, boolean all) {}
 }

@@ -1,20 +1,29 @@
 package io.stoker.kubernetes.object;
 
 import io.stoker.model.GpuSpec;
+import java.util.Map;
 import java.util.Optional;
 
 /// A ResourceSlice.
 ///
-/// @param driver as a resource, see [ResourceNames#CLAIMED]
 /// @param countable whether each device is on `node` and serves one claim
-/// @param devices by driver, and by driver and type
+/// @param devices by `DRIVER/POOL/NAME`
 /// @param gpu what its attributes say of its GPUs
 /// @param exact whether each free device can be had: none is tainted or overlaps another
 public record DeviceSlice(
         String name,
         String node,
-        String driver,
+        Pool pool,
         boolean countable,
-        Amounts devices,
+        Map<String, DeviceAttributes> devices,
         Optional<GpuSpec> gpu,
-        boolean exact) {}
+        boolean exact) {
+    /// @param driver as a resource, see [ResourceNames#CLAIMED]
+    public record Pool(String driver, String name, long generation) {
+        boolean replaces(Pool other) {
+            return generation > other.generation
+                    && driver.equals(other.driver)
+                    && name.equals(other.name);
+        }
+    }
+}

@@ -33,13 +33,31 @@ public final class GpuLabels {
                     Map.entry("g5", "A10G"),
                     Map.entry("g6", "L4"),
                     Map.entry("gr6", "L4"),
-                    Map.entry("g6e", "L40S"));
+                    Map.entry("g6e", "L40S"),
+                    Map.entry("g5g", "T4G-16GB"),
+                    Map.entry("g7", "RTX-PRO-4500-32GB"),
+                    Map.entry("g7e", "RTX-PRO-6000-96GB"));
+
+    /// Azure's newer sizes name their GPU, as `Standard_ND96isr_H100_v5` does.
+    private static final Pattern AZURE_SIZE =
+            Pattern.compile("(?i)Standard_N\\w+_([A-Z]{1,10}\\d+X?)(?:BSE)?_v\\d+");
 
     /// For names without a size: the smallest card of the model.
     private static final Map<String, Integer> GIGABYTES =
-            Map.of(
-                    "T4", 16, "V100", 16, "L4", 24, "A10G", 24, "A100", 40, "L40S", 48, "H100", 80,
-                    "H200", 141, "B200", 180, "GB200", 186);
+            Map.ofEntries(
+                    Map.entry("T4", 16),
+                    Map.entry("V100", 16),
+                    Map.entry("L4", 24),
+                    Map.entry("A10G", 24),
+                    Map.entry("A100", 40),
+                    Map.entry("L40S", 48),
+                    Map.entry("H100", 80),
+                    Map.entry("H200", 141),
+                    Map.entry("B200", 180),
+                    Map.entry("GB200", 186),
+                    Map.entry("MI300X", 192),
+                    Map.entry("B300", 288),
+                    Map.entry("GB300", 288));
 
     private GpuLabels() {}
 
@@ -64,11 +82,8 @@ public final class GpuLabels {
                         "karpenter.k8s.aws/instance-gpu-name",
                         "eks.amazonaws.com/instance-gpu-name",
                         "k8s.amazonaws.com/accelerator");
-        String family =
-                first(labels, "node.kubernetes.io/instance-type")
-                        .replaceAll("^ml\\.|\\.[^.]*$", "");
         return gpu(
-                product.isEmpty() ? AWS_FAMILIES.getOrDefault(family, "") : product,
+                product.isEmpty() ? ofInstance(labels) : product,
                 memoryMib > 0
                         ? memoryMib
                         : 1_024
@@ -77,13 +92,30 @@ public final class GpuLabels {
                                         0));
     }
 
+    private static String ofInstance(Map<String, String> labels) {
+        String type = first(labels, "node.kubernetes.io/instance-type");
+        Matcher azure = AZURE_SIZE.matcher(type);
+        if (azure.matches()) {
+            return azure.group(1).equalsIgnoreCase("A100") ? "A100-80GB" : azure.group(1);
+        }
+        if (type.equalsIgnoreCase("Standard_ND96asr_v4")) {
+            return "A100-40GB";
+        }
+        if (type.matches("(?i)Standard_NC\\d+r?s_v3")) {
+            return "V100-16GB";
+        }
+        return AWS_FAMILIES.getOrDefault(
+                type.replaceAll("^ml\\.|\\.[^.]*$", ""),
+                first(labels, "karpenter.azure.com/sku-gpu-name"));
+    }
+
     /// @param memoryMib 0 for the size that the name implies
     public static GpuSpec gpu(String product, long memoryMib) {
         String type =
                 GpuNames.shortName(
                         product.toUpperCase(Locale.ROOT)
                                 .replace('_', ' ')
-                                .replaceAll("\\b(AMD|INSTINCT|RADEON)\\b-?", ""));
+                                .replaceAll("\\b(AMD|INSTINCT|RADEON|SERVER)\\b-?", ""));
         return new GpuSpec(
                         "",
                         type,

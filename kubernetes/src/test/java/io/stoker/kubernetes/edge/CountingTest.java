@@ -123,6 +123,16 @@ class CountingTest {
     }
 
     @Test
+    void aPodWithoutACpuRequestNeedsNoCpu() {
+        cluster.node("a", "nvidia.com/gpu: 1");
+        cluster.pods("bare", 1, "", "");
+        cluster.pods("large", 1, "cpu: 64", "");
+        cluster.pods("gpu", 1, "nvidia.com/gpu: 1", "");
+
+        assertThat(cluster.nodesOf("")).hasSize(3);
+    }
+
+    @Test
     void onlyAPodThatToleratesACordonPassesIt() {
         cluster.node("a", "", "", "unschedulable: true");
         cluster.pods("plain", 1, "", "");
@@ -142,6 +152,11 @@ class CountingTest {
                 "cloud.google.com/gke-accelerator: nvidia-h100-mega-80gb | H100 | 80",
                 "cloud.google.com/gke-accelerator: nvidia-tesla-a100 | A100 | 40",
                 "karpenter.k8s.aws/instance-gpu-name: l40s | L40S | 48",
+                "karpenter.k8s.aws/instance-gpu-name: rtx-pro-server-6000 | RTXPRO6000 | 0",
+                "node.kubernetes.io/instance-type: g7e.2xlarge | RTXPRO6000 | 96",
+                "node.kubernetes.io/instance-type: Standard_NC24ads_A100_v4 | A100 | 80",
+                "node.kubernetes.io/instance-type: Standard_ND128isr_NDR_GB200_v6 | GB200 | 186",
+                "karpenter.azure.com/sku-gpu-name: T4 | T4 | 16",
                 "node.kubernetes.io/instance-type: ml.p4de.24xlarge | A100 | 80",
                 "amd.com/gpu.product-name: AMD_Instinct_MI300X_OAM, amd.com/gpu.vram: 192G | MI300X | 192",
                 "nvidia.com/gpu.product: '', nvidia.com/gpu.memory: much | GPU | 0"

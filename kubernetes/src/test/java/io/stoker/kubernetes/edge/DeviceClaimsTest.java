@@ -3,6 +3,8 @@ package io.stoker.kubernetes.edge;
 import static io.stoker.kubernetes.edge.ManifestCluster.yaml;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.kubernetes.object.Binding;
 import io.stoker.kubernetes.object.DeviceClaim;
 import io.stoker.kubernetes.object.DeviceClass;
@@ -16,6 +18,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DeviceClaimsTest {
     private static final String OWN_CLAIM = "resourceClaims: [{resourceClaimName: c#}]";
+    private static final String HIGH = "priority: 9, resourceClaims: [{resourceClaimName: c3}]";
+    private static final String MIG_CLASS =
+            "device.driver == 'gpu.x' && device.attributes['gpu.x'].type == 'mig'";
 
     private final ManifestCluster cluster =
             new ManifestCluster(Binding.EXTENDER, FeatureLevel.NEWEST);
@@ -28,30 +33,126 @@ class DeviceClaimsTest {
                 .orElseThrow();
     }
 
-    private void node(String name, String driver, String devices) {
+    private void slice(String node, String driver, int generation, String devices) {
+        JsonNode slice =
+                yaml(
+                        "{metadata: {name: s%d}, spec: {driver: %s, nodeName: %s, pool: {generation: %d}, devices: [%s]}}"
+                                .formatted(generation, driver, node, generation, devices));
+        int index = 0;
+        for (JsonNode device : slice.at("/spec/devices")) {
+            ((ObjectNode) device).put("name", "d" + index++);
+        }
         cluster.reconciler
                 .devices()
-                .slice(
-                        name,
-                        DeviceReader.slice(
-                                        yaml(
-                                                "spec: {driver: %s, nodeName: %s, devices: [%s]}"
-                                                        .formatted(driver, name, devices)))
-                                .orElseThrow());
+                .slice(node + generation, DeviceReader.slice(slice).orElseThrow());
+    }
+
+    private void node(String name, String driver, String devices) {
+        slice(name, driver, 1, devices);
         cluster.node(name, "");
     }
 
     private void claims(String expression) {
         cluster.reconciler.devices().deviceClass("class", deviceClass(expression));
         for (int i = 0; i < 4; i++) {
-            DeviceClaim claim =
-                    DeviceReader.claim(
-                                    yaml(
-                                            "{metadata: {namespace: ml, name: c%d}, spec: {devices: {requests: [{exactly: {deviceClassName: class}}]}}}"
-                                                    .formatted(i)))
-                            .orElseThrow();
-            cluster.reconciler.devices().claim(claim.key(), claim);
+            claim(i, "", "");
         }
+    }
+
+    private void claim(int number, String request, String status) {
+        DeviceClaim claim =
+                DeviceReader.claim(
+                                yaml(
+                                        """
+                                        metadata: {namespace: ml, name: c%d}
+                                        spec: {devices: {requests: [{exactly: {deviceClassName: class, %s}}]}}
+                                        status: {%s}
+                                        """
+                                                .formatted(number, request, status)))
+                        .orElseThrow();
+        cluster.reconciler.devices().claim(claim.key(), claim);
+    }
+
+    private static String selecting(String condition) {
+        return "selectors: [{cel: {expression: \"device.attributes['gpu.x'].%s\"}}]"
+                .formatted(condition);
+    }
+
+    private static String mig(String profile) {
+        return "{attributes: {type: {string: mig}, profile: {string: %s}, model: {string: A 1}}},"
+                .formatted(profile);
+    }
+
+    /// Runs the pod `name` with the claim and the device of this number.
+    private void hold(String name, int number, String request, String wants) {
+        claim(number, request, "");
+        cluster.pods(
+                name, 1, wants, "resourceClaims: [{resourceClaimName: c%d}]".formatted(number));
+        claim(
+                number,
+                request,
+                "reservedFor: [{name: %s0}], allocation: {devices: {results: [{driver: gpu.x, device: d%d}]}}"
+                        .formatted(name, number));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "profile == '3g.20gb' | profile == '3g.20gb' | 1 | 1",
+                "profile == '3g.20gb' | profile == '7g.40gb' | 1 | 0",
+                "size > 1 | model == 'A 1' | 40 | 1",
+                "size > 1 | model == 'A1' | 40 | 0",
+                "size > 1 | size > 1 | 40 | 1",
+                "size > 1 | size > 2 | 40 | 0",
+                // The plan could choose the other pod, whose device may not match.
+                "size > 1 | size > 1 | 1 | 0"
+            })
+    void aPodWithSelectorsPreemptsOnlyWhereThatIsSureToHelp(
+            String held, String wanted, int cpus, int started) {
+        node("a", "gpu.x", mig("3g.20gb") + mig("1g.5gb"));
+        claims(MIG_CLASS);
+        hold("low", 0, selecting(held), "cpu: " + cpus);
+        hold("other", 1, "", "");
+        cluster.offers = _ -> cluster.nodesOf("low").isEmpty();
+        claim(3, selecting(wanted), "");
+        cluster.pods("high", 1, "cpu: " + cpus, HIGH);
+
+        assertThat(cluster.nodesOf("high")).hasSize(started);
+        assertThat(cluster.nodesOf("low")).hasSize(1 - started);
+        assertThat(cluster.nodesOf("other")).hasSize(1);
+    }
+
+    @Test
+    void anOutdatedSliceDoesNotCount() {
+        slice("a", "gpu.x", 0, "{}, {}");
+        node("a", "gpu.x", "{}");
+
+        assertThat(cluster.state().free().spec(0).orElseThrow().gpus()).hasSize(1);
+    }
+
+    @Test
+    void aClaimedMigDeviceCountsAsItsShare() {
+        cluster.limit(1_000);
+        node("a", "gpu.x", mig("3g.20gb").repeat(4));
+        claims(MIG_CLASS + " && device.attributes['gpu.x'].profile == '3g.20gb'");
+        cluster.pods("p", 4, "", OWN_CLAIM);
+
+        assertThat(cluster.nodesOf("p")).hasSize(2);
+    }
+
+    @Test
+    void aClaimForAllGpusStaysWithinTheLimit() {
+        cluster.limit(3_000);
+        node("a", "gpu.x", "{}, {}");
+        node("b", "gpu.x", "{}, {}");
+        claims("device.driver == 'gpu.x'");
+        claim(0, "allocationMode: All", "");
+        claim(1, "allocationMode: All", "");
+        cluster.pods("p", 2, "", OWN_CLAIM);
+
+        assertThat(cluster.nodesOf("p")).hasSize(1);
     }
 
     @Test
@@ -95,7 +196,7 @@ class DeviceClaimsTest {
         claims("device.driver == 'gpu.nvidia.com'" + more);
         cluster.pods("low", 1, "", OWN_CLAIM);
         cluster.offers = _ -> cluster.nodesOf("low").isEmpty();
-        cluster.pods("high", 1, "", "priority: 9, resourceClaims: [{resourceClaimName: c3}]");
+        cluster.pods("high", 1, "", HIGH);
         assertThat(cluster.nodesOf("low")).hasSize(kept);
         assertThat(cluster.nodesOf("high")).hasSize(1 - kept);
     }
@@ -114,9 +215,11 @@ class DeviceClaimsTest {
                 "device.driver == 'a' && x || y",
                 "!(x && device.driver == 'a' && y)",
                 "device.driver != 'a'",
+                "x == '&& device.driver == ' + 'a'",
+                "x // && device.driver == 'a'",
                 "device.driver == 'a' && x ? y : z"
             })
     void aClassThatMayHaveOtherDevicesIsNotCounted(String expression) {
-        assertThat(deviceClass(expression).resources()).isEmpty();
+        assertThat(deviceClass(expression).required().resources()).isEmpty();
     }
 }
