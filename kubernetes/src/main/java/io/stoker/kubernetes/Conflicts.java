@@ -11,6 +11,7 @@ import io.stoker.kubernetes.object.PodSelector;
 import io.stoker.kubernetes.object.Traits;
 import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.preemption.Preemption;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -119,6 +120,52 @@ final class Conflicts {
                                                             && collide(one.pod, other)
                                                             && yields(state, gang, one, other)));
         };
+    }
+
+    /// kube-scheduler has checked the devices and volumes of each pod alone.
+    ///
+    /// @return whether they suffice for as many pods of a gang as a plan may put on one node
+    boolean passTogether(List<Tracked> members, Set<GangJobs.Shape> shapes) {
+        Set<String> seen = new LinkedHashSet<>();
+        List<Pod> claiming =
+                members.stream()
+                        .map(one -> one.pod)
+                        .filter(pod ->
+                                seen.addAll(
+                                        Stream.concat(
+                                                        pod.requests().claims().stream(),
+                                                        pod.traits().claims().stream())
+                                                .toList()))
+                        .toList();
+        return claiming.size() < 2
+                || shapes.stream()
+                        .flatMap(shape -> nodes.matching(shape.conditions()).stream())
+                        .distinct()
+                        .allMatch(node -> passTogether(claiming, node));
+    }
+
+    private boolean passTogether(List<Pod> pods, String node) {
+        Amounts has = cache.devices.offered(Objects.requireNonNull(cache.nodes.get(node)));
+        Amounts used = Amounts.NONE;
+        List<Pod> beside = new ArrayList<>();
+        for (Pod pod : pods) {
+            Amounts needs = cache.devices.needed(pod);
+            if (needs.lacking(used, has).isPresent()) {
+                break;
+            }
+            used = used.plus(needs);
+            beside.add(pod);
+        }
+        return beside.size() < 2
+                || nodes.tooManyVolumes(node, beside).isEmpty()
+                        && (beside.stream().filter(Conflicts::claimsDevices).count() < 2
+                                || beside.stream()
+                                        .allMatch(pod ->
+                                                cache.devices.takesAny(pod, node)
+                                                        || cache.pods.get(pod.key())
+                                                                        instanceof Tracked one
+                                                                && cache.devices.countsSuffice(
+                                                                        one, node)));
     }
 
     private static boolean claimsDevices(Pod pod) {

@@ -7,9 +7,12 @@ import io.stoker.kubernetes.object.DeviceClass;
 import io.stoker.kubernetes.object.DeviceInventory;
 import io.stoker.kubernetes.object.DeviceSlice;
 import io.stoker.kubernetes.object.KubeNode;
+import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.ResourceNames;
 import io.stoker.model.GpuSpec;
+import io.stoker.model.NodeSelector;
+import io.stoker.model.NodeSpec;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,13 +25,17 @@ import org.jspecify.annotations.Nullable;
 /// Counts the devices that pods claim. kube-scheduler allocates them, so each count errs towards
 /// letting a pod through. The setters take null for an object that was deleted.
 public final class Devices {
+    private static final int MAX_REMEMBERED = 1_000;
+
     private final Cache cache;
     private final Map<String, DeviceClass> classes = new LinkedHashMap<>();
     private final Map<String, DeviceClaim> claims = new LinkedHashMap<>();
     private final DeviceInventory inventory = new DeviceInventory();
 
-    /// For each claim, the one waiting pod whose request includes it.
-    private final Map<String, String> charged = new LinkedHashMap<>();
+    /// For each claim, the one waiting pod of each gang whose request includes it.
+    private final Map<String, Map<Gang, Tracked>> charged = new LinkedHashMap<>();
+
+    private final Map<List<Object>, Long> fewest = new LinkedHashMap<>();
 
     Devices(Cache cache) {
         this.cache = cache;
@@ -43,7 +50,8 @@ public final class Devices {
     }
 
     public void slice(String name, @Nullable DeviceSlice found) {
-        if (inventory.put(name, found, cache.dirtyNodes::add)) {
+        if (inventory.put(name, found, cache.dirtyNodes::add) || !fewest.isEmpty()) {
+            fewest.clear();
             cache.dirtyGangs.addAll(cache.gangs.values());
         }
     }
@@ -80,7 +88,10 @@ public final class Devices {
     /// {@return the devices that the claims of some bound pods hold}
     Amounts held(String node, Amounts requests) {
         return known(requests)
-                .map(one -> one.allocated().isEmpty() ? wanted(one) : allocated(node, one))
+                .map(one ->
+                        one.allocated().isEmpty()
+                                ? wanted(one, Optional.empty())
+                                : allocated(node, one))
                 .reduce(Amounts.NONE, Amounts::plus);
     }
 
@@ -90,14 +101,16 @@ public final class Devices {
 
     /// {@return a pod's requests with the devices of all its claims}
     Amounts needed(Pod pod) {
-        return known(pod.requests()).map(this::wanted).reduce(pod.requests(), Amounts::plus);
+        return known(pod.requests())
+                .map(one -> wanted(one, pod.needs()).max(allocated(pod.node(), one)))
+                .reduce(pod.requests(), Amounts::plus);
     }
 
     /// {@return a kind of device of which a node has too few for the claims that a pod adds}
     Optional<String> lacking(Pod pod, Amounts others, KubeNode node) {
         return known(pod.requests())
                 .filter(one -> !others.claims().contains(one.key()))
-                .map(this::wanted)
+                .map(one -> wanted(one, pod.needs()))
                 .reduce(Amounts::plus)
                 .flatMap(added -> added.lacking(held(node.spec().name(), others), offered(node)));
     }
@@ -114,15 +127,10 @@ public final class Devices {
                                 claim.allocated().isEmpty() && !claim.signature().isEmpty())) {
             return false;
         }
-        List<DeviceClaim.Request> requests =
-                own.stream()
+        return own.stream()
                         .flatMap(claim -> claim.requests().stream())
-                        .map(List::getFirst)
-                        .toList();
-        return requests.stream().allMatch(request -> areReleased(request, node))
-                && (own.stream().allMatch(DeviceClaim::exact)
-                                && requests.stream().allMatch(request -> takesAny(request, node))
-                        || replacesEqualClaims(one, node));
+                        .allMatch(any -> areReleased(any.getFirst(), node))
+                && (takesAny(one.pod, node) || replacesEqualClaims(one, node));
     }
 
     /// {@return whether the next pod can have the devices of a worker that has ended}
@@ -138,13 +146,15 @@ public final class Devices {
                                                         && allocated(node, claim).get(driver) > 0));
     }
 
-    private boolean takesAny(DeviceClaim.Request request, String node) {
-        DeviceAttributes required = required(request);
-        String counted = required.resources().getLast();
-        return inventory
-                .devices(node)
-                .allMatch(device ->
-                        device.satisfies(required) || !device.resources().contains(counted));
+    /// {@return whether any free devices that are counted for a pod on a node will do}
+    boolean takesAny(Pod pod, String node) {
+        return known(pod.requests())
+                .allMatch(claim ->
+                        claim.exact()
+                                && claim.requests().stream()
+                                        .allMatch(any ->
+                                                inventory.allSatisfy(
+                                                        required(any.getFirst()), node)));
     }
 
     /// The devices of a running pod meet its selectors and constraints, whatever those are.
@@ -222,34 +232,45 @@ public final class Devices {
                         key + " does not exist yet, or Stoker may not read it");
             }
             if (charge(claim, pod)) {
-                all = all.plus(wanted(claim));
+                all = all.plus(wanted(claim, pod.needs()));
             }
         }
         return all;
     }
 
+    /// Each gang that shares a claim is charged until one has a place, so none passes a limit.
     private boolean charge(DeviceClaim claim, Pod pod) {
         if (boundUsers(claim).anyMatch(user -> !user.key().equals(pod.key()))) {
             return false;
         }
-        Tracked first = cache.pods.get(charged.getOrDefault(claim.key(), ""));
-        if (first == null
-                || !first.pod.waits() && !first.usesNode()
-                || !first.pod.requests().claims().contains(claim.key())) {
-            charged.put(claim.key(), pod.key());
+        if (!(cache.pods.get(pod.key()) instanceof Tracked one && one.gang instanceof Gang gang)) {
+            return true;
         }
-        return pod.key().equals(charged.get(claim.key()));
+        var pods = charged.computeIfAbsent(claim.key(), _ -> new LinkedHashMap<>());
+        pods.entrySet()
+                .removeIf(pair ->
+                        cache.pods.get(pair.getValue().pod.key()) != pair.getValue()
+                                || pair.getValue().gang != pair.getKey()
+                                        && !pair.getValue().usesNode());
+        if (pods.values().stream()
+                .anyMatch(other -> other != one && (other.place != null || other.usesNode()))) {
+            pods.remove(gang, one);
+            cache.review(gang);
+            return false;
+        }
+        return pods.computeIfAbsent(gang, _ -> one) == one;
     }
 
     /// {@return what a claim takes whichever alternatives it gets}
-    private Amounts wanted(DeviceClaim claim) {
+    private Amounts wanted(DeviceClaim claim, Optional<Needs> needs) {
         var counts = new TreeMap<String, Long>();
         for (List<DeviceClaim.Request> any : claim.requests()) {
             for (String name : resources(any.getFirst())) {
                 counts.merge(
                         name,
                         any.stream()
-                                .mapToLong(one -> resources(one).contains(name) ? count(one) : 0)
+                                .mapToLong(one ->
+                                        resources(one).contains(name) ? count(one, needs) : 0)
                                 .min()
                                 .orElseThrow(),
                         Long::sum);
@@ -259,12 +280,25 @@ public final class Devices {
     }
 
     /// Limits must see the GPUs of a request for all of them before its node is chosen.
-    private long count(DeviceClaim.Request request) {
-        return request.all()
-                        && request.count() > 0
-                        && ResourceNames.isGpu(resources(request).getFirst())
-                ? inventory.fewest(required(request))
-                : request.count();
+    private long count(DeviceClaim.Request request, Optional<Needs> needs) {
+        if (!request.all()
+                || request.count() == 0
+                || needs.isEmpty()
+                || !ResourceNames.isGpu(resources(request).getFirst())) {
+            return request.count();
+        }
+        if (fewest.size() >= MAX_REMEMBERED) {
+            fewest.clear();
+        }
+        String selector = String.join(",", needs.get().selector());
+        Stream<String> nodes =
+                cache.nodes.values().stream()
+                        .map(KubeNode::spec)
+                        .filter(NodeSelector.matcher(selector))
+                        .map(NodeSpec::name);
+        return fewest.computeIfAbsent(
+                List.of(required(request), selector, cache.nodeVersion),
+                _ -> inventory.fewest(required(request), nodes));
     }
 
     private DeviceAttributes required(DeviceClaim.Request request) {

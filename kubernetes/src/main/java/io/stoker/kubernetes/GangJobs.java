@@ -214,6 +214,8 @@ final class GangJobs {
                         || rules.planned()
                                 && rules.onePerNode() == OnePerNode.of(job)
                                 && gang.conflicts == 0
+                                && (OnePerNode.of(job)
+                                        || nodes.conflicts.passTogether(members, shapes.keySet()))
                                 && members.stream()
                                         .allMatch(one ->
                                                 switch (reach) {

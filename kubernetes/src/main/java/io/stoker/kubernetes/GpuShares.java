@@ -4,9 +4,7 @@ import io.stoker.kubernetes.object.GpuLabels;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Pod;
-import io.stoker.kubernetes.object.ResourceNames;
 import io.stoker.kubernetes.object.Taint;
-import io.stoker.model.GpuRequest;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
 import java.util.LinkedHashMap;
@@ -45,7 +43,7 @@ final class GpuShares {
         boolean allWhole = sliced.isEmpty();
         sliced.remove(name);
         milliEach.forEach((resource, milli) -> {
-            if (milli < GpuRequest.WHOLE_MILLI && !ResourceNames.isMig(resource)) {
+            if (milli < GpuLabels.migMilli(resource)) {
                 sliced.add(name);
             }
         });
@@ -56,11 +54,9 @@ final class GpuShares {
     }
 
     int milliEach(Pod pod, String resource) {
-        if (ResourceNames.isMig(resource)) {
-            return GpuLabels.migMilli(resource);
-        }
+
         if (sliced.isEmpty() || pod.needs().isEmpty()) {
-            return GpuRequest.WHOLE_MILLI;
+            return GpuLabels.migMilli(resource);
         }
         if (answers.size() >= MAX_ANSWERS) {
             answers.clear();
@@ -81,6 +77,6 @@ final class GpuShares {
                 largest = milli;
             }
         }
-        return largest == 0 ? GpuRequest.WHOLE_MILLI : largest;
+        return largest == 0 ? GpuLabels.migMilli(asked.resource()) : largest;
     }
 }

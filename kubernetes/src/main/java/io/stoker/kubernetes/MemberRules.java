@@ -142,7 +142,10 @@ record MemberRules(
         if (sameDomains(nodes, term, NodeSpec::name)) {
             return Optional.of(Level.NODE);
         }
-        if (sameDomains(nodes, term, NodeSpec::rack)) {
+        if (sameDomains(
+                nodes,
+                term,
+                node -> node.rack().isEmpty() ? "" : node.block() + "/" + node.rack())) {
             return Optional.of(Level.RACK);
         }
         return Optional.of(Level.BLOCK).filter(_ -> sameDomains(nodes, term, NodeSpec::block));

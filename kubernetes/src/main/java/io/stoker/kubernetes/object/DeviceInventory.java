@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The devices of each node, from the current ResourceSlices.
 public final class DeviceInventory {
-    private static final int MAX_REMEMBERED = 1_000;
 
     private final Map<String, DeviceSlice> slices = new LinkedHashMap<>();
     private final Map<String, Map<String, DeviceSlice>> byNode = new LinkedHashMap<>();
@@ -23,7 +22,6 @@ public final class DeviceInventory {
     private final Map<String, Integer> uncountable = new LinkedHashMap<>();
 
     private final Map<String, Amounts> counts = new LinkedHashMap<>();
-    private final Map<DeviceAttributes, Long> fewest = new LinkedHashMap<>();
 
     /// @param found null for a deleted slice
     /// @param changed gets the nodes whose devices may differ now
@@ -41,14 +39,13 @@ public final class DeviceInventory {
         if (found != null) {
             index(found, 1, changed);
         }
-        boolean recount = !fewest.isEmpty();
-        fewest.clear();
+
         if (none != slices.isEmpty() || !drivers.equals(uncountable.keySet())) {
             counts.clear();
             byNode.keySet().forEach(changed);
             return true;
         }
-        return recount;
+        return false;
     }
 
     private void index(DeviceSlice slice, int sign, Consumer<String> changed) {
@@ -107,20 +104,22 @@ public final class DeviceInventory {
     }
 
     /// {@return the least number of such devices on a node that has any; 1 if none is known to}
-    public long fewest(DeviceAttributes required) {
-        if (fewest.size() >= MAX_REMEMBERED) {
-            fewest.clear();
-        }
-        return fewest.computeIfAbsent(
-                required,
-                _ ->
-                        byNode.keySet().stream()
-                                .mapToLong(node ->
-                                        devices(node)
-                                                .filter(one -> one.satisfies(required))
-                                                .count())
-                                .filter(count -> count > 0)
-                                .min()
-                                .orElse(1));
+    public long fewest(DeviceAttributes required, Stream<String> nodes) {
+        return nodes.mapToLong(node -> devices(node).filter(one -> one.satisfies(required)).count())
+                .filter(count -> count > 0)
+                .min()
+                .orElse(1);
+    }
+
+    /// {@return whether each device that is counted for a selector on a node meets it}
+    public boolean allSatisfy(DeviceAttributes required, String node) {
+        List<String> counted = required.resources();
+        return !counted.isEmpty()
+                && isCountable(counted.getFirst())
+                && on(node, counted.getFirst()).allMatch(DeviceSlice::exact)
+                && devices(node)
+                        .allMatch(one ->
+                                one.satisfies(required)
+                                        || !one.resources().contains(counted.getLast()));
     }
 }

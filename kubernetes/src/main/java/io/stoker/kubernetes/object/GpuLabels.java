@@ -131,7 +131,11 @@ public final class GpuLabels {
     /// @param has all that the node offers
     public static int milliEach(String resource, Map<String, String> labels, Amounts has) {
         if (ResourceNames.isMig(resource)) {
-            return migMilli(resource);
+            long replicas =
+                    has.get(resource + ".shared") > 0
+                            ? 1
+                            : number(labels, resource.replace(".shared", "") + ".replicas");
+            return (int) Math.max(1, migMilli(resource) / Math.max(1, replicas));
         }
         // The planner knows 64 GPUs of a node at most, so more must be shares of these.
         long replicas = Math.max(1, Math.ceilDiv(has.get(resource), GpuRequest.MAX_PER_NODE));

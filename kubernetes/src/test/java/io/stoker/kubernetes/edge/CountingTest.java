@@ -50,6 +50,7 @@ class CountingTest {
     @CsvSource({
         "amd.com/gpu, '', 2",
         "nvidia.com/mig-3g.40gb, '', 4",
+        "nvidia.com/mig-3g.40gb.shared, nvidia.com/mig-3g.40gb.replicas: 2, 8",
         "nvidia.com/gpu.shared, nvidia.com/gpu.replicas: 4, 8",
         "nvidia.com/gpu, nvidia.com/gpu.replicas: 4, 8",
         "nvidia.com/gpu, nvidia.com/gpu.product: A100-SXM4-40GB-MIG-3g.20gb, 4"

@@ -124,6 +124,30 @@ class DeviceClaimsTest {
         assertThat(cluster.nodesOf("other")).hasSize(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"size > 1, 1", "model == 'A 1', 0"})
+    void aGangPreemptsOnlyIfTheDevicesSufficeForAllItsPods(String selector, int kept) {
+        node("a", "gpu.x", mig("3g.20gb") + mig("1g.5gb"));
+        claims(MIG_CLASS + " && device.attributes['gpu.x']." + selector);
+        cluster.pods("low", 1, "cpu: 64", "");
+        cluster.gang("high", 2, "cpu: 1", "priority: 9, " + OWN_CLAIM);
+
+        assertThat(cluster.nodesOf("low")).hasSize(kept);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, 0", "9000, 4"})
+    void jobsThatShareAClaimAreChargedOnceAndPassNoLimit(int limit, int running) {
+        cluster.limit(limit);
+        node("a", "gpu.x", "{}, {}");
+        claims("device.driver == 'gpu.x'");
+        cluster.pods("shared", 3, "", "resourceClaims: [{resourceClaimName: c3}]");
+        claim(3, "", "reservedFor: [{name: shared0}]");
+        cluster.pods("own", 2, "", OWN_CLAIM);
+
+        assertThat(cluster.nodesOf("")).hasSize(running);
+    }
+
     @Test
     void anOutdatedSliceDoesNotCount() {
         slice("a", "gpu.x", 0, "{}, {}");
