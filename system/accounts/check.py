@@ -94,9 +94,13 @@ def names_without_a_personal_account() -> None:
 
 
 def account_on_one_node() -> None:
-    text = output("cleo", "submit", "--wait", job_file("cleo", "any", array="0-3", run="id -un >> $HOME/ran"))
-    ran = (TOP / "cleo/ran").read_text()
-    assert ran == "cleo\n" * 4, (ran, text)
+    output("root", "drain", "n1")
+    job = output("cleo", "submit", "--parsable", job_file("cleo", "any", array="0-3", run="id -un >> $HOME/ran"))
+    task = str(int(job) + 1)
+    until("her task waits for n1", lambda: "no account on n2" in stoker("cleo", "why", task).stdout)
+    output("root", "undrain", "n1")
+    until("her tasks complete", lambda: state(job) == "COMPLETED")
+    assert (TOP / "cleo/ran").read_text() == "cleo\n" * 4
 
 
 def start_private_job() -> tuple[str, int]:
@@ -275,7 +279,7 @@ def main() -> None:
         lab.queues_bind_inside_jobs,
         lab.packaged_policies_apply,
     )
-    # Its tasks borrow GPUs, and would run twice if the other checks' jobs reclaimed them.
+    # Alone, because it drains a node.
     together(account_on_one_node)
     if "STOKER_SHORT" in os.environ:
         print("skipped: the pages of docs/jobs: needs ./verify --nightly")

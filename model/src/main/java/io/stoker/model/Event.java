@@ -42,6 +42,7 @@ public sealed interface Event
                     TimeLimitChanged,
                     QueueOfJobChanged,
                     NodeSelectorChanged,
+                    RefusedNodesChanged,
                     JobScaled,
                     JobRightSized,
                     RecoveryChosen,
@@ -199,6 +200,10 @@ public sealed interface Event
 
     /// A waiting job, or one of its roles, may use other nodes.
     record NodeSelectorChanged(long jobId, String role, String selector, String by)
+            implements JobEvent {}
+
+    /// The job stays off these nodes, which lack its user's account, until `retryAt`.
+    record RefusedNodesChanged(long jobId, List<Integer> nodeIds, long retryAt)
             implements JobEvent {}
 
     /// A person chose how many workers an elastic job has.

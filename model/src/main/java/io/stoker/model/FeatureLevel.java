@@ -63,8 +63,11 @@ public final class FeatureLevel {
     /// nodes have named resources, and grow while they have workers.
     public static final int PODS = 13;
 
+    /// A job stays off the nodes that lack its user's account, and waits for the others.
+    public static final int ACCOUNTS = 14;
+
     /// The newest level that this version understands.
-    public static final int NEWEST = PODS;
+    public static final int NEWEST = ACCOUNTS;
 
     private FeatureLevel() {}
 

@@ -1,5 +1,6 @@
 package io.stoker.control.decide;
 
+import io.stoker.control.node.AccountRefusals;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -64,7 +65,14 @@ final class FailureDecisions {
         Optional<Rule> rule = rules.ruleFor(exit);
         Action action = rule.map(Rule::action).orElse(Action.RETRY);
         int avoided = rules.avoidsNodes() || action == Action.AVOID_NODE ? nodeId : -1;
-        if (state.featureLevel() >= FeatureLevel.SIXTH && noNodeHasAccount(job, exit, nodeId)) {
+        if (state.featureLevel() >= FeatureLevel.ACCOUNTS
+                && lacksAccount(exit)
+                && action != Action.FAIL
+                && action != Action.HOLD) {
+            refused(state, at, job, message, nodeId, events);
+            return;
+        }
+        if (noNodeHasAccount(state, job, exit, nodeId)) {
             JobEnds.finish(job.id(), JobState.FAILED, exit.cause(), exit.code(), message, events);
             return;
         }
@@ -87,11 +95,26 @@ final class FailureDecisions {
         }
     }
 
-    /// Failures of nodes use no retries, so a job would be placed for ever if no node had its
-    /// account. It gives up when placement returns to a node that has refused it twice, or when
-    /// every attempt that the state keeps was refused.
-    private static boolean noNodeHasAccount(Job job, WorkerExit exit, int nodeId) {
-        if (!lacksAccount(exit)) {
+    /// A node lacks the job's account. No pause is needed, since the next try is elsewhere.
+    private static void refused(
+            ClusterState state, long at, Job job, String message, int nodeId, List<Event> events) {
+        Optional<String> end = AccountRefusals.add(state, at, job, nodeId, events);
+        if (end.isPresent()) {
+            String why = message + "; " + end.get();
+            JobEnds.finish(
+                    job.id(), JobState.FAILED, Cause.NODE, WorkerExit.NO_ACCOUNT, why, events);
+        } else {
+            events.add(new Event.JobRequeued(job.id(), Cause.NODE, job.retries(), 0, -1));
+            SpareDecisions.replace(state, job, nodeId, events);
+        }
+    }
+
+    /// Below [FeatureLevel#ACCOUNTS], a job gives up when placement returns to a node that has
+    /// refused it twice, or when every attempt that the state keeps was refused.
+    private static boolean noNodeHasAccount(
+            ClusterState state, Job job, WorkerExit exit, int nodeId) {
+        int level = state.featureLevel();
+        if (level < FeatureLevel.SIXTH || level >= FeatureLevel.ACCOUNTS || !lacksAccount(exit)) {
             return false;
         }
         List<Integer> refusedBy =

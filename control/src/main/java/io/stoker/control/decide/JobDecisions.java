@@ -2,6 +2,7 @@ package io.stoker.control.decide;
 
 import io.stoker.control.cost.PriceDecisions;
 import io.stoker.control.kubernetes.ForeignUses;
+import io.stoker.control.node.AccountRefusals;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -192,6 +193,9 @@ final class JobDecisions {
             if (delayOver != null) {
                 events.add(delayOver);
             }
+        }
+        if (job != null && AccountRefusals.isRetryDue(state, c.at(), job)) {
+            events.add(new Event.RefusedNodesChanged(job.id(), List.of(), 0));
         }
         return events.isEmpty()
                 ? Decision.nothing("job %d does not pause until then".formatted(c.jobId()))

@@ -46,6 +46,7 @@ public final class PromiseLoop implements Loop {
                         Event.JobHeld.class,
                         Event.JobReleased.class,
                         Event.NodeSelectorChanged.class,
+                        Event.RefusedNodesChanged.class,
                         Event.TimeLimitChanged.class,
                         Event.JobRequeued.class)) {
             on.event(

@@ -304,6 +304,7 @@ public final class SchedulingLoop implements Loop {
                     Event.TimeLimitChanged _,
                     Event.QueueOfJobChanged _,
                     Event.NodeSelectorChanged _,
+                    Event.RefusedNodesChanged _,
                     Event.JobScaled _,
                     PodEvent _,
                     Event.JobRightSized _,

@@ -1,5 +1,6 @@
 package io.stoker.control.loop;
 
+import io.stoker.control.node.AccountRefusals;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -8,7 +9,10 @@ import io.stoker.model.Command;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.Event;
 import io.stoker.model.WorkerState;
+import io.stoker.model.feature.RefusedNodes;
 import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the times of jobs: ends of pauses (backoff, begin, delay after another start), time limits
@@ -16,9 +20,13 @@ import org.jspecify.annotations.Nullable;
 public final class TimerLoop implements Loop {
 
     private static final long RECHECK_MILLIS = 500;
+    private static final long REFUSALS_MILLIS = 60_000;
 
     private final PriorityQueue<Timer> timers = new PriorityQueue<>();
     private final NodeContact contact;
+
+    /// The jobs that have a timer for their [RefusedNodes].
+    private final Set<Long> refused = new TreeSet<>();
 
     public TimerLoop(NodeContact contact) {
         this.contact = contact;
@@ -28,7 +36,8 @@ public final class TimerLoop implements Loop {
         enum Kind {
             PAUSE,
             LIMIT,
-            DEADLINE
+            DEADLINE,
+            REFUSALS
         }
 
         @Override
@@ -45,10 +54,12 @@ public final class TimerLoop implements Loop {
     @Override
     public void lead(long now, ClusterState state, Actions actions) {
         timers.clear();
+        refused.clear();
         state.jobs()
                 .forEach(job -> {
                     if (!job.state().terminal()) {
                         takeUp(job);
+                        watchRefusals(now, job);
                     }
                 });
         askForNext(actions);
@@ -63,6 +74,15 @@ public final class TimerLoop implements Loop {
         }
         addDelays(job.id(), job.spec().dependencies());
         addLimit(job);
+    }
+
+    private void watchRefusals(long now, @Nullable Job job) {
+        if (job != null
+                && !job.state().terminal()
+                && !RefusedNodes.of(job.spec()).isEmpty()
+                && refused.add(job.id())) {
+            timers.add(new Timer(now + REFUSALS_MILLIS, Timer.Kind.REFUSALS, job.id(), 0));
+        }
     }
 
     private void addDelays(long jobId, DependencyRules dependencies) {
@@ -92,7 +112,8 @@ public final class TimerLoop implements Loop {
     public void subscribe(Subscriptions on) {
         on.event(
                 Event.JobSubmitted.class,
-                rearming((_, e, _, _) -> {
+                rearming((at, e, state, _) -> {
+                    watchRefusals(at, state.jobs().get(e.jobId()));
                     if (e.pausedUntil() != 0) {
                         timers.add(new Timer(e.pausedUntil(), Timer.Kind.PAUSE, e.jobId(), 0));
                     }
@@ -107,8 +128,9 @@ public final class TimerLoop implements Loop {
                 }));
         on.event(
                 Event.TaskDiverged.class,
-                rearming((_, e, state, _) -> {
+                rearming((at, e, state, _) -> {
                     Job task = state.jobs().get(e.jobId());
+                    watchRefusals(at, task);
                     if (task != null && task.pausedUntil() != 0) {
                         timers.add(new Timer(task.pausedUntil(), Timer.Kind.PAUSE, e.jobId(), 0));
                     }
@@ -123,6 +145,9 @@ public final class TimerLoop implements Loop {
         on.event(
                 Event.DependenciesChanged.class,
                 rearming((_, e, _, _) -> addDelays(e.jobId(), e.dependencies())));
+        on.event(
+                Event.RefusedNodesChanged.class,
+                rearming((at, e, state, _) -> watchRefusals(at, state.jobs().get(e.jobId()))));
         on.timeLimit(rearming((_, e, state, _) -> addLimit(state.jobs().get(e.jobId()))));
     }
 
@@ -142,11 +167,21 @@ public final class TimerLoop implements Loop {
         for (Timer next = timers.peek(); next != null && next.at() <= now; next = timers.peek()) {
             timers.remove();
             Job job = state.jobs().get(next.jobId());
-            if (job != null && next.kind() != Timer.Kind.PAUSE && awaitsReports(now, job, state)) {
+            if (next.kind() == Timer.Kind.REFUSALS) {
+                refused.remove(next.jobId());
+                watchRefusals(now, job);
+            }
+            boolean ends = next.kind() == Timer.Kind.LIMIT || next.kind() == Timer.Kind.DEADLINE;
+            if (job != null && ends && awaitsReports(now, job, state)) {
                 timers.add(new Timer(now + RECHECK_MILLIS, next.kind(), job.id(), next.epoch()));
             } else if (job != null && !job.state().terminal()) {
                 switch (next.kind()) {
                     case PAUSE -> actions.propose(new Command.EndPause(now, job.id()));
+                    case REFUSALS -> {
+                        if (AccountRefusals.isRetryDue(state, now, job)) {
+                            actions.propose(new Command.EndPause(now, job.id()));
+                        }
+                    }
                     case LIMIT -> {
                         if (isOverLimit(now, job, next.epoch())) {
                             actions.propose(new Command.ExpireAttempt(now, job.id(), next.epoch()));

@@ -66,6 +66,7 @@ public final class ArrayEvolver {
             task.spec = task.spec.withDependencies(DependencyRules.NONE);
         }
         state.jobs.put(task);
+        state.scheduling.windows().selections().count(task.spec, 1);
         ArrayProgress tasks = tasksOf(task);
         tasks.diverged(ArrayTask.placeOf(e.arrayId(), e.jobId()));
         state.pending.tasksChanged(e.arrayId());

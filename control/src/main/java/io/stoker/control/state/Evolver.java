@@ -20,8 +20,10 @@ import io.stoker.model.ServiceEvent;
 import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.UserEvent;
 import io.stoker.model.WorkerState;
+import io.stoker.model.feature.RefusedNodes;
 import io.stoker.scheduler.reservation.Claims;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// Applies events to the state: changes, and chooses nothing. An event that reaches this point
 /// always applies; one that cannot is a [Invariant.Violation].
@@ -107,7 +109,14 @@ public final class Evolver {
                 respecify(state, job, job.spec.withPriority(e.priority()));
             }
             case PodEvent e -> PodEvolver.evolve(state, at, job(state, e.jobId()), e);
-            case Event.NodeSelectorChanged e -> selectorChanged(state, e);
+            case Event.NodeSelectorChanged e ->
+                    nodesChanged(
+                            state,
+                            e.jobId(),
+                            spec -> NodeSelector.with(spec, e.role(), e.selector()));
+            case Event.RefusedNodesChanged e ->
+                    nodesChanged(
+                            state, e.jobId(), new RefusedNodes(e.nodeIds(), e.retryAt())::applyTo);
             case Event.TimeLimitChanged e -> {
                 Job job = job(state, e.jobId());
                 respecify(
@@ -505,12 +514,13 @@ public final class Evolver {
         state.faults.removeIf(fault -> fault.closedAt() != 0 && surplus[0]-- > 0);
     }
 
-    private static void selectorChanged(ClusterState state, Event.NodeSelectorChanged e) {
-        Job job = job(state, e.jobId());
+    private static void nodesChanged(
+            ClusterState state, long jobId, UnaryOperator<JobSpec> change) {
+        Job job = job(state, jobId);
         var selections = state.scheduling.windows().selections();
         state.pending.remove(job.id);
         selections.count(job.spec, -1);
-        job.spec = NodeSelector.with(job.spec, e.role(), e.selector());
+        job.spec = change.apply(job.spec);
         PromisesEvolver.keepPlace(state, job);
         selections.count(job.spec, 1);
         PromisesEvolver.waitsAgain(state, job);

@@ -102,6 +102,7 @@ public enum JobFeature {
     PODS_WAIT("", label(PodJob.WAITS)),
     PODS_NEVER_PREEMPT("", label(PodJob.NEVER_PREEMPTS)),
     PODS_PROTECTED("", label(PodJob.PROTECTED)),
+    REFUSED_BY("", label(RefusedNodes.LABEL)),
     SUBMITTED_BY("", label("stoker/submitted-by-job")),
     BOUND_TO_QUEUE("", label("stoker/bound-to-its-queue")),
     SCRIPT_CONTAINER("", variable("STOKER_CONTAINER"), Capability.SCRIPT_CONTAINERS),

@@ -51,9 +51,12 @@ public final class EmptyCluster {
 
     /// {@return whether all workers of the gang find a place beside each other}
     public boolean hasRoomFor(JobSpec gang) {
+        return hasRoomFor(Shape.Key.of(gang, List.of(), false));
+    }
+
+    public boolean hasRoomFor(Shape.Key gang) {
         int mark = free.mark();
-        Placer.Outcome outcome =
-                new TogetherPlacer(free).place(Shape.Key.of(gang, List.of(), false));
+        Placer.Outcome outcome = new TogetherPlacer(free).place(gang);
         free.rollback(mark);
         return !outcome.workers().isEmpty();
     }

@@ -6,6 +6,7 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.OnePerNode;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.feature.KubeNodes;
+import io.stoker.model.feature.RefusedNodes;
 import io.stoker.scheduler.capacity.FreeIndex;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -23,6 +24,7 @@ public final class Selections {
     private final TreeMap<String, Map<Integer, BitSet>> lackingByQueue = new TreeMap<>();
     private BitSet cordoned = new BitSet();
     private boolean anyTemplate;
+    private int refusedJobs;
     private long labelsRoster = -1;
 
     private static final class Selection {
@@ -37,6 +39,7 @@ public final class Selections {
 
     /// A job came, or with -1 has ended.
     public void count(JobSpec job, int change) {
+        refusedJobs += RefusedNodes.of(job).isEmpty() ? 0 : change;
         // An array stands for its tasks.
         if (!job.labels().isEmpty() && job.task().isEmpty()) {
             count(NodeSelector.of(job), change);
@@ -52,6 +55,11 @@ public final class Selections {
                 used.remove(text);
             }
         }
+    }
+
+    /// {@return whether a job has [RefusedNodes]}
+    public boolean anyRefused() {
+        return refusedJobs > 0;
     }
 
     public boolean isEmpty() {

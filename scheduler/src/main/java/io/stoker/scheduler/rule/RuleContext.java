@@ -51,6 +51,7 @@ public record RuleContext(
         ALWAYS,
         RESERVATIONS,
         MISSING_CAPABILITIES,
+        REFUSED_NODES,
         PROMISES,
         POWER_BUDGETS,
         LIMITS,
@@ -63,6 +64,8 @@ public record RuleContext(
             case ALWAYS -> true;
             case RESERVATIONS -> windows.anyReserved();
             case MISSING_CAPABILITIES -> isCurrentLevel() && !free.lacking().isEmpty();
+            case REFUSED_NODES ->
+                    featureLevel >= FeatureLevel.ACCOUNTS && windows.selections().anyRefused();
             case PROMISES -> !promised.isEmpty();
             case POWER_BUDGETS -> free.power().active();
             case LIMITS -> isCurrentLevel() && tenants().anyLimit();

@@ -33,6 +33,7 @@ public final class Rules {
     /// A waiting job shows the reason of the first rule that refuses it.
     private static final List<Entry> ALL =
             List.of(
+                    new Entry(AccountRule::new, When.REFUSED_NODES, AccountRule::scope),
                     new Entry(ReservationRule::new, When.ALWAYS, ReservationRule::scope),
                     new Entry(MaintenanceRule::new, When.RESERVATIONS, null),
                     new Entry(SelectorRule::new, When.ALWAYS, SelectorRule::scope),
@@ -195,6 +196,11 @@ public final class Rules {
 
     /// {@return the nodes that a job may not use however long it waits}
     public BitSet lastingExclusions(JobSpec job) {
+        return lasting(job).nodes;
+    }
+
+    /// {@return the same, with the nodes of each role}
+    public Exclusions lasting(JobSpec job) {
         var run = new Run(Run.Kind.START, 0, job, job.places(), context.now(), 0, 0);
         var out = new Exclusions();
         for (Rule rule : rules) {
@@ -202,7 +208,7 @@ public final class Rules {
                 rule.exclude(run, out);
             }
         }
-        return out.nodes;
+        return out;
     }
 
     /// {@return the times after `at` at which an exclusion ends, in order}

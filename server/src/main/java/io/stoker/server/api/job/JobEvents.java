@@ -60,6 +60,7 @@ final class JobEvents {
             case Event.TimeLimitChanged e -> limitChanged(job, e);
             case Event.QueueOfJobChanged e -> queueChanged(job, e);
             case Event.NodeSelectorChanged e -> selectorChanged(job, e);
+            case Event.RefusedNodesChanged e -> refused(job, e, views);
             case Event.JobRightSized e ->
                     EventText.of(
                             "%s changes %s: %s", job, e.size().changesFrom(e.before()), e.reason());
@@ -114,6 +115,16 @@ final class JobEvents {
         return of("%s has priority %d, set by %s", job, e.priority(), e.by())
                 .with("priority", e.priority())
                 .by(e.by());
+    }
+
+    private static EventText refused(String job, Event.RefusedNodesChanged e, Views views) {
+        List<String> nodes = e.nodeIds().stream().map(id -> Names.node(views, id)).toList();
+        return nodes.isEmpty()
+                ? of("%s may try the nodes that lacked its account again", job)
+                : of(
+                                "%s stays off %s, where its user has no account",
+                                job, String.join(", ", nodes))
+                        .with("retryAt", Json.time(e.retryAt()));
     }
 
     private static EventText selectorChanged(String job, Event.NodeSelectorChanged e) {
