@@ -1,6 +1,8 @@
 package io.stoker.control.kubernetes;
 
+import io.stoker.control.state.ArrayEvolver;
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
 import io.stoker.model.Command;
@@ -14,14 +16,17 @@ import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerState;
 import io.stoker.scheduler.capacity.Domains;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.capacity.SetAside;
 import io.stoker.scheduler.placement.ClaimedPlaces;
 import io.stoker.scheduler.placement.PlaceShape;
 import io.stoker.scheduler.placement.Placer;
+import io.stoker.scheduler.queue.Promises;
 import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.rule.Exclusions;
 import io.stoker.scheduler.rule.RuleView;
 import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.state.SchedulerState;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -132,6 +137,37 @@ public final class PodMoves {
                 state.scheduling().running().find(worker.attempt().epoch()).orElseThrow(), 1, now);
     }
 
+    /// {@return the places that backfilling has reserved for the time that the worker runs} Those
+    /// of less urgent or younger jobs do not count: the gang would lose its place to them again and
+    /// again.
+    private static Stream<Allocation> reserved(ClusterState state, long now, Worker worker) {
+        Job job = worker.job();
+        Promises promises = state.pending().promises();
+        List<Promises.Promise> all =
+                switch (state.policy().backfill()) {
+                    case "easy" -> promises.ofEasy(job.spec().realm());
+                    case "conservative" -> promises.all(job.spec().realm());
+                    default -> List.of();
+                };
+        long runMillis = run(state, now, worker).runMillis();
+        return all.stream()
+                .filter(one -> runMillis == 0 || one.startAt() < now + runMillis)
+                .filter(one -> waitsAhead(state, one.jobId(), job))
+                .flatMap(one -> one.place().stream());
+    }
+
+    private static boolean waitsAhead(ClusterState state, long otherId, Job job) {
+        Job other =
+                state.jobs().get(otherId) instanceof Job own
+                        ? own
+                        : ArrayEvolver.waitingTask(state, otherId);
+        if (other == null || !other.listed()) {
+            return false;
+        }
+        int byPriority = Integer.compare(other.spec().priority(), job.spec().priority());
+        return byPriority > 0 || byPriority == 0 && otherId < job.id();
+    }
+
     private static Optional<Allocation> search(
             ClusterState state, long now, Worker worker, IntPredicate usable) {
         SchedulerState scheduling = state.scheduling();
@@ -157,6 +193,7 @@ public final class PodMoves {
                 .all()
                 .forEach(claim -> claimed.keep(claim.workers(), claim.job().spec().topology()));
         claimed.reservePower();
+        reserved(state, now, worker).forEach(place -> SetAside.of(free, place, new ArrayList<>()));
         view.keep(unusable);
         List<Allocation> found =
                 view.search(

@@ -219,8 +219,10 @@ final class ConservativeBackfill implements TimeGuard {
 
     @Override
     public List<Allocation> promisedPlace(QueuedJob job) {
+        // A later place may lie outside the domain that the job still waits for.
+        boolean early = job.shape().key().waitsUntil(job.job(), room.now()) == 0;
         return promises.of(room.realm(), job.job().jobId())
-                .filter(promise -> promise.startAt() <= room.now() || isNextPlace(promise))
+                .filter(promise -> promise.startAt() <= room.now() || early && isNextPlace(promise))
                 .map(Promise::place)
                 .orElse(List.of());
     }

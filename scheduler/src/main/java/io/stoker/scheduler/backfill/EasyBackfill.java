@@ -3,6 +3,7 @@ package io.stoker.scheduler.backfill;
 import io.stoker.model.Allocation;
 import io.stoker.scheduler.capacity.SetAside;
 import io.stoker.scheduler.queue.Openings;
+import io.stoker.scheduler.queue.Promises;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Reasons;
 import io.stoker.scheduler.queue.Shape;
@@ -62,7 +63,23 @@ final class EasyBackfill implements TimeGuard {
     }
 
     @Override
-    public void end(Optional<Reasons.Blocked> blocked, boolean complete) {}
+    public void end(Optional<Reasons.Blocked> blocked, boolean complete) {
+        var reserved = new ArrayList<Promises.Promise>(0);
+        if (head.isPresent() && kept() instanceof KeptPlace found) {
+            reserved.add(promise(head.get(), found.startAt(), found.place()));
+        }
+        afterWindow.ifPresent(one -> reserved.add(promise(one.job(), one.startAt(), one.place())));
+        room.queue().promises().setOfEasy(room.realm(), reserved);
+    }
+
+    private static Promises.Promise promise(QueuedJob job, long startAt, List<Allocation> place) {
+        return new Promises.Promise(
+                job.job().jobId(),
+                startAt,
+                ConservativeBackfill.endOf(job, startAt),
+                place.size(),
+                place);
+    }
 
     @Override
     public Optional<Reasons.Blocked> before() {

@@ -68,6 +68,11 @@ public final class KeptPlace implements Kept {
                 && !target.fitsWhenEmpty(job.shape().key().workers())) {
             return false;
         }
+        long relaxesAt = job.shape().key().waitsUntil(job.job(), now);
+        if (relaxesAt != 0 && head.orElse(null) != job) {
+            // Nothing ends then, but the gang may take a larger domain.
+            ends.add(relaxesAt, List.of());
+        }
         Optional<List<Allocation>> found =
                 view.isPlain() ? remembered(job, target) : betweenWindows(job, target);
         found.ifPresent(workers -> {

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Free room as it will be on each GPU of each node. A promise is a place that the placement in use
@@ -150,6 +151,13 @@ final class PlaceTimetable implements Timetable {
     @Override
     public Optional<Promise> soonest(QueuedJob job, Optional<Promise> own) {
         long[] all = times.of(job.shape());
+        long relaxesAt = job.shape().key().waitsUntil(job.job(), now);
+        if (relaxesAt != 0) {
+            all =
+                    LongStream.concat(LongStream.of(all), LongStream.of(relaxesAt))
+                            .sorted()
+                            .toArray();
+        }
         long until = own.map(Promise::startAt).orElse(Long.MAX_VALUE);
         if (all.length == 0 || all[0] >= until) {
             return Optional.empty();

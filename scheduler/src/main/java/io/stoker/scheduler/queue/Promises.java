@@ -47,6 +47,7 @@ public final class Promises {
         /// By start, then by job.
         private final List<Promise> inOrder = new ArrayList<>();
 
+        private List<Promise> ofEasy = List.of();
         private long earlyEnds;
         private int openNodes;
         private boolean counted;
@@ -75,6 +76,15 @@ public final class Promises {
     /// {@return the promises of a realm, the soonest first; read only}
     public List<Promise> all(Realm realm) {
         return basis(realm).inOrder;
+    }
+
+    /// {@return the places that the last pass of EASY backfilling reserved}
+    public List<Promise> ofEasy(Realm realm) {
+        return basis(realm).ofEasy;
+    }
+
+    public void setOfEasy(Realm realm, List<Promise> reserved) {
+        basis(realm).ofEasy = reserved;
     }
 
     /// {@return what a waiting job was promised}
