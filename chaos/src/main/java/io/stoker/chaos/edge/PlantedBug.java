@@ -241,6 +241,10 @@ public enum PlantedBug {
             "a canary stays whatever its errors",
             "bad-canary-stays",
             gives("control.service.CanaryAnalysis", "judge", "isWorse", 0)),
+    GROWTH_ENDS_WORKERS(
+            "a Kubernetes node that grows loses its workers",
+            "resize-ends-workers",
+            gives("control.decide.NodeDecisions", "register", "keepsWorkersAs", 0)),
     UNCHANGED_POOL_WRITTEN(
             "a pool's status is journalled every minute, changed or not",
             "idle-cluster-writes",

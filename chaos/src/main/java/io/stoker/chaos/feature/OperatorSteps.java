@@ -65,6 +65,10 @@ final class OperatorSteps {
         switch (step.word(0)) {
             case "drain", "break", "foreign", "finding" ->
                     nodeId(step.word(1)).ifPresent(node -> onNode(step, node));
+            case "resize" ->
+                    scenario.world().nodes().stream()
+                            .filter(node -> node.name().equals(step.word(1)))
+                            .forEach(node -> new ResizeStep(client, node).run(step));
             case "decommission" -> decommission(step);
             case "maintain" -> nodeId(step.word(1)).ifPresent(_ -> maintain(step));
             case "unreserve" ->

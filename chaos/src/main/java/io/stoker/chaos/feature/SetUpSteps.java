@@ -5,6 +5,7 @@ import io.stoker.control.BrainConfig;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Isolation;
+import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.feature.Capability;
@@ -13,11 +14,12 @@ import io.stoker.simulator.shell.World;
 import io.stoker.simulator.workload.ArrivalSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 
 /// Steps that change the cluster before it starts, in ways that an experiment cannot say.
 final class SetUpSteps {
 
-    static final List<String> VERBS = List.of("plan-on-demand", "mig", "pods-only");
+    static final List<String> VERBS = List.of("plan-on-demand", "mig", "pods-only", "kubernetes");
 
     /// Without the periodic plan that would hide a missed event, and with a cheaper tick of a
     /// minute.
@@ -50,6 +52,14 @@ final class SetUpSteps {
     private static NodeSpec equip(NodeSpec node, Step step) {
         if (step.word(0).equals("pods-only")) {
             return Capability.withPods(node);
+        }
+        if (step.word(0).equals("kubernetes")) {
+            var labels = new TreeMap<>(node.labels());
+            labels.put(NodeSelector.KUBERNETES, "true");
+            // Kubernetes nodes have no MIG slices and no islands.
+            return node.gpus().stream().anyMatch(GpuSpec::mig)
+                    ? node
+                    : node.toBuilder().labels(labels).leaseMillis(0).islands(List.of()).build();
         }
         List<GpuSpec> gpus = new ArrayList<>(node.gpus());
         gpus.subList(0, Math.min(gpus.size(), step.number(2)))

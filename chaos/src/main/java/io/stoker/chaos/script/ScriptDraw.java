@@ -32,6 +32,10 @@ public final class ScriptDraw {
         script.replacements();
         script.revisions();
         script.pods();
+        // Random faults would hit GPUs that the node no longer offers.
+        if (lines.stream().noneMatch(line -> line.contains("profile: llama3"))) {
+            script.resizes();
+        }
         script.steps.stream()
                 .sorted(Comparator.comparingLong(Step::seconds))
                 .map(Step::line)
@@ -220,6 +224,24 @@ public final class ScriptDraw {
                                                 + " "
                                                 + draw.below(2),
                                         "hold " + job + " 100")));
+            }
+        }
+    }
+
+    /// A node that is idle at first shrinks; later it grows, or is asked to shrink, while in use.
+    private void resizes() {
+        if (draw.chance(0.3)) {
+            String node = draw.fixedNode();
+            steps.add(new Step(0, "kubernetes " + node));
+            for (int number = 0; number < 4; number++) {
+                steps.add(
+                        new Step(
+                                draw.below(1 + 500 * number),
+                                "resize %s %d %d"
+                                        .formatted(
+                                                node,
+                                                draw.oneOf(30, 300),
+                                                draw.oneOf(25, 50, 75))));
             }
         }
     }

@@ -1,0 +1,61 @@
+package io.stoker.chaos.feature;
+
+import io.stoker.chaos.Violation;
+import io.stoker.chaos.script.Step;
+import io.stoker.control.decide.Decider;
+import io.stoker.control.state.Node;
+import io.stoker.model.Command;
+import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.NamedResources;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.NodeState;
+import io.stoker.model.RunningWorker;
+import io.stoker.model.feature.KubeNodes;
+import java.util.List;
+
+/// `resize NODE SECONDS PERCENT`: a Kubernetes node offers only a part of its resources for a
+/// while. Its workers must outlive both changes.
+///
+/// @param whole the node as the trial began
+record ResizeStep(Client client, NodeSpec whole) {
+
+    void run(Step step) {
+        int percent = step.number(3);
+        if (percent < 0 || percent > 100) {
+            throw step.invalid("a percentage from 0 to 100");
+        }
+        register(
+                whole.toBuilder()
+                        .gpus(whole.gpus().subList(0, whole.gpus().size() * percent / 100))
+                        .cpuMilli(whole.cpuMilli() * percent / 100)
+                        .memoryMib(whole.memoryMib() * percent / 100)
+                        .scratchMib(whole.scratchMib() * percent / 100)
+                        .named(NamedResources.NONE)
+                        .build());
+        client.after(step.number(2), () -> register(whole));
+    }
+
+    private void register(NodeSpec spec) {
+        Node node = client.state().nodesByName().get(spec.name());
+        if (node == null
+                || node.state() != NodeState.UP
+                || !KubeNodes.is(spec)
+                || client.state().featureLevel() < FeatureLevel.PODS) {
+            return;
+        }
+        List<RunningWorker> running =
+                node.holders().stream()
+                        .map(one ->
+                                new RunningWorker(
+                                        one.job().id(), one.attempt().epoch(), one.rank()))
+                        .toList();
+        var command =
+                new Command.RegisterNode(client.cluster().now(), spec, node.incarnation(), running);
+        if (Decider.decide(client.state(), command).events().stream()
+                .anyMatch(Event.WorkerExited.class::isInstance)) {
+            throw new Violation("resize-ends-workers: on " + spec.name());
+        }
+        client.send(_ -> command);
+    }
+}
