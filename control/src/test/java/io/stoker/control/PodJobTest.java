@@ -2,6 +2,8 @@ package io.stoker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.control.advice.Advice;
+import io.stoker.control.advice.Advisor;
 import io.stoker.control.kubernetes.PodMoves;
 import io.stoker.control.state.Attempt;
 import io.stoker.model.Command;
@@ -87,9 +89,13 @@ class PodJobTest extends PodCluster {
         done(reshape(id, pods(1, 2), "a pod is gone"));
         assertThat(t.job(id).attempts().getLast().message()).isEqualTo("a pod is gone");
         assertThat(t.ordersOf(Order.StopWorker.class)).hasSize(2);
-        done(reshape(id, pods(3, 1).withQueue("b"), ""));
+        assertThat(t.refusal(reshape(id, pods(3, 1).withQueue("b"), "")).message())
+                .as("the old workers' time would be booked to b")
+                .contains("once its workers are gone");
+        done(reshape(id, waiting(pods(1, 2)), ""));
         t.pass(1_000);
         obey();
+        done(reshape(id, pods(3, 1).withQueue("b"), ""));
         assertThat(nodesOf(id)).hasSize(3);
         assertThat(t.job(id).retries()).isZero();
         assertThat(t.job(id).avoidNodes()).isEmpty();
@@ -152,6 +158,18 @@ class PodJobTest extends PodCluster {
         assertThat(move(together, 0, "")).isEmpty();
         release(together, 1, 0);
         assertThat(move(together, 0, "")).isPresent();
+    }
+
+    @Test
+    void whyCountsOnlyTheNodesThatItsRolesMayUse() {
+        t.joinReal("n2", 4, 0);
+        long blocker = submit(on("n0", job(1, 4)));
+        submit(on("n1", job(1, 4)));
+        long id = submit(roles(2, List.of("n0", "n0")));
+
+        Advice advice = Advisor.over(t.state().image(), t.now).waiting(id).orElseThrow();
+        assertThat(advice.blockers()).extracting(Advice.Blocker::jobId).containsExactly(blocker);
+        assertThat(advice.nodes().fitting()).isZero();
     }
 
     @Test

@@ -66,7 +66,7 @@ final class Blockers {
                     PendingReason.ReservationNotOpen _,
                     PendingReason.ReservationGone _ ->
                     List.of();
-            default -> running(gang -> obstacles.standsInTheWay(gang, job));
+            default -> running(obstacles.inTheWayOf(job));
         };
     }
 

@@ -9,6 +9,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PodCommand;
 import io.stoker.model.PodEvent;
@@ -76,6 +77,12 @@ final class PodDecisions {
             return wrongState(
                     job,
                     "topology.exclusive and topology.apart can change once its workers are gone");
+        }
+        // A worker's whole time is booked to the queue that its job has when it is released.
+        if (job.holds()
+                && !spec.queue().equals(job.spec().queue())
+                && state.featureLevel() >= FeatureLevel.ACCOUNTS) {
+            return wrongState(job, "its queue can change once its workers are gone");
         }
         Optional<Rejection> refusal = JobAdmission.refusesChange(state, job, spec);
         if (refusal.isPresent()) {

@@ -2,9 +2,12 @@ package io.stoker.scheduler.explain;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.GpuRequest;
+import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.Role;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.feature.RefusedNodes;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.RoomTable;
 import io.stoker.scheduler.capacity.Target;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -107,17 +111,37 @@ public final class Obstacles {
                 : Optional.empty();
     }
 
-    /// {@return whether a running gang holds GPUs that workers of the job could use; for workers
-    /// without GPUs, whether it runs where they may}
-    public boolean standsInTheWay(RunningGang gang, PendingJob job) {
-        if (gang.job().spec().realm() != job.spec().realm()) {
-            return false;
-        }
-        boolean wantsGpus = job.spec().worker().gpus().count() > 0;
-        Target target = free.target(job.spec().realm(), job.spec().worker().gpus());
-        return !wantsGpus
-                || gang.held().stream()
-                        .anyMatch(held -> (held.gpuMask() & target.gpusOn(held.nodeId())) != 0);
+    /// {@return the running gangs that hold GPUs which workers of the job could use; for workers
+    /// without GPUs, those that run where they may}
+    public Predicate<RunningGang> inTheWayOf(PendingJob job) {
+        JobSpec spec = job.spec();
+        boolean wantsGpus = spec.worker().gpus().count() > 0;
+        Target target = free.target(spec.realm(), spec.worker().gpus());
+        BitSet excluded = excludedNodes(spec, state.rules(policy, now).lasting(spec), _ -> true);
+        return gang ->
+                gang.job().spec().realm() == spec.realm()
+                        && gang.held().stream()
+                                .filter(held ->
+                                        !excluded.get(held.nodeId())
+                                                && !RefusedNodes.of(spec)
+                                                        .nodeIds()
+                                                        .contains(held.nodeId()))
+                                .anyMatch(held ->
+                                        !wantsGpus
+                                                || (held.gpuMask() & target.gpusOn(held.nodeId()))
+                                                        != 0);
+    }
+
+    /// {@return the nodes that none of these roles may use}
+    private static BitSet excludedNodes(JobSpec job, Exclusions excluded, Predicate<Role> counts) {
+        return job.roles().stream()
+                .filter(counts)
+                .map(role -> excluded.nodesOf(role.name()))
+                .reduce((all, next) -> {
+                    all.and(next);
+                    return all;
+                })
+                .orElseGet(() -> excluded.nodesOf(""));
     }
 
     /// How the nodes of a job's realm answer one worker of it.
@@ -131,7 +155,11 @@ public final class Obstacles {
     public Tally tally(PendingJob job) {
         Map<String, Integer> rejected = new LinkedHashMap<>();
         int[] nodes = free.nodesOf(job.spec().realm());
-        BitSet kept = state.rules(policy, now).exclusions(Run.start(job, now)).nodesOf("");
+        BitSet kept =
+                excludedNodes(
+                        job.spec(),
+                        state.rules(policy, now).exclusions(Run.start(job, now)),
+                        role -> role.worker().equals(job.spec().worker()));
         Target target = free.target(job.spec().realm(), job.spec().worker().gpus());
         RoomTable rooms = free.rooms(job.spec().realm(), job.spec().worker());
         int fitting = 0;

@@ -30,6 +30,10 @@ final class AttemptTrack {
         long joinedAt;
         long startedAt;
         long leftAt;
+        Cause exit = Cause.SUCCESS;
+
+        /// A pod that left: its own exit says what its work was worth.
+        boolean leftAlone;
 
         Hold(long gpuMilli, String gpuType) {
             this.gpuMilli = gpuMilli;

@@ -8,6 +8,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.WorkerImage;
+import io.stoker.model.feature.PodJob;
 import io.stoker.server.view.Views;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -182,7 +183,7 @@ final class JobGauges {
         sums.oldestQueuedAt = Math.min(sums.oldestQueuedAt, job.queuedAt());
         boolean isHeld = !job.heldBy().isEmpty();
         sums.held += isHeld ? jobs : 0;
-        sums.ready += !isHeld && job.pausedUntil() == 0 ? jobs : 0;
+        sums.ready += !isHeld && job.pausedUntil() == 0 && !PodJob.waits(job.spec()) ? jobs : 0;
     }
 
     private int holding(Views views, Sums sums, JobImage job, int joinsSoFar) {

@@ -110,11 +110,9 @@ final class JobMetrics implements Views.EventListener {
             case Event.TaskDiverged e -> diverged(e);
             case Event.QueueOfJobChanged e when jobs.get(e.jobId()) instanceof JobTrack job ->
                     job.queue = e.queue();
-            case PodEvent.JobReshaped e when jobs.get(e.jobId()) instanceof JobTrack job ->
-                    job.queue = e.spec().queue();
-            case PodEvent.WorkerMoved e
-                    when attempts.get(e.epoch()) instanceof AttemptTrack attempt ->
-                    attempt.holds.put(e.to().rank(), hold(e.to()));
+            case PodEvent e -> podsChanged(e);
+            case Event.WorkerExited e ->
+                    held(e.epoch(), e.rank()).ifPresent(hold -> hold.exit = e.exit().cause());
             case Event.DeadlineAtRisk e -> {
                 JobTrack job = jobs.get(e.jobId());
                 if (job != null) {
@@ -153,6 +151,25 @@ final class JobMetrics implements Views.EventListener {
                 // Counted by type only.
             }
         }
+    }
+
+    private void podsChanged(PodEvent event) {
+        switch (event) {
+            case PodEvent.JobReshaped e when jobs.get(e.jobId()) instanceof JobTrack job -> {
+                job.queue = e.spec().queue();
+                job.priorityClass = JobTrack.priorityClass(e.spec().priority());
+            }
+            case PodEvent.WorkerMoved e
+                    when attempts.get(e.epoch()) instanceof AttemptTrack attempt ->
+                    attempt.holds.put(e.to().rank(), hold(e.to()));
+            case PodEvent.WorkerLeft e ->
+                    held(e.epoch(), e.rank()).ifPresent(hold -> hold.leftAlone = true);
+            default -> {}
+        }
+    }
+
+    private Optional<AttemptTrack.Hold> held(long epoch, int rank) {
+        return Optional.ofNullable(attempts.get(epoch)).map(attempt -> attempt.holds.get(rank));
     }
 
     private void submitted(long at, Event.JobSubmitted e) {
@@ -318,7 +335,7 @@ final class JobMetrics implements Views.EventListener {
         attempt.cause = e.cause();
         JobTrack job = attempt.job;
         if (attempt.workOfLeavers > 0) {
-            worked(attempt, attempt.workOfLeavers);
+            worked(job, attempt.cause, attempt.workOfLeavers);
         }
         if (attempt.startedAt != 0) {
             job.ranMillis = at - attempt.startedAt;
@@ -364,23 +381,24 @@ final class JobMetrics implements Views.EventListener {
                     .inc(gpuSeconds(hold, idle));
         }
         double work = gpuSeconds(hold, ended - ran - idle);
-        if (attempt.endedAt == 0) {
+        if (hold.leftAlone) {
+            worked(job, hold.exit, work);
+        } else if (attempt.endedAt == 0) {
             attempt.workOfLeavers += work; // Only the attempt's end says what it was worth.
         } else {
-            worked(attempt, work);
+            worked(job, attempt.cause, work);
         }
         if (attempt.holds.isEmpty() && attempt.endedAt != 0) {
             attempts.remove(e.epoch());
         }
     }
 
-    private void worked(AttemptTrack attempt, double work) {
-        JobTrack job = attempt.job;
-        if (attempt.cause == Cause.SUCCESS || job.interactive) {
+    private void worked(JobTrack job, Cause cause, double work) {
+        if (cause == Cause.SUCCESS || job.interactive) {
             meters.goodput.labelValues(job.queue, job.kind).inc(work);
         } else {
             meters.badput.labelValues(job.queue, "recompute").inc(work);
-            meters.lostWork.labelValues(job.queue, word(attempt.cause)).inc(work);
+            meters.lostWork.labelValues(job.queue, word(cause)).inc(work);
         }
     }
 

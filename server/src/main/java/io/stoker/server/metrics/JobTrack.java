@@ -9,7 +9,7 @@ final class JobTrack {
 
     String queue;
     final String kind;
-    final String priorityClass;
+    String priorityClass;
     final boolean interactive;
     final long deadlineAt;
     final long submittedAt;

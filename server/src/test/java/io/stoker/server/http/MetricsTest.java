@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobSpec;
+import io.stoker.model.PodCommand;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
+import io.stoker.model.WorkerExit;
+import io.stoker.model.Workload;
+import io.stoker.model.feature.PodJob;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.TestWaits;
 import io.stoker.server.http.TestServer.Got;
@@ -23,7 +28,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -69,6 +77,28 @@ class MetricsTest {
         // Gauges show the finished job until that is forgotten.
         assertThat(server.get("/metrics").body().lines().filter(line -> line.contains("brief")))
                 .noneMatch(line -> line.contains("_total{") || line.contains("_bucket{"));
+    }
+
+    @Test
+    void followsAJobThatChangesWithItsPods() {
+        server.cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+        JobSpec pods =
+                JobSpec.named("pods")
+                        .withWorkers(2)
+                        .withWorkload(Workload.told(Workload.PODS_EXECUTOR, "namespace", "a"));
+        JobSpec waiting = pods.withLabels(new TreeMap<>(Map.of(PodJob.WAITS, "no volume")));
+        server.cluster.ask(at -> new Command.SubmitJob(at, waiting, Optional.empty()));
+        String before = server.get("/metrics").body();
+        server.cluster.ask(at -> new PodCommand.ReshapeJob(at, 1, pods.withPriority(900), ""));
+        server.untilState(1, "RUNNING");
+        server.cluster.ask(at -> new PodCommand.ReleaseWorker(at, 1, 1, 0, WorkerExit.SUCCESS));
+        server.cluster.ask(at -> new Command.CancelJob(at, 1, "ada", ""));
+        server.untilState(1, "CANCELLED");
+
+        assertThat(before).contains("stoker_scheduler_queue_depth{queue=\"default\"} 0.0");
+        assertThat(server.get("/metrics").body())
+                .contains("wait_seconds_count{priority_class=\"high\"")
+                .containsPattern("goodput\\w+_total\\{");
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.stoker.control.forecast.LaterJob;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.TimeRules;
+import io.stoker.model.feature.RefusedNodes;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,7 +28,7 @@ public interface Load {
     /// then and are left out}
     static JobSpec again(JobSpec spec, long laterMillis) {
         TimeRules time = spec.time();
-        return spec.toBuilder()
+        return RefusedNodes.NONE.applyTo(spec).toBuilder()
                 .time(
                         new TimeRules(
                                 time.limitMillis(),

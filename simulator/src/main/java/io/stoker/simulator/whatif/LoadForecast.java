@@ -5,6 +5,7 @@ import io.stoker.control.forecast.LaterJob;
 import io.stoker.model.Draws;
 import io.stoker.model.JobImage;
 import io.stoker.model.StateImage;
+import io.stoker.model.feature.PodJob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -46,6 +47,7 @@ public record LoadForecast(List<JobImage> recent, long now, long overMillis, lon
         List<JobImage> recent =
                 image.jobs().stream()
                         .filter(job -> job.submittedAt() >= from && job.spec().task().isEmpty())
+                        .filter(job -> !PodJob.waits(job.spec()))
                         .toList();
         if (recent.size() < LEAST_JOBS) {
             throw new IllegalArgumentException(

@@ -7,6 +7,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.StateImage;
+import io.stoker.model.feature.PodJob;
 import io.stoker.simulator.physics.Tariff;
 import io.stoker.simulator.report.Distribution;
 import java.util.EnumMap;
@@ -19,8 +20,8 @@ import java.util.Set;
 
 /// Measures one run from a fork, by its events.
 ///
-/// Jobs that somebody holds back are left out. Of an array each task counts as a job that began to
-/// wait with it.
+/// Held jobs and those whose pods cannot start are left out. Of an array each task counts as a job
+/// that began to wait with it.
 final class OutlookMeter implements ForecastRun.Watcher {
 
     private static final List<Cause> INTERRUPTIONS =
@@ -53,6 +54,7 @@ final class OutlookMeter implements ForecastRun.Watcher {
         this.whenEnded = whenPlaced;
         image.jobs().stream()
                 .filter(job -> !job.state().terminal() && job.heldBy().isEmpty())
+                .filter(job -> !PodJob.waits(job.spec()))
                 .forEach(this::found);
     }
 

@@ -6,11 +6,15 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.PodEvent;
+import io.stoker.model.feature.PodJob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Gathers from a journal who submitted what and when, and how long it ran. Mutable, for one
 /// thread.
@@ -22,6 +26,9 @@ public final class RecordedLoad {
     private final List<Submission> submissions = new ArrayList<>();
     private final TreeMap<Long, Long> runMillis = new TreeMap<>();
 
+    /// Jobs whose pods could not start yet. They count as submitted when they can.
+    private final Set<Long> unready = new TreeSet<>();
+
     private record Submission(long at, long jobId, JobSpec spec) {}
 
     /// Takes the journal's next event.
@@ -29,12 +36,23 @@ public final class RecordedLoad {
     /// @param state after it
     public void happened(long at, Event event, ClusterState state) {
         if (event instanceof Event.JobSubmitted submitted) {
-            submissions.add(new Submission(at, submitted.jobId(), submitted.spec()));
+            add(at, submitted.jobId(), submitted.spec());
+        } else if (event instanceof PodEvent.JobReshaped reshaped
+                && unready.remove(reshaped.jobId())) {
+            add(at, reshaped.jobId(), reshaped.spec());
         } else if (event instanceof Event.JobFinished finished && RAN.contains(finished.state())) {
             state.jobImage(finished.jobId())
                     .map(RunTimeHistory::ranMillis)
                     .filter(millis -> millis > 0)
                     .ifPresent(millis -> runMillis.put(finished.jobId(), millis));
+        }
+    }
+
+    private void add(long at, long jobId, JobSpec spec) {
+        if (PodJob.waits(spec)) {
+            unready.add(jobId);
+        } else {
+            submissions.add(new Submission(at, jobId, spec));
         }
     }
 

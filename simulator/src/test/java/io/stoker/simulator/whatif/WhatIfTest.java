@@ -12,15 +12,19 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.model.Allocation;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Plan;
+import io.stoker.model.PodCommand;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.model.StateImage;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.Workload;
+import io.stoker.model.feature.PodJob;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -111,6 +115,23 @@ class WhatIfTest {
         assertThat(shortest.startSeconds()).containsEntry(longer, 10.0);
         assertThat(asItIs.measures().get(Measure.COST_USED))
                 .isCloseTo(110 * H100_DOLLARS / 3_600, within(1e-9));
+    }
+
+    @Test
+    void podsThatCannotStartAreLeftOutAndComeAgainAsTheyBecameReady() {
+        apply(new Command.RaiseFeatureLevel(now, FeatureLevel.NEWEST));
+        JobSpec ready =
+                JobSpec.named("pods")
+                        .withWorkload(Workload.told(Workload.PODS_EXECUTOR, "namespace", "a"));
+        JobSpec waiting = ready.withLabels(new TreeMap<>(Map.of(PodJob.WAITS, "no volume")));
+        long id = apply(new Command.SubmitJob(now, waiting, Optional.empty())).subject();
+        Outlook before = new WhatIf(outset(Load.NONE), List.of()).asItIs();
+        now += 5_000;
+        apply(new PodCommand.ReshapeJob(now, id, ready, ""));
+
+        assertThat(recorded.later(0, 60_000).jobs(0))
+                .containsExactly(new LaterJob(now, ready, OptionalLong.empty()));
+        assertThat(before.measures()).containsEntry(Measure.NEVER_START, 0.0);
     }
 
     /// With a second node both run at once: 100 s of two GPUs, of which 110 s are held.
