@@ -88,7 +88,7 @@ final class Binder {
             }
             return;
         }
-        if (nodes.conflicts.overtakes(gang, chosen)) {
+        if (nodes.conflicts.overtakes(state, gang, chosen)) {
             assign(gang, Map.of());
             return;
         }
@@ -277,14 +277,7 @@ final class Binder {
             if (one.held != null || MemberRules.follows(one, chosen.keySet())) {
                 continue;
             }
-            // A plain pod's first plan may be older than kube-scheduler's refusal.
-            boolean outdated =
-                    one.needs().filters().rejected()
-                            && !Conflicts.hasRules(one)
-                            && one.answered == null
-                            && job.attemptCount() == 1
-                            && job.spec().labels().containsKey(PodJob.NEVER_PREEMPTS);
-            if ((place.rejected || outdated)
+            if ((place.rejected || staysRejected(job, one, place.node))
                     && !place.accepted
                     && cache.expired(gang, place.since, DEALLOCATE_MILLIS)) {
                 giveUp(
@@ -312,6 +305,18 @@ final class Binder {
             giveUp(state, gang, job, missing, "timeout");
         }
         return missing == null;
+    }
+
+    /// kube-scheduler's refusal may be older than the place and still hold: a plain pod's first
+    /// plan does not wait for it, and a conflicting pod may have come since.
+    private boolean staysRejected(Job job, Tracked one, String node) {
+        boolean unfiltered =
+                !Conflicts.hasRules(one)
+                        && job.attemptCount() == 1
+                        && job.spec().labels().containsKey(PodJob.NEVER_PREEMPTS);
+        return one.needs().filters().rejected()
+                && (unfiltered && one.answered == null
+                        || !nodes.conflicts.colliding(one, node).isEmpty());
     }
 
     private void move(ClusterState state, Gang gang, Job job, Tracked one, Slot slot) {

@@ -230,29 +230,27 @@ final class Conflicts {
                         .isPresent();
     }
 
-    /// {@return whether a pod would take the port or node that was cleared for another}
-    boolean overtakes(Gang gang, Map<Tracked, Slot> chosen) {
+    /// {@return whether a pod would take the port or node that was cleared for another} It moves or
+    /// waits.
+    boolean overtakes(ClusterState state, Gang gang, Map<Tracked, Slot> chosen) {
         preemptors.removeIf(one -> one.place == null);
-        boolean overtakes =
-                preemptors.stream()
-                        .anyMatch(first ->
-                                first.gang != gang
-                                        && chosen.entrySet().stream()
-                                                .anyMatch(pair ->
-                                                        pair.getValue()
-                                                                        .node()
-                                                                        .equals(
-                                                                                Objects
-                                                                                        .requireNonNull(
-                                                                                                first.place)
-                                                                                        .node)
-                                                                && collide(
-                                                                        first.pod,
-                                                                        pair.getKey().pod)));
-        if (overtakes) {
-            cache.markAt(cache.now + POLL_MILLIS, gang);
+        for (var pair : chosen.entrySet()) {
+            if (isCleared(pair.getKey(), pair.getValue().node())) {
+                move(state, pair.getKey(), pair.getValue(), gang.stopsConflicts);
+                cache.markAt(cache.now + 4 * POLL_MILLIS, gang);
+                return true;
+            }
         }
-        return overtakes;
+        return false;
+    }
+
+    private boolean isCleared(Tracked one, String node) {
+        return preemptors.stream()
+                .anyMatch(first ->
+                        first.gang != one.gang
+                                && first.place != null
+                                && first.place.node.equals(node)
+                                && collide(first.pod, one.pod));
     }
 
     /// Stops the jobs that conflict with a placed gang, unless its workers can move to free nodes.
@@ -279,7 +277,8 @@ final class Conflicts {
         cache.markAt(cache.now + POLL_MILLIS, gang);
         if (blocked.keySet().stream()
                 .filter(one -> !preemptors.contains(one))
-                .anyMatch(one -> move(state, gang, one, Objects.requireNonNull(chosen.get(one))))) {
+                .anyMatch(
+                        one -> move(state, one, Objects.requireNonNull(chosen.get(one)), false))) {
             return true;
         }
         preemptors.addAll(chosen.keySet());
@@ -299,21 +298,23 @@ final class Conflicts {
         return true;
     }
 
-    private List<Pod> colliding(Tracked one, String node) {
+    List<Pod> colliding(Tracked one, String node) {
         return cache.on(node).stream()
                 .map(other -> other.pod)
                 .filter(other -> collide(one.pod, other))
                 .toList();
     }
 
-    private boolean move(ClusterState state, Gang gang, Tracked one, Slot slot) {
+    private boolean move(ClusterState state, Tracked one, Slot slot, boolean toVictims) {
         var move =
                 PodMoves.plan(
                         state,
                         cache.now,
                         slot.worker(),
-                        node -> colliding(one, node.name()).isEmpty());
-        move.ifPresent(command -> cache.proposeForJob(gang.jobId, command));
+                        node ->
+                                !isCleared(one, node.name())
+                                        && (toVictims || colliding(one, node.name()).isEmpty()));
+        move.ifPresent(command -> cache.proposeForJob(slot.as().jobId(), command));
         return move.isPresent();
     }
 }

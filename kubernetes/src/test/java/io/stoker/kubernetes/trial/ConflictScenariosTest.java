@@ -87,6 +87,16 @@ class ConflictScenariosTest {
     }
 
     @Test
+    void replicasPreemptOnDifferentNodesAtOnce() {
+        var s = new Scenario(Binding.EXTENDER, "a1", "a2", "a3");
+        s.pods("x0 x1 x2", 1, PORT);
+        s.pods("h0 h1 h2 h3", 1, PORT.andThen(HIGH));
+        s.pass(5);
+        assertThat(s.running()).containsExactly("h0", "h1", "h2");
+        assertThat(s.job(7).holds()).isFalse();
+    }
+
+    @Test
     void aGangTakesFreeNodesFirst() {
         var s = new Scenario(Binding.EXTENDER, "a1", "a2", "a3", "a4");
         s.pods("x0 x1 x2", 1, PORT);
