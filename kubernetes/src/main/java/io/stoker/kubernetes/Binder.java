@@ -113,6 +113,8 @@ final class Binder {
         } else if (placeholders.clear(gang, job, chosen)) {
             chosen.forEach((one, slot) -> bind(gang, one, slot));
             gang.conflicts = 0;
+            gang.unexplainedUntil = 0;
+            gang.stopsConflicts = false;
             gang.expectedUntil = 0;
             gang.tried.clear();
         }
@@ -351,6 +353,12 @@ final class Binder {
 
     private void giveUp(ClusterState state, Gang gang, Job job, Tracked one, String detail) {
         boolean conflict = othersAccepted(gang, one);
+        // Otherwise it might empty one node after another.
+        if (one.place != null
+                && nodes.conflicts.colliding(one, one.place.node).isEmpty()
+                && !job.spec().labels().containsKey(PodJob.NEVER_PREEMPTS)) {
+            gang.unexplainedUntil = cache.now + PREPARE_MILLIS;
+        }
         gang.conflict =
                 "kube-scheduler did not accept pod %s%s: %s"
                         .formatted(

@@ -44,6 +44,9 @@ final class Conflicts {
     /// Placed pods for which others were stopped.
     private final Set<Tracked> preemptors = new LinkedHashSet<>();
 
+    private final Map<PodSelector, Boolean> sought = new LinkedHashMap<>();
+    private long soughtAt;
+
     Conflicts(Cache cache, PodNodes nodes) {
         this.cache = cache;
         this.nodes = nodes;
@@ -55,10 +58,6 @@ final class Conflicts {
                 || !one.needs().filters().spreads().isEmpty();
     }
 
-    boolean mayHave(Tracked one) {
-        return hasRules(one) || termsAgainst(one).findAny().isPresent();
-    }
-
     private Stream<PodSelector> termsAgainst(Tracked one) {
         return cache.avoiders.stream()
                 .flatMap(other -> other.pod.traits().avoids().stream())
@@ -68,8 +67,11 @@ final class Conflicts {
     /// {@return whether the pods on a declared node are all that can rule it out}
     boolean explain(Gang gang, Tracked one, Reach reach) {
         Needs.Filters filters = one.needs().filters();
-        return filters.declaresNodes()
-                && filters.seeks().isEmpty()
+        return hasRules(one)
+                && cache.now >= gang.unexplainedUntil
+                && filters.declaresNodes()
+                && filters.seeks().stream()
+                        .allMatch(term -> term.matches(one.pod) && !anyBound(term))
                 && (!claimsDevices(one.pod) || reach != Reach.OFFERED)
                 && nodes.hasBoundVolumes(gang, one)
                 // Namespace selectors are not evaluated.
@@ -83,42 +85,45 @@ final class Conflicts {
                                         && nodes.identifiesNode(term.topologyKey()));
     }
 
+    /// The first pod that matches its own affinity passes on any node with that label.
+    private boolean anyBound(PodSelector term) {
+        if (cache.now >= soughtAt + 1_000) {
+            soughtAt = cache.now;
+            sought.clear();
+        }
+        return sought.computeIfAbsent(
+                term,
+                _ ->
+                        cache.pods.values().stream()
+                                .anyMatch(other -> other.usesNode() && term.matches(other.pod)));
+    }
+
     /// {@return which of the nodes that kube-scheduler has refused the plan may use}
     Predicate<String> usable(ClusterState state, Gang gang, Tracked one, Reach reach) {
         if (reach == Reach.WAITING) {
-            return name ->
-                    isFull(one.pod, name)
-                            && cache.on(name).stream()
-                                    .anyMatch(other ->
-                                            other.pod.placement().isPresent()
-                                                    && (collide(one.pod, other.pod)
-                                                            || claimsDevices(one.pod)
-                                                                    && claimsDevices(other.pod)));
+            return node -> isOccupied(one, node);
         }
         if (!explain(gang, one, reach)) {
             return _ -> false;
         }
-        return name -> {
+        Predicate<Pod> stoppable =
+                other ->
+                        reach == Reach.PREEMPTING
+                                && collide(one.pod, other)
+                                && yields(state, gang, one, other);
+        return node -> {
             List<Pod> blocking =
-                    cache.on(name).stream()
-                            .map(other -> other.pod)
-                            .filter(other ->
-                                    collide(one.pod, other)
-                                            || one.needs().filters().spreads().stream()
-                                                    .anyMatch(term -> term.matches(other)))
+                    podsOn(node)
+                            .filter(other -> collide(one.pod, other) || isAwaited(one, other))
                             .toList();
-            return (!blocking.isEmpty()
-                            || claimsDevices(one.pod)
-                                    && usable(state, gang, one, Reach.WAITING).test(name))
-                    && (!claimsDevices(one.pod) || cache.devices.countsSuffice(one, name))
-                    && nodes.tooManyVolumes(name, List.of(one.pod)).isEmpty()
+            return (!blocking.isEmpty() || isOccupied(one, node))
+                    && suitsOtherwise(one, node)
                     && blocking.stream()
                             .allMatch(other ->
-                                    other.placement().isPresent()
-                                            && (lacksRoom(one.pod, name, List.of(other))
-                                                    || reach == Reach.PREEMPTING
-                                                            && collide(one.pod, other)
-                                                            && yields(state, gang, one, other)));
+                                    isAwaited(one, other)
+                                            && other.placement().isPresent()
+                                            && (lacksRoom(one.pod, node, List.of(other))
+                                                    || stoppable.test(other)));
         };
     }
 
@@ -168,6 +173,28 @@ final class Conflicts {
                                                                         one, node)));
     }
 
+    private Stream<Pod> podsOn(String node) {
+        return cache.on(node).stream().map(other -> other.pod);
+    }
+
+    private boolean suitsOtherwise(Tracked one, String name) {
+        return cache.nodes.get(name) instanceof KubeNode node
+                && one.needs().filters().seeks().stream()
+                        .allMatch(term -> node.spec().labels().containsKey(term.topologyKey()))
+                && (!claimsDevices(one.pod) || cache.devices.countsSuffice(one, name))
+                && nodes.tooManyVolumes(name, List.of(one.pod)).isEmpty();
+    }
+
+    /// {@return whether kube-scheduler retries a pod when the other has left} For other cases of
+    /// anti-affinity, version 1.34 takes five minutes.
+    private static boolean isAwaited(Tracked one, Pod other) {
+        Traits traits = one.pod.traits();
+        return traits.sharesPort(other.traits())
+                || !traits.avoids().isEmpty()
+                        && traits.avoids().stream().allMatch(term -> term.matches(other))
+                || one.needs().filters().spreads().stream().anyMatch(term -> term.matches(other));
+    }
+
     private static boolean claimsDevices(Pod pod) {
         return pod.traits().exclusive().contains(Traits.DEVICES);
     }
@@ -179,8 +206,13 @@ final class Conflicts {
     }
 
     /// The planner does not choose such a node before a worker there has ended.
-    private boolean isFull(Pod pod, String node) {
-        return lacksRoom(pod, node, cache.usage.occupants(node));
+    private boolean isOccupied(Tracked one, String node) {
+        return podsOn(node)
+                        .anyMatch(other ->
+                                other.placement().isPresent()
+                                        && (isAwaited(one, other)
+                                                || claimsDevices(one.pod) && claimsDevices(other)))
+                && lacksRoom(one.pod, node, cache.usage.occupants(node));
     }
 
     private boolean lacksRoom(Pod pod, String node, List<Pod> beside) {
@@ -261,18 +293,17 @@ final class Conflicts {
         Map<Tracked, List<Pod>> blocked = new LinkedHashMap<>();
         chosen.forEach((one, slot) -> blocked.put(one, colliding(one, slot.node())));
         blocked.values().removeIf(List::isEmpty);
-        if (blocked.isEmpty()
-                || !blocked.entrySet().stream()
-                        .allMatch(pair ->
-                                explain(gang, pair.getKey(), Reach.PREEMPTING)
-                                        && pair.getValue().stream()
-                                                .allMatch(other ->
-                                                        yields(
-                                                                state,
-                                                                gang,
-                                                                pair.getKey(),
-                                                                other)))) {
+        if (blocked.isEmpty()) {
             return false;
+        }
+        for (var pair : blocked.entrySet()) {
+            Tracked one = pair.getKey();
+            if (!explain(gang, one, Reach.PREEMPTING)
+                    || !pair.getValue().stream()
+                            .allMatch(other ->
+                                    isAwaited(one, other) && yields(state, gang, one, other))) {
+                return false;
+            }
         }
         cache.markAt(cache.now + POLL_MILLIS, gang);
         if (blocked.keySet().stream()
@@ -299,10 +330,7 @@ final class Conflicts {
     }
 
     List<Pod> colliding(Tracked one, String node) {
-        return cache.on(node).stream()
-                .map(other -> other.pod)
-                .filter(other -> collide(one.pod, other))
-                .toList();
+        return podsOn(node).filter(other -> collide(one.pod, other)).toList();
     }
 
     private boolean move(ClusterState state, Tracked one, Slot slot, boolean toVictims) {

@@ -37,6 +37,9 @@ final class Gang {
     /// Whether its job was planned with [Conflicts.Reach#PREEMPTING].
     boolean stopsConflicts;
 
+    /// Until when it preempts on offered nodes only, because a node without conflicts was refused.
+    long unexplainedUntil;
+
     /// Of one of its pods; null when this leader has seen none.
     @Nullable Traits traits;
 

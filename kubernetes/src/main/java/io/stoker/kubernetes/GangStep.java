@@ -1,6 +1,7 @@
 package io.stoker.kubernetes;
 
 import io.stoker.control.decide.Decider;
+import io.stoker.control.kubernetes.ScaleUp;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.kubernetes.object.Needs;
@@ -125,6 +126,7 @@ final class GangStep {
 
     private void plan(ClusterState state, Gang gang, @Nullable Job job) {
         gang.problem = null;
+        boolean wasWide = gang.stopsConflicts;
         gang.stopsConflicts = false;
         gang.problemVersion = cache.version;
         JobSpec wanted = job == null ? null : job.spec();
@@ -139,7 +141,9 @@ final class GangStep {
             }
             wanted = jobs.job(state, gang, members, Conflicts.Reach.OFFERED);
             gang.problem = obstacle(state, gang, job, members, wanted);
-            if (gang.problem != null && cache.extender && cache.now >= gang.pausedUntil) {
+            if (cache.extender
+                    && cache.now >= gang.pausedUntil
+                    && (gang.problem != null || wasWide || offersAreFull(state, gang, members))) {
                 wanted = widened(state, gang, job, members).orElse(wanted);
             }
         } catch (Waits waits) {
@@ -151,14 +155,24 @@ final class GangStep {
         }
     }
 
+    private boolean offersAreFull(ClusterState state, Gang gang, List<Tracked> members) {
+        if (!GangJobs.preempts(state)
+                || members.stream()
+                        .noneMatch(one ->
+                                Conflicts.hasRules(one)
+                                        && one.offer != null
+                                        && !one.offer.refused().isEmpty())) {
+            return false;
+        }
+        cache.review(gang);
+        return gang.jobId != 0 && ScaleUp.lacksRoom(cache.effects.reason(gang.jobId));
+    }
+
     /// kube-scheduler offers no node whose port or device is in use. The gang waits for such nodes
     /// in its turn, or smaller jobs would pass it for ever.
     private Optional<JobSpec> widened(
             ClusterState state, Gang gang, @Nullable Job job, List<Tracked> members) throws Waits {
-        if (members.stream()
-                        .noneMatch(one ->
-                                Conflicts.hasRules(one)
-                                        || one.offer != null && !one.offer.refused().isEmpty())
+        if (members.stream().noneMatch(Conflicts::hasRules)
                 || members.stream()
                         .anyMatch(one -> one.offer == null && !one.needs().filters().rejected())) {
             return Optional.empty();
@@ -169,7 +183,7 @@ final class GangStep {
         for (Conflicts.Reach reach : List.of(Conflicts.Reach.PREEMPTING, Conflicts.Reach.WAITING)) {
             JobSpec wide = jobs.job(state, gang, members, reach);
             boolean preempts = !wide.labels().containsKey(PodJob.NEVER_PREEMPTS);
-            if ((preempts || reach == Conflicts.Reach.WAITING)
+            if ((preempts || reach == Conflicts.Reach.WAITING && gang.problem != null)
                     && refusal(state, gang, job, wide).isEmpty()) {
                 gang.tried.remove(gang.domain);
                 gang.problem = null;

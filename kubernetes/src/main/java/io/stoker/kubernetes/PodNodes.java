@@ -181,9 +181,7 @@ final class PodNodes {
     /// @return whether that changes the pod's nodes
     boolean offered(ClusterState state, Gang gang, Tracked one, List<String> nodes) {
         // The holders of ports change without a change of the offer.
-        long fingerprint =
-                cache.nodeVersion
-                        + (Conflicts.hasRules(one) || nodes.isEmpty() ? cache.now / 5_000 : 0);
+        long fingerprint = cache.nodeVersion + (Conflicts.hasRules(one) ? cache.now / 5_000 : 0);
         for (String node : nodes) {
             long mixed = node.hashCode() * 0x9E3779B97F4A7C15L;
             fingerprint += mixed * (mixed >>> 32);
@@ -220,7 +218,7 @@ final class PodNodes {
     void offeredNone(ClusterState state, Gang gang, Tracked one) {
         if (one.needs().filters().rejected()
                 && (one.offer == null || one.offer.empty())
-                && conflicts.mayHave(one)
+                && Conflicts.hasRules(one)
                 && conflicts.explain(gang, one, Conflicts.Reach.OFFERED)) {
             offered(state, gang, one, List.of());
             cache.review(gang);

@@ -79,10 +79,7 @@ public final class KubernetesBenchmark implements Benchmark {
         if (gangSize > 0) {
             try (var plane = new ControlPlane(scripts)) {
                 rows.add(
-                        new BindRates(
-                                        plane,
-                                        extender ? Scheduler.EXTENDER : Scheduler.DIRECT,
-                                        stoker)
+                        new BindRates(plane, extender ? Scheduler.TLS : Scheduler.DIRECT, stoker)
                                 .gang(gangSize));
             }
         }

@@ -16,12 +16,16 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// One process of kube-scheduler with Stoker as its extender: its queue, its backoff, and its
 /// filters for host ports and pod affinity. A pod whose bind is open counts as on its node.
 final class SchedulerModel {
     private static final long MAX_BACKOFF_MILLIS = 20_000;
+
+    /// Stands for a filter that Stoker does not know.
+    Predicate<Pod> refuses = _ -> false;
 
     private final PodTrial trial;
     private final Map<String, Integer> errors = new TreeMap<>();
@@ -85,7 +89,7 @@ final class SchedulerModel {
                         .filter(node -> passes(pod, node, placed))
                         .map(node -> node.spec().name())
                         .toList();
-        if (nodes.isEmpty()) {
+        if (nodes.isEmpty() || refuses.test(pod)) {
             fail(
                     pod,
                     new Answer(Extender.Kind.UNSCHEDULABLE, "no node passes"),

@@ -32,8 +32,8 @@ class ConflictScenariosTest {
     @CsvSource({
         "port,port,8",
         "port,port,1",
-        "avoids,none,8",
-        "avoids,none,1",
+        "avoids,avoids,8",
+        "avoids,avoids,1",
         "none,avoids,8",
         "none,avoids,1"
     })
@@ -94,6 +94,26 @@ class ConflictScenariosTest {
         s.pass(5);
         assertThat(s.running()).containsExactly("h0", "h1", "h2");
         assertThat(s.job(7).holds()).isFalse();
+    }
+
+    @Test
+    void aPodPreemptsWhenItsOfferedNodesAreFull() {
+        var s = new Scenario(Binding.EXTENDER, "a1", "a2");
+        s.pods("kept", 8, HIGH);
+        s.pods("low", 1, PORT);
+        s.pods("x", 1, PORT.andThen(HIGH).andThen(pod -> pod.seeks = Scenario.term("x", "zone")));
+        s.pass(20);
+        assertThat(s.running()).containsExactly("kept", "x");
+    }
+
+    @Test
+    void aRefusalAfterPreemptingCostsNoFurtherVictim() {
+        var s = new Scenario(Binding.EXTENDER, "a1", "a2", "a3");
+        s.pods("x0 x1 x2", 8, PORT);
+        s.trial.scheduler.refuses = pod -> pod.name().equals("high");
+        s.pods("high", 8, PORT.andThen(HIGH));
+        s.pass(300);
+        assertThat(s.running()).hasSize(2);
     }
 
     @Test
