@@ -93,8 +93,22 @@ public final class SchedulerCalls {
                                         "the other pods of its gang are not ready to be bound"));
                     }
                 };
-        cache.at(cache.now + HOLD_MILLIS, drop);
+        expire(one.gang, cache.now + HOLD_MILLIS, cache.now + ParkedPods.MAX_MILLIS, drop);
         return drop;
+    }
+
+    /// The calls of a large gang stay open while more of its pods arrive.
+    private void expire(Gang gang, long time, long latest, Runnable drop) {
+        cache.at(
+                time,
+                () -> {
+                    long end = Math.min(latest, gang.progressAt + HOLD_MILLIS);
+                    if (cache.now < end) {
+                        expire(gang, end, latest, drop);
+                    } else {
+                        drop.run();
+                    }
+                });
     }
 
     private @Nullable Tracked find(String key, String uid) {

@@ -27,6 +27,9 @@ final class SchedulerModel {
     /// Stands for a filter that Stoker does not know.
     Predicate<Pod> refuses = _ -> false;
 
+    /// The pause after each pod.
+    long cycleMillis;
+
     private final PodTrial trial;
     private final Map<String, Integer> errors = new TreeMap<>();
     private final SequencedMap<String, Pod> active = new LinkedHashMap<>();
@@ -111,7 +114,17 @@ final class SchedulerModel {
                             wake(pod);
                         }
                     }
-                    next();
+                    if (cycleMillis == 0) {
+                        next();
+                    } else {
+                        busy = true;
+                        trial.after(
+                                cycleMillis,
+                                () -> {
+                                    busy = false;
+                                    next();
+                                });
+                    }
                 });
     }
 

@@ -127,6 +127,15 @@ class ExtenderScenariosTest {
     }
 
     @Test
+    void aGangIsBoundAlthoughKubeSchedulerNeedsMinutesForIt() {
+        var s = new Scenario(Binding.EXTENDER, "a1");
+        s.trial.scheduler.cycleMillis = 15_000;
+        s.pods("g0 g1 g2 g3 g4 g5 g6 g7", 1, s.podGroup(8));
+        s.pass(150);
+        assertThat(s.running()).hasSize(8);
+    }
+
+    @Test
     void aGangKeepsItsTurnForPortsInUse() {
         var s = new Scenario(Binding.EXTENDER, "a1");
         s.pods("x", 8, PORT);
