@@ -56,7 +56,8 @@ final class RunningGangs {
         List<Slot> lost = new ArrayList<>();
         int alive = 0;
         boolean complete =
-                slots.stream().anyMatch(Slot::deleted) && hasLauncherSucceeded(gang, job);
+                slots.stream().anyMatch(slot -> !slot.unplaced() && slot.deleted())
+                        && hasLauncherSucceeded(gang, job);
         for (Slot slot : slots) {
             Tracked one = slot.tracked();
             gang.traits = gang.traits == null && one != null ? one.pod.traits() : gang.traits;
