@@ -1,15 +1,23 @@
 package io.stoker.kubernetes;
 
 import io.stoker.control.Input;
+import io.stoker.control.decide.Decider;
 import io.stoker.control.kubernetes.ForeignUses;
+import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
+import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.KubeNode;
+import io.stoker.kubernetes.object.Placement;
+import io.stoker.kubernetes.object.Pod;
+import io.stoker.model.Allocation;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
+import io.stoker.model.PodCommand;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.feature.Capability;
 import java.util.LinkedHashSet;
@@ -83,7 +91,7 @@ final class NodeStep {
                 holders.isEmpty()
                         ? wanted
                         : grows
-                                ? node.grownTowards(wanted)
+                                ? node.grownTowards(wanted, state.featureLevel())
                                 : node.spec().toBuilder().labels(wanted.labels()).build();
         if (!spec.equals(node.spec()) || node.state() != NodeState.UP) {
             return register(spec, holders);
@@ -95,6 +103,14 @@ final class NodeStep {
             return Optional.of(
                     at -> new Command.DrainNode(at, id, Cache.ACTOR, DRAINED + real.closed()));
         }
+        // This comes first, or the growth of a pod would be withheld as another scheduler's use.
+        Optional<LongFunction<Command>> resize =
+                cache.on(spec.name()).stream()
+                        .flatMap(one -> resize(state, id, one.pod).stream())
+                        .findFirst();
+        if (resize.isPresent()) {
+            return resize;
+        }
         LongFunction<Command> foreign = new NodeCapacity(cache, real).foreign(node, grows);
         if (!ForeignUses.report(state, (Command.ReportForeignUse) foreign.apply(cache.now))
                 .isEmpty()) {
@@ -103,6 +119,37 @@ final class NodeStep {
         return real.closed().isEmpty() && node.drainReason().startsWith(DRAINED)
                 ? Optional.of(at -> new Command.UndrainNode(at, id, Cache.ACTOR))
                 : Optional.empty();
+    }
+
+    /// {@return the command that gives a worker the CPU and memory of its resized pod, if there is
+    /// room}
+    private Optional<LongFunction<Command>> resize(ClusterState state, int nodeId, Pod pod) {
+        if (!(pod.placement().orElse(null) instanceof Placement as
+                && state.jobs().get(as.jobId()) instanceof Job job
+                && job.liveAttempt() instanceof Attempt live
+                && live.hasWorker(as.rank()))) {
+            return Optional.empty();
+        }
+        Allocation held = live.at(as.rank()).allocation();
+        Allocation to =
+                held.withSize(
+                        pod.requests().count(Amounts.CPU), pod.requests().get(Amounts.MEMORY));
+        LongFunction<Command> resize =
+                at -> new PodCommand.MoveWorker(at, as.jobId(), as.epoch(), to);
+        // Annotations can be copied, and two pods must not resize one worker in turn.
+        return Optional.of(resize)
+                .filter(_ ->
+                        !to.equals(held)
+                                && held.nodeId() == nodeId
+                                && job.spec().user().equals(GangJobs.user(pod.namespace()))
+                                && cache.on(pod.node()).stream()
+                                                .filter(one ->
+                                                        one.pod.placement().equals(pod.placement()))
+                                                .count()
+                                        == 1
+                                && Decider.decide(state, resize.apply(cache.now))
+                                        .rejection()
+                                        .isEmpty());
     }
 
     private NodeSpec described(ClusterState state, KubeNode node) {

@@ -89,6 +89,22 @@ public record Allocation(
                 named);
     }
 
+    /// {@return the same with other CPU and memory}
+    public Allocation withSize(int newCpuMilli, long newMemoryMib) {
+        return new Allocation(
+                rank,
+                nodeId,
+                gpuMask,
+                milliEach,
+                newCpuMilli,
+                newMemoryMib,
+                networkMbps,
+                scratchMib,
+                migSlices,
+                powerWatts,
+                named);
+    }
+
     /// {@return how many GPUs it touches}
     public int gpuCount() {
         return Long.bitCount(gpuMask);

@@ -63,8 +63,9 @@ public final class FeatureLevel {
     /// nodes have named resources, and grow while they have workers.
     public static final int PODS = 13;
 
-    /// A job stays off the nodes that lack its user's account, and waits for the others. A job that
-    /// stands for pods keeps its queue while it holds GPUs.
+    /// A job stays off the nodes that lack its user's account, and waits for the others. Workers
+    /// follow resized pods, and a Kubernetes node with workers may change its block and rack. A job
+    /// that stands for pods keeps its queue while it holds GPUs.
     public static final int ACCOUNTS = 14;
 
     /// The newest level that this version understands.

@@ -16,7 +16,8 @@ public sealed interface PodCommand extends Command {
     record ReleaseWorker(long at, long jobId, long epoch, int rank, WorkerExit exit)
             implements PodCommand {}
 
-    /// Gives a worker that has not started a place on another node. It keeps its rank.
+    /// Gives a worker that has not started a place on another node. It keeps its rank. From
+    /// [FeatureLevel#ACCOUNTS] on, it also gives a running worker other CPU and memory on its node.
     record MoveWorker(long at, long jobId, long epoch, Allocation to) implements PodCommand {}
 
     /// Says whether evicting the job's pods would break a disruption budget.

@@ -33,7 +33,8 @@ final class PlacementCheck implements Check {
     public void event(long now, Event event, ClusterState state) {
         switch (event) {
             case Event.GangPlaced e -> placed(e.jobId(), e.workers(), state);
-            case PodEvent.WorkerMoved e -> placed(e.jobId(), List.of(e.to()), state);
+            case PodEvent.WorkerMoved e when e.fromNodeId() != e.to().nodeId() ->
+                    placed(e.jobId(), List.of(e.to()), state);
             case Event.GangGrown e -> placed(e.jobId(), e.joining(), state);
             case Event.FaultOpened e
                     when e.quarantined()

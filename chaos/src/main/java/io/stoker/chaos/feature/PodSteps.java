@@ -10,6 +10,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PodCommand;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.WorkerState;
 import io.stoker.model.feature.PodJob;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -70,6 +71,13 @@ record PodSteps(Client client, Job job) {
     }
 
     private void move(Worker worker) {
+        if (worker.state() == WorkerState.RUNNING) {
+            Allocation held = worker.allocation();
+            Allocation to = held.withSize(held.cpuMilli() / 2, held.memoryMib() + 1_024);
+            client.send(
+                    at -> new PodCommand.MoveWorker(at, job.id(), worker.attempt().epoch(), to));
+            return;
+        }
         PodMoves.plan(client.state(), client.cluster().now(), worker, _ -> true)
                 .ifPresent(move -> {
                     Allocation from = worker.allocation();

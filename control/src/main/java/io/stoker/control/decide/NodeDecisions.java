@@ -69,7 +69,7 @@ final class NodeDecisions {
                                 && KubeNodes.is(c.spec())
                                 && node.spec().islands().isEmpty()
                                 && !node.holders().isEmpty()
-                        ? node.grownTowards(c.spec())
+                        ? node.grownTowards(c.spec(), state.featureLevel())
                         : c.spec();
         if (!node.keepsWorkersAs(spec, state.featureLevel()) && !node.spec().equals(spec)) {
             gone = _ -> true; // Other hardware: nothing held there can be carried over.

@@ -6,6 +6,7 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.NodeSpec;
@@ -66,6 +67,12 @@ public final class PodMoves {
     /// {@return why the worker cannot take this place now} The free index is left as it was.
     public static Optional<String> refusal(
             ClusterState state, long now, Worker worker, Allocation to) {
+        if (state.featureLevel() >= FeatureLevel.ACCOUNTS
+                && worker.state() == WorkerState.RUNNING
+                && worker.job().spec().topology().exclusive().isEmpty()
+                && to.nodeId() == worker.allocation().nodeId()) {
+            return refusesSize(state, worker.allocation(), to);
+        }
         if (!isMovable(worker)) {
             return Optional.of("rank %d cannot move".formatted(worker.rank()));
         }
@@ -79,6 +86,24 @@ public final class PodMoves {
         Optional<String> refusal = state.rules().refusesPlace(run(state, now, worker), List.of(to));
         state.free().rollback(mark);
         return refusal;
+    }
+
+    /// A kubelet resizes a pod without asking, so no limit applies but the node's room.
+    private static Optional<String> refusesSize(
+            ClusterState state, Allocation from, Allocation to) {
+        FreeIndex free = state.free();
+        NodeSpec node = free.spec(from.nodeId()).orElseThrow();
+        if (to.cpuMilli() < 0
+                || to.memoryMib() < 0
+                || !to.holdsAnything()
+                || !to.equals(from.withSize(to.cpuMilli(), to.memoryMib()))) {
+            return Optional.of("only the CPU and memory of a running worker can change");
+        }
+        return to.cpuMilli() - from.cpuMilli() > node.cpuMilli() - free.heldCpuMilli(from.nodeId())
+                        || to.memoryMib() - from.memoryMib()
+                                > node.memoryMib() - free.heldMemoryMib(from.nodeId())
+                ? Optional.of("its node has no room for that size")
+                : Optional.empty();
     }
 
     /// Rules about neighbours and islands are only checked for whole gangs.

@@ -142,7 +142,8 @@ public final class DispatchLoop implements Loop {
         on.event(
                 PodEvent.WorkerMoved.class,
                 (at, e, state, actions) -> {
-                    if (state.jobs().get(e.jobId()) instanceof Job job
+                    if (e.fromNodeId() != e.to().nodeId()
+                            && state.jobs().get(e.jobId()) instanceof Job job
                             && job.liveAttempt() instanceof Attempt live) {
                         start(at, live.at(e.to().rank()), Muster.of(state, live), actions);
                     }

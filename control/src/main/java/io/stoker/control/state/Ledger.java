@@ -58,7 +58,7 @@ final class Ledger {
         }
     }
 
-    /// Exchanges a worker's place for one of the same size. Its time is booked when that is
+    /// Exchanges a worker's place for one with as many GPUs. Its time is booked when that is
     /// released.
     static void move(ClusterState state, Worker worker, Allocation to) {
         state.free.release(worker.allocation);

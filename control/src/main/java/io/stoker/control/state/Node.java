@@ -92,11 +92,11 @@ public final class Node {
                         && KubeNodes.is(spec)
                         && spec.islands().isEmpty()
                         && !spec.equals(next)
-                        && grownTowards(next).equals(next);
+                        && grownTowards(next, featureLevel).equals(next);
     }
 
     /// {@return as much of a description as a Kubernetes node can take on while it has workers}
-    public NodeSpec grownTowards(NodeSpec next) {
+    public NodeSpec grownTowards(NodeSpec next, int featureLevel) {
         var gpus = new ArrayList<GpuSpec>();
         // Cost is booked by type, so no GPU changes while any is held.
         if (holders().stream().anyMatch(worker -> worker.allocation().gpuMask() != 0)) {
@@ -110,8 +110,12 @@ public final class Node {
         }
         var named = new TreeMap<>(spec.named().counts());
         next.named().counts().forEach((name, count) -> named.merge(name, count, Math::max));
+        // Clouds may label a node's place after its first pods have started.
+        NodeSpec place = featureLevel >= FeatureLevel.ACCOUNTS ? next : spec;
         return spec.toBuilder()
                 .labels(next.labels())
+                .block(place.block())
+                .rack(place.rack())
                 .gpus(gpus)
                 .cpuMilli(Math.max(spec.cpuMilli(), next.cpuMilli()))
                 .memoryMib(Math.max(spec.memoryMib(), next.memoryMib()))

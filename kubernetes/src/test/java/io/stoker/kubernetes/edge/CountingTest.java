@@ -100,21 +100,51 @@ class CountingTest {
                 .containsExactly(1, 2, 2, 0);
     }
 
-    @Test
-    void aResizedPodAndANominatedPodHoldTheirRoom() {
-        cluster.node("a", "cpu: 10");
-        cluster.pods("own", 1, "cpu: 1", "");
+    private void resize(int cpus) {
         ObjectNode resized =
                 (ObjectNode)
                         yaml(
                                 """
                                 metadata: {namespace: ml, name: own0, uid: own0}
                                 spec: {schedulerName: stoker, nodeName: a, containers: [{name: c, resources: {requests: {cpu: 2}}}]}
-                                status: {phase: Running, containerStatuses: [{name: c, resources: {requests: {cpu: 5}}}]}
-                                """);
+                                status: {phase: Running, containerStatuses: [{name: c, resources: {requests: {cpu: %d}}}]}
+                                """
+                                        .formatted(cpus));
         Requests.annotate(
                 resized.withObjectProperty("metadata"), cluster.pods.values().iterator().next());
         cluster.put(PodReader.read(resized));
+        cluster.settle();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 2, 1", "2, 8, 0"})
+    void aWorkerFollowsTheSizeOfItsPod(int before, int after, int kept) {
+        cluster.node("a", "cpu: 10");
+        cluster.pods("own", 1, "cpu: " + before, "");
+        resize(after);
+        cluster.pods("high", 1, "cpu: 8", "priority: 9");
+        cluster.newLeader();
+        cluster.settle();
+
+        assertThat(cluster.nodesOf("high")).hasSize(1);
+        assertThat(cluster.nodesOf("own")).hasSize(kept);
+    }
+
+    @Test
+    void aNodeWithPodsGetsItsBlockLater() {
+        cluster.node("a", "nvidia.com/gpu: 1");
+        cluster.pods("p", 1, "nvidia.com/gpu: 1", "");
+        cluster.node("a", "nvidia.com/gpu: 1", "stoker.io/block: b", "");
+
+        assertThat(cluster.state().free().spec(0).orElseThrow().block()).isEqualTo("b");
+        assertThat(cluster.nodesOf("p")).hasSize(1);
+    }
+
+    @Test
+    void aResizedPodAndANominatedPodHoldTheirRoom() {
+        cluster.node("a", "cpu: 10");
+        cluster.pods("own", 1, "cpu: 1", "");
+        resize(5);
         cluster.put(
                 PodReader.read(
                         yaml(

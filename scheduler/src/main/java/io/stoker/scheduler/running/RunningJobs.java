@@ -201,7 +201,7 @@ public final class RunningJobs {
                 });
     }
 
-    /// One of its workers holds another place of the same size.
+    /// One of its workers holds another place with as many GPUs.
     public void relocated(long epoch, Allocation from, Allocation to) {
         keepNodes();
         change(
@@ -210,6 +210,10 @@ public final class RunningJobs {
                     drop(byNode.get(from.nodeId()), gang, from.rank());
                     moved(from);
                     gang.relocate(to);
+                    if (from.cpuMilli() != to.cpuMilli() || from.memoryMib() != to.memoryMib()) {
+                        tenants.release(gang.job().spec(), from);
+                        tenants.hold(gang.job().spec(), to);
+                    }
                     nodeLimit = Math.max(nodeLimit, to.nodeId() + 1);
                     stand(gang, to);
                 });

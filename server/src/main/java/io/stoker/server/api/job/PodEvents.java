@@ -25,6 +25,10 @@ final class PodEvents {
                     EventText.of("%s goes on without rank %d", job, e.rank())
                             .with("epoch", e.epoch())
                             .with("rank", e.rank());
+            case PodEvent.WorkerMoved e when e.fromNodeId() == e.to().nodeId() ->
+                    EventText.of("rank %d of %s was resized with its pod", e.to().rank(), job)
+                            .with("epoch", e.epoch())
+                            .with("rank", e.to().rank());
             case PodEvent.WorkerMoved e ->
                     EventText.of(
                                     "rank %d of %s moved from node %s to %s before its start",
