@@ -42,6 +42,9 @@ record Kubeconfig(
         if (Files.size(file) > MAX_FILE_BYTES) {
             throw new IOException("it is larger than 16 MiB");
         }
+        if (Files.isRegularFile(file) && Files.size(file) == 0) {
+            throw new IOException("it is empty; write it with `kubectl config view --raw`");
+        }
         Path folder = file.toAbsolutePath().resolveSibling("");
         var all = KubeConfigUtils.parseConfig(file.toAbsolutePath().toFile());
         String name = context == null ? all.getCurrentContext() : context;

@@ -200,6 +200,7 @@ class KubeconfigTest {
                 .hasMessageContaining("ask Ada");
         assertThatThrownBy(() -> open(server.kubeconfig("", "").replace("user: me", "user: you")))
                 .hasMessageContaining("no user named you");
+        assertThatThrownBy(() -> open("")).hasMessageContaining("it is empty");
         assertThat(calls).isEmpty();
     }
 
