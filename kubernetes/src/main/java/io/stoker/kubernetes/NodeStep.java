@@ -15,6 +15,7 @@ import io.stoker.kubernetes.object.Pod;
 import io.stoker.model.Allocation;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.PodCommand;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongFunction;
 
 /// Brings one node of the brain in line with its Kubernetes node, one command at a time.
@@ -121,8 +123,8 @@ final class NodeStep {
                 : Optional.empty();
     }
 
-    /// {@return the command that gives a worker the CPU and memory of its resized pod, if there is
-    /// room}
+    /// {@return the command that gives a worker the size of its pod, if there is room} A resize
+    /// changes CPU and memory, and the template of an own job adds named resources.
     private Optional<LongFunction<Command>> resize(ClusterState state, int nodeId, Pod pod) {
         if (!(pod.placement().orElse(null) instanceof Placement as
                 && state.jobs().get(as.jobId()) instanceof Job job
@@ -131,9 +133,14 @@ final class NodeStep {
             return Optional.empty();
         }
         Allocation held = live.at(as.rank()).allocation();
+        boolean own = GangJobs.pods(job.spec()).isEmpty();
         Allocation to =
-                held.withSize(
-                        pod.requests().count(Amounts.CPU), pod.requests().get(Amounts.MEMORY));
+                own
+                        ? held.withSize(held.cpuMilli(), held.memoryMib(), extended(pod))
+                        : held.withSize(
+                                pod.requests().count(Amounts.CPU),
+                                pod.requests().get(Amounts.MEMORY),
+                                held.named());
         LongFunction<Command> resize =
                 at -> new PodCommand.MoveWorker(at, as.jobId(), as.epoch(), to);
         // Annotations can be copied, and two pods must not resize one worker in turn.
@@ -141,7 +148,9 @@ final class NodeStep {
                 .filter(_ ->
                         !to.equals(held)
                                 && held.nodeId() == nodeId
-                                && job.spec().user().equals(GangJobs.user(pod.namespace()))
+                                && (own
+                                        ? pod.name().equals(as.podName(job.submittedAt()))
+                                        : job.spec().user().equals(GangJobs.user(pod.namespace())))
                                 && cache.on(pod.node()).stream()
                                                 .filter(one ->
                                                         one.pod.placement().equals(pod.placement()))
@@ -150,6 +159,12 @@ final class NodeStep {
                                 && Decider.decide(state, resize.apply(cache.now))
                                         .rejection()
                                         .isEmpty());
+    }
+
+    private static NamedResources extended(Pod pod) {
+        var counts = new TreeMap<>(pod.requests().planned(true).named(_ -> false).counts());
+        counts.keySet().removeIf(NamedResources::isForPodsOnly);
+        return new NamedResources(counts);
     }
 
     private NodeSpec described(ClusterState state, KubeNode node) {

@@ -89,8 +89,8 @@ public record Allocation(
                 named);
     }
 
-    /// {@return the same with other CPU and memory}
-    public Allocation withSize(int newCpuMilli, long newMemoryMib) {
+    /// {@return the same with other CPU, memory and named resources}
+    public Allocation withSize(int newCpuMilli, long newMemoryMib, NamedResources newNamed) {
         return new Allocation(
                 rank,
                 nodeId,
@@ -102,7 +102,7 @@ public record Allocation(
                 scratchMib,
                 migSlices,
                 powerWatts,
-                named);
+                newNamed);
     }
 
     /// {@return how many GPUs it touches}

@@ -17,7 +17,8 @@ public sealed interface PodCommand extends Command {
             implements PodCommand {}
 
     /// Gives a worker that has not started a place on another node. It keeps its rank. From
-    /// [FeatureLevel#ACCOUNTS] on, it also gives a running worker other CPU and memory on its node.
+    /// [FeatureLevel#ACCOUNTS] on, it also gives any worker on a Kubernetes node another size
+    /// there.
     record MoveWorker(long at, long jobId, long epoch, Allocation to) implements PodCommand {}
 
     /// Says whether evicting the job's pods would break a disruption budget.

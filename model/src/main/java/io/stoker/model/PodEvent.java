@@ -8,7 +8,7 @@ public sealed interface PodEvent extends Event.JobEvent {
     /// A worker is no longer a member of its gang. The release of its place follows.
     record WorkerLeft(long jobId, long epoch, int rank) implements PodEvent {}
 
-    /// A worker that has not started holds another place, or a running one has another size.
+    /// A worker that has not started holds another place, or a worker has another size.
     record WorkerMoved(long jobId, long epoch, int fromNodeId, Allocation to) implements PodEvent {}
 
     /// A disruption budget began or ceased to protect the job.

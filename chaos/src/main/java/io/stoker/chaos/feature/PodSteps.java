@@ -73,7 +73,8 @@ record PodSteps(Client client, Job job) {
     private void move(Worker worker) {
         if (worker.state() == WorkerState.RUNNING) {
             Allocation held = worker.allocation();
-            Allocation to = held.withSize(held.cpuMilli() / 2, held.memoryMib() + 1_024);
+            Allocation to =
+                    held.withSize(held.cpuMilli() / 2, held.memoryMib() + 1_024, held.named());
             client.send(
                     at -> new PodCommand.MoveWorker(at, job.id(), worker.attempt().epoch(), to));
             return;

@@ -33,7 +33,13 @@ final class PodDecisions {
         if (job == null) {
             return Decision.refused(new Rejection.UnknownJob(command.jobId()));
         }
-        if (!isPlainPodJob(job.spec())) {
+        // Stoker's own jobs have pods too, to which a template may add resources.
+        boolean resizes =
+                command instanceof PodCommand.MoveWorker move
+                        && job.liveAttempt() instanceof Attempt live
+                        && live.hasWorker(move.to().rank())
+                        && PodMoves.resizes(state, live.at(move.to().rank()), move.to());
+        if (!resizes && !isPlainPodJob(job.spec())) {
             return wrongState(job, "it does not stand for Kubernetes pods");
         }
         return switch (command) {

@@ -15,6 +15,7 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.PodCommand;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerState;
+import io.stoker.model.feature.KubeNodes;
 import io.stoker.scheduler.capacity.Domains;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.SetAside;
@@ -67,10 +68,7 @@ public final class PodMoves {
     /// {@return why the worker cannot take this place now} The free index is left as it was.
     public static Optional<String> refusal(
             ClusterState state, long now, Worker worker, Allocation to) {
-        if (state.featureLevel() >= FeatureLevel.ACCOUNTS
-                && worker.state() == WorkerState.RUNNING
-                && worker.job().spec().topology().exclusive().isEmpty()
-                && to.nodeId() == worker.allocation().nodeId()) {
+        if (resizes(state, worker, to)) {
             return refusesSize(state, worker.allocation(), to);
         }
         if (!isMovable(worker)) {
@@ -88,22 +86,28 @@ public final class PodMoves {
         return refusal;
     }
 
+    /// {@return whether a place is another size for a worker on its node}
+    public static boolean resizes(ClusterState state, Worker worker, Allocation to) {
+        return state.featureLevel() >= FeatureLevel.ACCOUNTS
+                && (worker.state() == WorkerState.RUNNING || worker.state() == WorkerState.ORDERED)
+                && worker.job().spec().topology().exclusive().isEmpty()
+                && to.nodeId() == worker.allocation().nodeId()
+                && state.free().spec(to.nodeId()).filter(KubeNodes::is).isPresent();
+    }
+
     /// A kubelet resizes a pod without asking, so no limit applies but the node's room.
     private static Optional<String> refusesSize(
             ClusterState state, Allocation from, Allocation to) {
-        FreeIndex free = state.free();
-        NodeSpec node = free.spec(from.nodeId()).orElseThrow();
-        if (to.cpuMilli() < 0
-                || to.memoryMib() < 0
-                || !to.holdsAnything()
-                || !to.equals(from.withSize(to.cpuMilli(), to.memoryMib()))) {
-            return Optional.of("only the CPU and memory of a running worker can change");
+        if (!to.holdsAnything()
+                || !to.equals(from.withSize(to.cpuMilli(), to.memoryMib(), to.named()))) {
+            return Optional.of("only the CPU, memory and named resources of a worker can change");
         }
-        return to.cpuMilli() - from.cpuMilli() > node.cpuMilli() - free.heldCpuMilli(from.nodeId())
-                        || to.memoryMib() - from.memoryMib()
-                                > node.memoryMib() - free.heldMemoryMib(from.nodeId())
-                ? Optional.of("its node has no room for that size")
-                : Optional.empty();
+        FreeIndex free = state.free();
+        int mark = free.mark();
+        free.vacate(from);
+        boolean fits = free.hasRoom(to);
+        free.rollback(mark);
+        return fits ? Optional.empty() : Optional.of("its node has no room for that size");
     }
 
     /// Rules about neighbours and islands are only checked for whole gangs.

@@ -34,8 +34,8 @@ public record QueueTemplate(
         return selector.test(node.spec()) && Taint.tolerated(node.lastingTaints(), tolerations);
     }
 
-    /// {@return the extras of one worker} The planner does not count them, so a worker gets no more
-    /// of the node's than it has of its GPUs, or else of its CPU.
+    /// {@return the extras of one worker} The planner does not place by them, so a worker gets no
+    /// more of the node's than it has of its GPUs, or else of its CPU.
     public Amounts extrasOf(Allocation held, NodeSpec node, Amounts allocatable) {
         double part = node.gpus().isEmpty() ? held.cpuMilli() : held.gpuCount();
         int whole = node.gpus().isEmpty() ? Math.max(1, node.cpuMilli()) : node.gpus().size();

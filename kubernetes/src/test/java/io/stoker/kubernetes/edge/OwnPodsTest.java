@@ -79,6 +79,17 @@ class OwnPodsTest {
     }
 
     @Test
+    void aPodPreemptsAJobForTheResourcesOfItsTemplate() {
+        cluster.node("a", GPUS + ", rdma/hca: 32");
+        template("*", "team", "");
+        submit("default", WorkerRequest.gpus(8));
+        cluster.pods("high", 1, GPUS + ", rdma/hca: 32", "priority: 9");
+
+        assertThat(cluster.created).hasSize(1);
+        assertThat(cluster.nodesOf("high")).containsExactly("a");
+    }
+
+    @Test
     void aNewLeaderFindsItsPodsAndWaitsForTheTemplates() {
         cluster.node("a", GPUS);
         template("*", "before", "");

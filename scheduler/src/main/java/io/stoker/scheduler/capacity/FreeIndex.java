@@ -107,7 +107,7 @@ public final class FreeIndex {
         return nodes.indexed(node) && (place.gpuMask() & nodes.faulty[node]) == 0;
     }
 
-    private boolean hasRoom(Allocation wanted) {
+    public boolean hasRoom(Allocation wanted) {
         return nodes.hasRoom(wanted, classAt(wanted.nodeId()).allGpus());
     }
 

@@ -210,7 +210,7 @@ public final class RunningJobs {
                     drop(byNode.get(from.nodeId()), gang, from.rank());
                     moved(from);
                     gang.relocate(to);
-                    if (from.cpuMilli() != to.cpuMilli() || from.memoryMib() != to.memoryMib()) {
+                    if (from.nodeId() == to.nodeId()) {
                         tenants.release(gang.job().spec(), from);
                         tenants.hold(gang.job().spec(), to);
                     }
