@@ -1,10 +1,14 @@
 package io.stoker.kubernetes;
 
 import io.stoker.kubernetes.object.Amounts;
+import io.stoker.kubernetes.object.GangLayout;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Pod;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -79,6 +83,38 @@ final class AffinityDomains {
                         .orElse(near.label());
         near.pods().forEach(one -> one.inDomain = true);
         cache.review(gang);
+    }
+
+    /// Sets [Gang#layout].
+    static void layOut(
+            Cache cache, Gang gang, List<Tracked> members, Function<Tracked, Set<String>> allowed) {
+        Map<String, GangLayout.Host> hosts = new LinkedHashMap<>();
+        List<GangLayout.Member> all = new ArrayList<>();
+        for (Tracked one : members) {
+
+            Amounts needs = cache.devices.needed(one.pod);
+            all.add(
+                    new GangLayout.Member(
+                            one.pod,
+                            needs,
+                            allowed.apply(one).stream()
+                                    .map(name ->
+                                            hosts.computeIfAbsent(name, _ -> host(cache, name)))
+                                    .filter(host ->
+                                            needs.lacking(host.used(), host.offered()).isEmpty())
+                                    .toList()));
+        }
+        gang.layout = GangLayout.search(all, cache.now);
+    }
+
+    private static GangLayout.Host host(Cache cache, String name) {
+        KubeNode node = Objects.requireNonNull(cache.nodes.get(name));
+        return new GangLayout.Host(
+                node.spec(),
+                cache.usage.occupants(name).stream()
+                        .map(cache.devices::needed)
+                        .reduce(Amounts.NONE, Amounts::plus),
+                node.closed().isEmpty() ? cache.devices.offered(node) : Amounts.NONE);
     }
 
     private static Room room(Cache cache, KubeNode node, Tracked largest, int max) {

@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /// Gives waiting pods the places of their job's workers. A bind cannot be undone, so none is sent
 /// before every pod has passed all checks.
@@ -112,6 +113,11 @@ final class Binder {
                     gang, "job %d is placed again: %s".formatted(job.id(), misfit.getValue()));
         } else if (placeholders.clear(gang, job, chosen)) {
             chosen.forEach((one, slot) -> bind(gang, one, slot));
+            // Pods with affinity to these can pass only now.
+            chosen.keySet().stream()
+                    .flatMap(one -> Stream.ofNullable(one.place))
+                    .forEach(place -> place.rejected = false);
+            gang.progressAt = cache.now;
             gang.conflicts = 0;
             gang.unexplainedUntil = 0;
             gang.stopsConflicts = false;
@@ -313,7 +319,7 @@ final class Binder {
     /// plan does not wait for it, and a conflicting pod may have come since.
     private boolean staysRejected(Job job, Tracked one, String node) {
         boolean unfiltered =
-                !Conflicts.hasRules(one)
+                one.needs().filters().unsupported().isEmpty()
                         && job.attemptCount() == 1
                         && job.spec().labels().containsKey(PodJob.NEVER_PREEMPTS);
         return one.needs().filters().rejected()
@@ -324,6 +330,21 @@ final class Binder {
     private void move(ClusterState state, Gang gang, Job job, Tracked one, Slot slot) {
         List<String> offered = Objects.requireNonNull(one.filter).nodes();
         Set<String> passed = new LinkedHashSet<>(offered);
+        // A spread constraint may allow the planned nodes in another order.
+        for (Tracked other : gang.waiting) {
+            if (!one.needs().filters().spreads().isEmpty()
+                    && other.place instanceof Tracked.Place place
+                    && !place.accepted
+                    && passed.contains(place.node)
+                    && one.isLike(other)
+                    && job.spec()
+                            .workerOf(place.as.rank())
+                            .equals(job.spec().workerOf(slot.as().rank()))) {
+                other.place = one.place;
+                one.place = place;
+                return;
+            }
+        }
         Optional<LongFunction<Command>> move =
                 PodMoves.plan(
                         state, cache.now, slot.worker(), node -> passed.contains(node.name()));
@@ -374,6 +395,7 @@ final class Binder {
     private void requeue(ClusterState state, Gang gang, Job job, String why) {
         gang.expectedUntil = 0;
         gang.adoptedUntil = 0;
+        gang.layoutUntil = 0;
         assign(gang, Map.of());
         cache.requeue(state, job, why, false);
     }

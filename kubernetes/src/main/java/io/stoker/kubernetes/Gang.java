@@ -5,6 +5,7 @@ import io.stoker.kubernetes.object.Waits;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,14 @@ final class Gang {
 
     /// The domains in which kube-scheduler has not accepted it.
     final Set<String> tried = new TreeSet<>();
+
+    /// Whether its job expresses the rules between its pods only in part.
+    boolean approximated;
+
+    /// A node for each pod by its UID, see [io.stoker.kubernetes.object.GangLayout]; usually empty.
+    Map<String, String> layout = Map.of();
+
+    long layoutUntil;
 
     @Nullable Restart restart;
 

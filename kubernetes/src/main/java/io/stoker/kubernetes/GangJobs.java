@@ -181,15 +181,20 @@ final class GangJobs {
         }
         Map<Shape, Integer> shapes = shapes(state, gang, members, reach);
         MemberRules rules =
-                MemberRules.of(
-                        members,
-                        () ->
-                                shapes.keySet().stream()
-                                        .flatMap(shape ->
-                                                nodes.matching(shape.conditions()).stream())
-                                        .distinct()
-                                        .map(name -> Objects.requireNonNull(cache.nodes.get(name)))
-                                        .toList());
+                !gang.layout.isEmpty()
+                        ? MemberRules.LAID_OUT
+                        : MemberRules.of(
+                                members,
+                                () ->
+                                        shapes.keySet().stream()
+                                                .flatMap(shape ->
+                                                        nodes.matching(shape.conditions()).stream())
+                                                .distinct()
+                                                .map(name ->
+                                                        Objects.requireNonNull(
+                                                                cache.nodes.get(name)))
+                                                .toList());
+        gang.approximated = !rules.planned() || rules.near().isPresent();
         if (rules.near().isPresent()) {
             AffinityDomains.choose(
                     cache,

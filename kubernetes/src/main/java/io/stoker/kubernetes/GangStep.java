@@ -4,6 +4,7 @@ import io.stoker.control.decide.Decider;
 import io.stoker.control.kubernetes.ScaleUp;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
+import io.stoker.kubernetes.object.GangLayout;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.Command;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Keeps one job in the brain for a waiting gang, and changes that job as pods and nodes change.
 final class GangStep {
     private static final int MAX_ROLES_EXPLAINED = 3;
+    private static final long LAYOUT_MILLIS = 5_000;
 
     private final Cache cache;
     private final GangJobs jobs;
@@ -139,8 +141,22 @@ final class GangStep {
                 cache.markAt(gang.adoptedUntil, gang);
                 return;
             }
+            gang.layout = cache.now < gang.layoutUntil ? gang.layout : Map.of();
             wanted = jobs.job(state, gang, members, Conflicts.Reach.OFFERED);
             gang.problem = obstacle(state, gang, job, members, wanted);
+            if (needsLayout(gang, members)) {
+                gang.layoutUntil = cache.now + LAYOUT_MILLIS;
+                members.forEach(one -> one.inDomain = false);
+                AffinityDomains.layOut(
+                        cache,
+                        gang,
+                        members,
+                        one ->
+                                nodes.matching(
+                                        nodes.allowed(state, gang, one, Conflicts.Reach.OFFERED)));
+                wanted = jobs.job(state, gang, members, Conflicts.Reach.OFFERED);
+                gang.problem = obstacle(state, gang, job, members, wanted);
+            }
             if (cache.extender
                     && cache.now >= gang.pausedUntil
                     && (gang.problem != null || wasWide || offersAreFull(state, gang, members))) {
@@ -155,6 +171,22 @@ final class GangStep {
         }
     }
 
+    /// The planner goes first, because it places better and may preempt.
+    private boolean needsLayout(Gang gang, List<Tracked> members) {
+        if (!cache.extender || !gang.approximated || members.size() > GangLayout.MAX_PODS) {
+            return false;
+        }
+        cache.review(gang);
+        return cache.now >= Math.max(gang.pausedUntil, gang.layoutUntil)
+                && (gang.problem != null
+                        ? gang.problem.nodesHelp
+                        : gang.conflicts > 0 || lacksRoom(gang));
+    }
+
+    private boolean lacksRoom(Gang gang) {
+        return gang.jobId != 0 && ScaleUp.lacksRoom(cache.effects.reason(gang.jobId));
+    }
+
     private boolean offersAreFull(ClusterState state, Gang gang, List<Tracked> members) {
         if (!GangJobs.preempts(state)
                 || members.stream()
@@ -165,7 +197,7 @@ final class GangStep {
             return false;
         }
         cache.review(gang);
-        return gang.jobId != 0 && ScaleUp.lacksRoom(cache.effects.reason(gang.jobId));
+        return lacksRoom(gang);
     }
 
     /// kube-scheduler offers no node whose port or device is in use. The gang waits for such nodes

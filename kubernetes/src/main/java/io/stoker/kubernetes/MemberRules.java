@@ -28,6 +28,9 @@ record MemberRules(
     static final MemberRules NONE =
             new MemberRules(false, Optional.empty(), Optional.empty(), true);
 
+    static final MemberRules LAID_OUT =
+            new MemberRules(false, Optional.empty(), Optional.empty(), false);
+
     record Near(String label, List<Tracked> pods) {}
 
     /// @param nodes those that any of the pods may use

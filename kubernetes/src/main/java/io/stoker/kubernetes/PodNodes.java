@@ -99,6 +99,10 @@ final class PodNodes {
     /// {@return the declared conditions, narrowed by kube-scheduler's last offer}
     SortedSet<String> allowed(ClusterState state, Gang gang, Tracked one, Conflicts.Reach reach) {
         SortedSet<String> declared = declared(state, gang, one);
+        if (gang.layout.get(one.pod.uid()) instanceof String node) {
+            declared.add(NodeSelector.HOSTNAME + "=" + node);
+            return declared;
+        }
         if (one.inDomain && !gang.domain.isEmpty()) {
             declared.add(gang.domain);
         }

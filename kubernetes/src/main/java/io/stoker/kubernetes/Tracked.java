@@ -104,6 +104,13 @@ final class Tracked {
         }
     }
 
+    /// {@return whether two waiting pods ask for the same nodes and spread}
+    boolean isLike(Tracked other) {
+        return needs().selector().equals(other.needs().selector())
+                && needs().tolerations().equals(other.needs().tolerations())
+                && needs().filters().spreads().equals(other.needs().filters().spreads());
+    }
+
     void unplace() {
         place = null;
         release(Extender.Answer.error("the pod is placed again"));

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /// One process of kube-scheduler with Stoker as its extender: its queue, its backoff, and its
@@ -168,17 +169,30 @@ final class SchedulerModel {
         }
     }
 
-    private boolean passes(Pod pod, KubeNode node, List<Pod> placed) {
+    boolean passes(Pod pod, KubeNode node, List<Pod> placed) {
         Needs needs = pod.needs().orElseThrow();
         Pod there = pod.boundTo(node.spec().name(), Optional.empty());
         return Taint.tolerated(node.taints(), needs.tolerations())
                 && NodeSelector.matcher(String.join(",", needs.selector())).test(node.spec())
                 && placed.stream().noneMatch(other -> collide(there, other))
+                && needs.filters().spreads().stream().allMatch(term -> isEven(there, term, placed))
                 && needs.filters().seeks().stream()
                         .allMatch(term ->
                                 placed.stream().anyMatch(other -> near(there, term, other))
                                         || term.matches(pod)
                                                 && placed.stream().noneMatch(term::matches));
+    }
+
+    /// With a `maxSkew` of 1.
+    private boolean isEven(Pod pod, PodSelector term, List<Pod> placed) {
+        ToLongFunction<String> count =
+                node ->
+                        placed.stream()
+                                .filter(other ->
+                                        near(pod.boundTo(node, Optional.empty()), term, other))
+                                .count();
+        return trial.nodes.keySet().stream()
+                .allMatch(node -> count.applyAsLong(node) >= count.applyAsLong(pod.node()));
     }
 
     boolean collide(Pod one, Pod other) {

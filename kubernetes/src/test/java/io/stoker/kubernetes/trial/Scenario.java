@@ -126,7 +126,7 @@ final class Scenario {
         pass(3);
     }
 
-    private Pod made(String name, int gpus, Consumer<Manifest> edit) {
+    Pod made(String name, int gpus, Consumer<Manifest> edit) {
         var m = new Manifest();
         edit.accept(m);
         boolean plain =
