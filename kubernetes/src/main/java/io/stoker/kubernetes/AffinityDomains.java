@@ -107,6 +107,25 @@ final class AffinityDomains {
         gang.layout = GangLayout.search(all, cache.now);
     }
 
+    /// {@return whether these places break a rule between the pods}
+    static boolean breakRules(Cache cache, Map<Tracked, Slot> chosen) {
+        return chosen.size() <= GangLayout.MAX_PODS
+                && chosen.values().stream().map(Slot::node).allMatch(cache.nodes::containsKey)
+                && GangLayout.search(
+                                chosen.entrySet().stream()
+                                        .map(pair ->
+                                                new GangLayout.Member(
+                                                        pair.getKey().pod,
+                                                        Amounts.NONE,
+                                                        List.of(
+                                                                host(
+                                                                        cache,
+                                                                        pair.getValue().node()))))
+                                        .toList(),
+                                0)
+                        .isEmpty();
+    }
+
     private static GangLayout.Host host(Cache cache, String name) {
         KubeNode node = Objects.requireNonNull(cache.nodes.get(name));
         return new GangLayout.Host(

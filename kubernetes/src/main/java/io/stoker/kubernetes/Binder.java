@@ -99,6 +99,11 @@ final class Binder {
                         || !allHeld(state, gang, job, chosen))) {
             return;
         }
+        // kube-scheduler retries a pod with affinity to its leader only after the leader is bound.
+        Optional<Tracked> unchecked =
+                chosen.keySet().stream()
+                        .filter(one -> cache.extender && one.held == null)
+                        .findFirst();
         // A gang that has kept its turn was placed before these pods existed.
         boolean placedEarly =
                 gang.expectedUntil != 0
@@ -111,19 +116,25 @@ final class Binder {
             cache.exit(misfit.getKey().as(), new WorkerExit(126, Cause.NODE, misfit.getValue()));
             explanations.backoff(
                     gang, "job %d is placed again: %s".formatted(job.id(), misfit.getValue()));
+        } else if (unchecked.isPresent() && AffinityDomains.breakRules(cache, chosen)) {
+            giveUp(state, gang, job, unchecked.get(), "its affinity would not hold");
         } else if (placeholders.clear(gang, job, chosen)) {
-            chosen.forEach((one, slot) -> bind(gang, one, slot));
-            // Pods with affinity to these can pass only now.
-            chosen.keySet().stream()
-                    .flatMap(one -> Stream.ofNullable(one.place))
-                    .forEach(place -> place.rejected = false);
-            gang.progressAt = cache.now;
-            gang.conflicts = 0;
-            gang.unexplainedUntil = 0;
-            gang.stopsConflicts = false;
-            gang.expectedUntil = 0;
-            gang.tried.clear();
+            bindAll(gang, chosen);
         }
+    }
+
+    private void bindAll(Gang gang, Map<Tracked, Slot> chosen) {
+        chosen.forEach((one, slot) -> bind(gang, one, slot));
+        // Pods with affinity to these can pass only now.
+        chosen.keySet().stream()
+                .flatMap(one -> Stream.ofNullable(one.place))
+                .forEach(place -> place.rejected = false);
+        gang.progressAt = cache.now;
+        gang.conflicts = 0;
+        gang.unexplainedUntil = 0;
+        gang.stopsConflicts = false;
+        gang.expectedUntil = 0;
+        gang.tried.clear();
     }
 
     private boolean awaitsVictims(
@@ -373,7 +384,8 @@ final class Binder {
     }
 
     private void giveUp(ClusterState state, Gang gang, Job job, Tracked one, String detail) {
-        boolean conflict = othersAccepted(gang, one);
+        boolean conflict =
+                othersAccepted(gang, one) || cache.of(job.id()).stream().anyMatch(Tracked::alive);
         // Otherwise it might empty one node after another.
         if (one.place != null
                 && nodes.conflicts.colliding(one, one.place.node).isEmpty()

@@ -31,6 +31,8 @@ record MemberRules(
     static final MemberRules LAID_OUT =
             new MemberRules(false, Optional.empty(), Optional.empty(), false);
 
+    private static final int MAX_CHAIN = 3;
+
     record Near(String label, List<Tracked> pods) {}
 
     /// @param nodes those that any of the pods may use
@@ -104,14 +106,23 @@ record MemberRules(
 
     /// {@return whether no node passes for a pod before another of its gang is bound}
     static boolean follows(Tracked one, Collection<Tracked> members) {
-        return one.offer == null
-                && one.needs().filters().seeks().stream()
-                        .anyMatch(term ->
-                                !term.matches(one.pod)
-                                        && members.stream()
-                                                .anyMatch(other ->
-                                                        other.offer != null
-                                                                && term.matches(other.pod)));
+        return follows(one, members, MAX_CHAIN);
+    }
+
+    private static boolean follows(Tracked one, Collection<Tracked> members, int depth) {
+        if (one.offer != null || depth == 0) {
+            return false;
+        }
+        return one.needs().filters().seeks().stream()
+                .filter(term -> !term.matches(one.pod))
+                .limit(MAX_CHAIN)
+                .map(term -> meant(members, term))
+                .anyMatch(leaders ->
+                        leaders.stream()
+                                        .anyMatch(
+                                                other -> other.offer != null || other.held != null)
+                                || !leaders.isEmpty()
+                                        && follows(leaders.getFirst(), members, depth - 1));
     }
 
     private static <T> Map<T, List<Tracked>> holders(
@@ -125,7 +136,7 @@ record MemberRules(
         return holders;
     }
 
-    private static List<Tracked> meant(List<Tracked> members, PodSelector term) {
+    private static List<Tracked> meant(Collection<Tracked> members, PodSelector term) {
         return members.stream().filter(one -> term.matches(one.pod)).toList();
     }
 
