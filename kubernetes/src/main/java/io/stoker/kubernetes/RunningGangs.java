@@ -323,6 +323,6 @@ final class RunningGangs {
             cache.markAt(cache.now + 1_000, gang);
         }
         return cache.expired(
-                gang, gang.shortSince, arriving ? Binder.PREPARE_MILLIS : REPLACEMENT_MILLIS);
+                gang, gang.shortSince, arriving ? Places.PREPARE_MILLIS : REPLACEMENT_MILLIS);
     }
 }

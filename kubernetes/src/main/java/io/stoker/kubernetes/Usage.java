@@ -4,6 +4,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.GpuLabels;
+import io.stoker.kubernetes.object.GpuShares;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.ResourceNames;
@@ -34,7 +35,7 @@ final class Usage {
 
     Usage(Cache cache) {
         this.cache = cache;
-        shares = new GpuShares(cache);
+        shares = new GpuShares(() -> cache.dirtyGangs.addAll(cache.gangs.values()));
     }
 
     /// @throws IllegalArgumentException that says why the pod cannot be counted, or not yet

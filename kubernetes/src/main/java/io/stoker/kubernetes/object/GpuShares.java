@@ -1,10 +1,5 @@
-package io.stoker.kubernetes;
+package io.stoker.kubernetes.object;
 
-import io.stoker.kubernetes.object.GpuLabels;
-import io.stoker.kubernetes.object.KubeNode;
-import io.stoker.kubernetes.object.Needs;
-import io.stoker.kubernetes.object.Pod;
-import io.stoker.kubernetes.object.Taint;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
 import java.util.LinkedHashMap;
@@ -18,24 +13,24 @@ import org.jspecify.annotations.Nullable;
 
 /// How much of a GPU a pod gets for one unit of a resource. That depends on the node, which is not
 /// chosen yet, so the pod counts the maximum of any node that it may use.
-final class GpuShares {
+public final class GpuShares {
     private static final int MAX_ANSWERS = 10_000;
 
     private record Question(String resource, List<String> selector, List<Taint> tolerations) {}
 
     private record Offer(KubeNode node, Map<String, Integer> milliEach) {}
 
-    private final Cache cache;
+    private final Runnable changed;
     private final Map<String, Offer> offers = new LinkedHashMap<>();
     private final Set<String> sliced = new LinkedHashSet<>();
     private final Map<Question, Integer> answers = new LinkedHashMap<>();
 
-    GpuShares(Cache cache) {
-        this.cache = cache;
+    public GpuShares(Runnable changed) {
+        this.changed = changed;
     }
 
     /// @param milliEach by resource; empty for a node without GPUs
-    void offer(String name, @Nullable KubeNode node, Map<String, Integer> milliEach) {
+    public void offer(String name, @Nullable KubeNode node, Map<String, Integer> milliEach) {
         Offer now = node == null || milliEach.isEmpty() ? null : new Offer(node, milliEach);
         if (Objects.equals(now, now == null ? offers.remove(name) : offers.put(name, now))) {
             return;
@@ -49,11 +44,11 @@ final class GpuShares {
         });
         if (allWhole != sliced.isEmpty() || !answers.isEmpty()) {
             answers.clear();
-            cache.dirtyGangs.addAll(cache.gangs.values());
+            changed.run();
         }
     }
 
-    int milliEach(Pod pod, String resource) {
+    public int milliEach(Pod pod, String resource) {
 
         if (sliced.isEmpty() || pod.needs().isEmpty()) {
             return GpuLabels.migMilli(resource);
