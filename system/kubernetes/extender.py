@@ -186,6 +186,20 @@ def nightly_preemption() -> None:
     k.bound("high")
 
 
+def nightly_preemption_for_a_host_port() -> None:
+    k.kubectl("create", "priorityclass", "urgent", "--value", "1000")
+    containers = [{**k.pod_spec(1)["containers"][0], "ports": [{"containerPort": 22, "hostPort": 2222}]}]
+    for name in "holder-0", "holder-1":
+        k.make(name, 1, k.gang("holder", 2), tolerations=TOLERATE, containers=containers)
+    k.bound("holder-0", "holder-1")
+    k.set_phase("Running", "holder-0", "holder-1")
+    k.make("urgent", 1, priorityClassName="urgent", tolerations=TOLERATE, containers=containers)
+    k.evicted("holder-0")
+    k.evicted("holder-1")
+    k.remove("holder-0", "holder-1")
+    k.bound("urgent")
+
+
 def nightly_scheduler_dies_during_a_bind() -> None:
     gang_waits_for_volume("restart")
     processes["scheduler"].kill()

@@ -210,10 +210,7 @@ final class GangJobs {
         } catch (IllegalArgumentException beyondLimits) {
             throw new Waits(String.valueOf(beyondLimits.getMessage()));
         }
-        if (rules.together().isPresent() && job.topology().required().isEmpty()) {
-            job = job.withTopology(job.topology().withRequired(rules.together().get()));
-        }
-        job = OnePerNode.with(job, rules.onePerNode() && OnePerNode.conflict(job).isEmpty());
+        job = rules.applyTo(job);
         boolean checked =
                 !cache.extender
                         || rules.planned()
@@ -231,7 +228,15 @@ final class GangJobs {
                                                                             gang, one, reach);
                                                     case WAITING -> false;
                                                 });
-        if (checked && members.stream().noneMatch(one -> one.needs().neverPreempts())) {
+        return withPreemption(
+                state,
+                job,
+                checked && members.stream().noneMatch(one -> one.needs().neverPreempts()));
+    }
+
+    private static JobSpec withPreemption(ClusterState state, JobSpec job, boolean mayPreempt)
+            throws Waits {
+        if (mayPreempt) {
             return job;
         }
         if (!canChange(state) && preempts(state)) {

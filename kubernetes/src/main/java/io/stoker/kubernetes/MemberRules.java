@@ -4,8 +4,10 @@ import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.PodSelector;
 import io.stoker.kubernetes.object.Traits;
+import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.OnePerNode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -91,6 +93,14 @@ record MemberRules(
             }
         }
         return new MemberRules(onePerNode, together, near, planned);
+    }
+
+    JobSpec applyTo(JobSpec job) {
+        JobSpec placed =
+                together.isPresent() && job.topology().required().isEmpty()
+                        ? job.withTopology(job.topology().withRequired(together.get()))
+                        : job;
+        return OnePerNode.with(placed, onePerNode && OnePerNode.conflict(placed).isEmpty());
     }
 
     /// Pods on different nodes do not raise each other's skew by node.
