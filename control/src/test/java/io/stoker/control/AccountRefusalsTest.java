@@ -11,7 +11,6 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.OnePerNode;
 import io.stoker.model.Order;
-/// Jobs whose user has an account on some nodes only.
 import io.stoker.model.WorkerExit;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +19,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/// Jobs whose user has an account on some nodes only.
 class AccountRefusalsTest extends RulesCluster {
 
     private final Set<Integer> withAccount = new TreeSet<>(Set.of(0));

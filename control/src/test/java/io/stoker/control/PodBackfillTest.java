@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.control.kubernetes.PodMoves;
 import io.stoker.control.state.Worker;
-/// Backfilling delays no earlier job.
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.PolicySpec;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/// Backfilling delays no earlier job.
 class PodBackfillTest extends PodCluster {
 
     @ParameterizedTest
