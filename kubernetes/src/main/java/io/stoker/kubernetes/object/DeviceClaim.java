@@ -18,8 +18,6 @@ public record DeviceClaim(
         List<String> users,
         boolean exact,
         String signature) {
-    /// Names the need for kube-scheduler of a pod with claims and without affinity to check.
-    public static final String FILTER = "a resource claim (DRA)";
 
     /// @param count the least that it takes
     /// @param all whether it takes all such devices of its node

@@ -69,7 +69,7 @@ public record Needs(
                 "required pod affinity or anti-affinity" + UNSUPPORTED;
         public static final String SPREAD =
                 "a topology spread constraint with DoNotSchedule" + UNSUPPORTED;
-        public static final String CLAIM = DeviceClaim.FILTER + UNSUPPORTED;
+        public static final String CLAIM = "a resource claim (DRA)" + UNSUPPORTED;
 
         public static final Filters NONE = new Filters("", List.of(), List.of(), "");
 
