@@ -23,7 +23,12 @@ class GangRulesPropertyTest {
     void aGangThatHasAPlacementRunsWithoutLosingAPod() {
         List<Integer> wrong = new ArrayList<>();
         int possible = 0;
-        for (int seed = 0; seed < Integer.getInteger("stoker.seeds", 150); seed++) {
+        // These two are rare: a follower with anti-affinity, and a chain of followers.
+        IntStream seeds =
+                IntStream.concat(
+                        IntStream.of(1234, 1327),
+                        IntStream.range(0, Integer.getInteger("stoker.seeds", 150)));
+        for (int seed : seeds.toArray()) {
             Draws draws = Draws.stream(seed, "rules");
             var s =
                     new Scenario(
