@@ -8,6 +8,7 @@ import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.spec.json.JsonReader;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,10 +40,18 @@ class UploadFailoverIT {
                 .set("STOKER_TOKEN", Files.readString(folder.resolve("c0/token")).strip());
     }
 
-    private List<Path> uploads(int controller) throws IOException {
-        try (Stream<Path> all = Files.walk(folder.resolve("c" + controller))) {
-            return all.filter(file -> file.toString().endsWith(".upload")).toList();
-        }
+    private List<Path> uploads(int controller) {
+        return files(folder.resolve("c" + controller).toFile())
+                .filter(file -> file.toString().endsWith(".upload"))
+                .toList();
+    }
+
+    /// `Files.walk` fails when the running controller renames a file.
+    private static Stream<Path> files(File file) {
+        File[] inside = file.listFiles();
+        return inside == null
+                ? Stream.of(file.toPath())
+                : Stream.of(inside).flatMap(UploadFailoverIT::files);
     }
 
     @Test
