@@ -15,6 +15,7 @@
   </licenses>
 
   <modules>
+    <module>testing</module>
     <module>model</module>
     <module>api</module>
     <module>spec</module>
@@ -38,7 +39,7 @@
 
   <properties>
     <!-- Stoker's version. -->
-    <revision>0.2.0</revision>
+    <revision>0.3.0</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
@@ -58,13 +59,14 @@
     <!-- One Netty for HTTP and gRPC. It has frequent advisories: raise it often. -->
     <netty.version>4.2.22.Final</netty.version>
     <grpc.version>1.85.1</grpc.version>
-    <protobuf.version>4.33.1</protobuf.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <fabric8.version>8.0.0</fabric8.version>
     <jackson.version>2.21.9</jackson.version>
+    <jackson3.version>3.2.4</jackson3.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <nimbus.version>10.10</nimbus.version>
-    <prometheus.version>1.4.3</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
@@ -109,6 +111,7 @@
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-kubernetes</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-dist</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.stoker</groupId><artifactId>stoker-bench</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.stoker</groupId><artifactId>stoker-testing</artifactId><version>${project.version}</version><scope>test</scope></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency>
         <groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>${vertx.version}</version>
@@ -126,10 +129,17 @@
       </dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-core</artifactId><version>${fabric8.version}</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
+      <!-- 3 MiB of Google's own messages, which only gRPC's rich error model needs. -->
+      <dependency>
+        <groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId><version>${grpc.version}</version>
+        <exclusions><exclusion><groupId>com.google.api.grpc</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.22</version></dependency>
+      <!-- The Jackson of Flyway and Fabric8. -->
+      <dependency><groupId>tools.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson3.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
@@ -185,9 +195,6 @@
   </dependencies>
 
   <build>
-    <extensions>
-      <extension><groupId>kr.motd.maven</groupId><artifactId>os-maven-plugin</artifactId><version>1.7.1</version></extension>
-    </extensions>
     <pluginManagement>
       <plugins>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
@@ -210,18 +217,6 @@
           </configuration>
         </plugin>
         <plugin><artifactId>maven-shade-plugin</artifactId><version>3.6.0</version></plugin>
-        <plugin>
-          <groupId>org.xolstice.maven.plugins</groupId><artifactId>protobuf-maven-plugin</artifactId><version>0.6.1</version>
-          <configuration>
-            <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${os.detected.classifier}</protocArtifact>
-            <pluginId>grpc-java</pluginId>
-            <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.version}:exe:${os.detected.classifier}</pluginArtifact>
-            <pluginParameter>@generated=omit</pluginParameter>
-            <!-- Otherwise every build compiles all modules above the protocol again. -->
-            <checkStaleness>true</checkStaleness>
-          </configuration>
-          <executions><execution><goals><goal>compile</goal><goal>compile-custom</goal></goals></execution></executions>
-        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -252,7 +247,7 @@
           <useModulePath>false</useModulePath>
           <trimStackTrace>true</trimStackTrace>
           <excludes><exclude>**/*$*</exclude><exclude>${slow.tests}</exclude></excludes>
-          <excludedGroups>system</excludedGroups>
+          <excludedGroups>system,large</excludedGroups>
         </configuration>
       </plugin>
       <plugin>
@@ -262,7 +257,7 @@
           <useModulePath>false</useModulePath>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <includes><include>*IT</include><include>${slow.tests}</include></includes>
-          <excludedGroups>system</excludedGroups>
+          <excludedGroups>system,large</excludedGroups>
         </configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
       </plugin>

@@ -10,6 +10,7 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-dist</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-testing</artifactId></dependency>
   </dependencies>
 
   <build>

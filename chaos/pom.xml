@@ -10,6 +10,7 @@
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-simulator</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-agent</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-testing</artifactId></dependency>
   </dependencies>
 
 </project>

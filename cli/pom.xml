@@ -10,6 +10,7 @@
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-scheduler</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-protocol</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-trust</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-testing</artifactId></dependency>
   </dependencies>
   <build>
     <resources>

@@ -6,5 +6,6 @@
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-api</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-spec</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-testing</artifactId></dependency>
   </dependencies>
 </project>

@@ -10,6 +10,7 @@
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-model</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-scheduler</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-testing</artifactId></dependency>
   </dependencies>
 
 </project>

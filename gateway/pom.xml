@@ -7,5 +7,6 @@
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-server</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-client</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-testing</artifactId></dependency>
   </dependencies>
 </project>

@@ -4,7 +4,7 @@
   <parent><groupId>io.stoker</groupId><artifactId>stoker-parent</artifactId><version>${revision}</version></parent>
   <artifactId>stoker-model</artifactId>
   <dependencies>
-
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-testing</artifactId></dependency>
   </dependencies>
 
 </project>

@@ -9,6 +9,7 @@
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-bench</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-testing</artifactId></dependency>
   </dependencies>
 
 </project>

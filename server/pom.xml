@@ -38,6 +38,7 @@
     <dependency><groupId>org.webjars.npm</groupId><artifactId>chart.js</artifactId></dependency>
     <dependency><groupId>org.webjars</groupId><artifactId>swagger-ui</artifactId></dependency>
     <dependency><groupId>org.webjars</groupId><artifactId>redoc</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-testing</artifactId></dependency>
   </dependencies>
 
 </project>

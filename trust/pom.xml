@@ -6,5 +6,6 @@
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-model</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
+    <dependency><groupId>io.stoker</groupId><artifactId>stoker-testing</artifactId></dependency>
   </dependencies>
 </project>

@@ -171,7 +171,7 @@ class HouseRulesTest {
                         .matcher(pom)
                         .results()
                         .map(match -> match.group(1))
-                        .filter(name -> !name.equals("rules"))
+                        .filter(name -> !name.equals("rules") && !name.equals("testing"))
                         .toList();
 
         assertThat(modules).containsExactlyInAnyOrderElementsOf(Floors.USES.keySet());
@@ -200,6 +200,7 @@ class HouseRulesTest {
                         "are not rules",
                         (JavaClass type) ->
                                 !type.getPackageName().startsWith("io.stoker.rules")
+                                        && !type.getPackageName().startsWith("io.stoker.testing")
                                         && !type.getName().equals("io.stoker.cli.Main")));
     }
 }

@@ -1,0 +1,5 @@
+/// What the tests of all modules share. It is not shipped.
+@NullMarked
+package io.stoker.testing;
+
+import org.jspecify.annotations.NullMarked;
