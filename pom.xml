@@ -43,17 +43,12 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- What every JVM of the project (tests, tools, services) gets on JDK 25. -->
-    <jdk.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jdk.flags>
     <argLine/>
     <!-- Most tests are over before the optimising compiler would pay. Modules whose tests compute for long say 4. -->
     <test.jit.level>1</test.jit.level>
     <!-- Test classes of a module that run with the integration tests, so that `mvn test` stays quick. -->
     <slow.tests>NoSuchTest</slow.tests>
-    <!-- A test that hangs fails with a dump of all threads. -->
-    <test.timeout>10m</test.timeout>
-    <test.flags>-Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true
-      -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} -Xmx1g</test.flags>
+    <test.flags>"@${project.basedir}/../testing/jvm.args" -XX:TieredStopAtLevel=${test.jit.level}</test.flags>
 
     <vertx.version>5.2.5</vertx.version>
     <!-- One Netty for HTTP and gRPC. It has frequent advisories: raise it often. -->
@@ -202,7 +197,21 @@
         <plugin><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
+        <plugin>
+          <artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version>
+          <executions>
+            <execution>
+              <!-- For ./stoker. -->
+              <id>runtime</id>
+              <configuration><includeScope>runtime</includeScope><outputFile>target/classpath.txt</outputFile></configuration>
+            </execution>
+            <execution>
+              <!-- For .ci/junit. -->
+              <id>test</id>
+              <configuration><outputFile>target/test-classpath.txt</outputFile></configuration>
+            </execution>
+          </executions>
+        </plugin>
         <plugin>
           <!-- Run by .ci/lint, which names the files. -->
           <artifactId>maven-checkstyle-plugin</artifactId><version>3.6.0</version>
@@ -243,7 +252,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version>
         <configuration>
-          <argLine>@{argLine} ${jdk.flags} ${test.flags}</argLine>
+          <argLine>@{argLine} ${test.flags}</argLine>
           <useModulePath>false</useModulePath>
           <trimStackTrace>true</trimStackTrace>
           <excludes><exclude>**/*$*</exclude><exclude>${slow.tests}</exclude></excludes>
@@ -253,7 +262,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId><version>3.5.4</version>
         <configuration>
-          <argLine>@{argLine} ${jdk.flags} ${test.flags}</argLine>
+          <argLine>@{argLine} ${test.flags}</argLine>
           <useModulePath>false</useModulePath>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <includes><include>*IT</include><include>${slow.tests}</include></includes>
@@ -334,13 +343,13 @@
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <fork>true</fork>
               <proc>full</proc>
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- one line: a plugin argument ends at a line break. Only NullAway runs: its one rule is worth failing a build for. -->
                 <arg>-Xplugin:ErrorProne -XepDisableAllChecks -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=io.stoker -XepOpt:NullAway:UnannotatedSubPackages=io.stoker.protocol.proto -XepOpt:NullAway:JSpecifyMode=true -Xep:NullAway:ERROR</arg>
+                <!-- For a compiler of its own, when Maven runs on an older JDK. Otherwise .mvn/jvm.config has these. -->
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

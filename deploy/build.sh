@@ -14,7 +14,7 @@ stale() {
 # Runs Maven with its output in a log, and prints a line as each module starts: maven LOG [OPTION...]
 maven() {
     mvn -B -T 1C "${@:2}" -f "$home/pom.xml" -Dmaven.test.skip=true -Dfast -pl bench -am \
-        package dependency:build-classpath -DincludeScope=runtime -Dmdep.outputFile=target/classpath.txt 2>&1 </dev/null |
+        package dependency:build-classpath@runtime 2>&1 </dev/null |
         tee "$1" | sed -un 's/^.* Building stoker-\([a-z]*\) .*\(\[[0-9]*\/[0-9]*\]\).*/  \2 \1/p' >&2
     return "${PIPESTATUS[0]}"
 }

@@ -97,5 +97,7 @@ TEXT
     # Maven's folder may be /usr/bin, which must not move ahead of the user's own.
     [ "$(find_maven)" = "$(type -P mvn)" ] || PATH="$(dirname "$(find_maven)"):$PATH"
     # Maven's libraries otherwise warn at every start. Most of a build is over before the optimizing compiler would pay.
-    export MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}"
+    local own=${MAVEN_OPTS:-}
+    export MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED -XX:TieredStopAtLevel=1"
+    MAVEN_OPTS+=" -XX:+UseSerialGC -Xmn256m -XX:ReservedCodeCacheSize=160m $own"
 }

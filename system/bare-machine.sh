@@ -1,13 +1,15 @@
 #!/bin/bash
 # An ordinary user with an empty home folder clones Stoker and starts the demo, while JDKs and Maven are hidden.
-# tier: nightly
+# piece: all 240s shared
+# covers: stoker mvnw deploy/toolchain.sh deploy/build.sh
 # needs: git git
 # needs: curl curl
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+# shellcheck source=system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 if [[ ${1:-} != hidden ]]; then
-  unshare --mount true 2>/dev/null || { echo "skipped: hiding the JDKs needs root"; exit 77; }
-  command -v micromamba >/dev/null || { echo "skipped: no micromamba"; exit 77; }
+  unshare --mount true 2>/dev/null || unavailable "hiding the JDKs needs root"
+  require micromamba
   exec unshare --mount "$PWD/system/bare-machine.sh" hidden
 fi
 

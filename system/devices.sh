@@ -1,5 +1,7 @@
 #!/bin/bash
 # Device filters, pinned cores, GPUs in containers and image pulls, with stand-ins for NVIDIA's devices and library.
+# piece: all 60s shared
+# covers: system/interactive */agent/device/* */agent/container/* */agent/cgroup/* */agent/gpu/*
 # needs: python3 python3
 # needs: gcc gcc
 # needs: runc runc
@@ -8,6 +10,7 @@
 # needs: podman podman
 # needs: docker-registry docker-registry
 set -uo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 2
-export PYTHONDONTWRITEBYTECODE=1
+# shellcheck source=system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+require_test_host
 exec system/test-host python3 system/interactive/devices.py "${STOKER_LAUNCHER:-$PWD/stoker}"

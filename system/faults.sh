@@ -1,11 +1,13 @@
 #!/bin/bash
 # 3 minutes of controllers that are killed, frozen, cut off, delayed and out of disk.
-# tier: nightly
+# piece: all 220s alone
+# covers: raft bench/soak.sh */bench/failover/* */control/replica/* */server/shell/*
 # needs: ip iproute2
 # needs: iptables iptables
 # needs: mkfs.ext4 e2fsprogs
 set -uo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 2
+# shellcheck source=system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 # Whether this host lets us make a network of our own, with the rules that faults need, and disks in files.
 may_break_things() {
@@ -19,9 +21,6 @@ may_break_things() {
   return $code
 }
 
-if ! may_break_things >/dev/null 2>&1; then
-  echo "skipped: needs root, network namespaces, iptables and loop devices"
-  exit 77
-fi
+may_break_things >/dev/null 2>&1 || unavailable "needs root, network namespaces, iptables and loop devices"
 # A longer lease than usual: how fast this machine elects is not what is tested.
 STOKER_LEASE=30s exec bench/soak.sh 3

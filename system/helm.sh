@@ -1,7 +1,8 @@
 #!/bin/bash
 # The Helm chart: its schema and rights, and its own pods under a real control plane and kubelet.
 # STOKER_ARCHIVE names an archive of `./stoker package` to use instead of packing one.
-# tier: nightly
+# piece: all 300s shared
+# covers: deploy/helm deploy/Containerfile deploy/container
 # needs: python3 python3
 # needs: openssl openssl
 # needs: ip iproute2
@@ -12,14 +13,13 @@
 # needs: busybox busybox-static
 # needs: mmdebstrap mmdebstrap
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+# shellcheck source=system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-for tool in python3 openssl containerd runc /usr/lib/cni/bridge catatonit busybox mmdebstrap; do
-  command -v "$tool" >/dev/null || { echo "skipped: no $tool"; exit 77; }
-done
-system/test-host --check
-tools=$(system/kubernetes/tools) || { echo "$tools"; exit 77; }
-debian=$(system/debian-root) || { echo "$debian"; exit 77; }
-archive=${STOKER_ARCHIVE:-$(./stoker package | sed -n 1p)}
-PATH=$tools:$PATH PYTHONPATH=system/kubernetes PYTHONDONTWRITEBYTECODE=1 \
+require python3 openssl containerd runc /usr/lib/cni/bridge catatonit busybox mmdebstrap
+require_test_host
+tools=$(system/kubernetes/tools)
+debian=$(system/debian-root)
+archive=${STOKER_ARCHIVE:-$(.ci/build --package)}
+PATH=$tools:$PATH PYTHONPATH=system/kubernetes \
   system/test-host python3 -u system/helm/check.py "$debian" "$archive"

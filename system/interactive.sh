@@ -1,6 +1,10 @@
 #!/bin/bash
 # Shells, standard input and ports of jobs at a real terminal, through a leader and a follower.
+# piece: all 60s shared
+# covers: */tunnel/* */cli/verb/attach/*
 # needs: python3 python3
 set -uo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 2
+# shellcheck source=system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+isolate "$@"
 exec python3 system/interactive/check.py "${STOKER_LAUNCHER:-$PWD/stoker}"

@@ -1,6 +1,10 @@
 #!/bin/bash
 # Stoker as the scheduler of a real Kubernetes control plane, with fake GPU nodes and with one real kubelet.
-# tier: system nightly
+# usage: system/kubernetes.sh [contract|kills|direct|extender]...     all without a name
+# piece: direct 240s shared direct
+# piece: extender 300s shared extender
+# piece: kills 240s shared contract kills
+# covers: kubernetes */control/kubernetes/* deploy/helm
 # needs: python3 python3
 # needs: openssl openssl
 # needs: ip iproute2
@@ -8,33 +12,41 @@
 # needs: /usr/lib/cni/bridge containernetworking-plugins
 # needs: catatonit catatonit
 # needs: busybox busybox-static
-set -uo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 2
-tools=$(system/kubernetes/tools) || { echo "$tools"; exit 77; }
-export PATH=$tools:$PATH PYTHONDONTWRITEBYTECODE=1 STOKER_LAUNCHER=${STOKER_LAUNCHER:-$PWD/stoker}
+set -euo pipefail
+# shellcheck source=system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+tools=$(system/kubernetes/tools)
+export PATH=$tools:$PATH STOKER_LAUNCHER=${STOKER_LAUNCHER:-$PWD/stoker}
 
-plane=$(mktemp -d)
-trap 'system/kubernetes/control-plane "$plane" down; rm -rf "$plane"' EXIT
-system/kubernetes/control-plane "$plane" up &&
-  STOKER_TEST_KUBECONFIG=$plane/admin.conf mvn -B -q -Dfast -pl kubernetes -am test -Dtest=ApiContractTest \
-    -Dsurefire.failIfNoSpecifiedTests=false &&
-  system/kubernetes/control-plane "$plane" down || exit 1
-if [[ -v STOKER_SHORT ]]; then
-  echo "skipped: three controllers, kills, and the checks named nightly: needs ./verify --nightly"
-else
+contract() (
+  plane=$(mktemp -d)
+  trap 'system/kubernetes/control-plane "$plane" down; rm -rf "$plane"' EXIT
+  system/kubernetes/control-plane "$plane" up
+  STOKER_TEST_KUBECONFIG=$plane/admin.conf .ci/junit kubernetes ApiContractTest
+)
+
+kills() {
   for binding in direct extender; do
     "$STOKER_LAUNCHER" bench kubernetes --set "stoker=$STOKER_LAUNCHER" --set pods=0 --set gangs=40 --set kills=3 \
-      --set "binding=$binding" || exit 1
+      --set "binding=$binding"
   done
-fi
+}
 
-system/test-host --check || exit 0
-# Each has its own test host, and mostly waits.
-system/test-host python3 system/kubernetes/extender.py &
-extender=$! status=0
-if command -v containerd >/dev/null && [[ -x /usr/lib/cni/bridge ]]; then
-  system/test-host python3 system/kubernetes/check.py || status=1
+direct() {
+  require containerd /usr/lib/cni/bridge
+  python3 system/kubernetes/check.py
+}
+
+extender() {
+  python3 system/kubernetes/extender.py
+}
+
+# Each part needs a new host.
+(($#)) || set -- contract kills direct extender
+if (($# > 1)); then
+  for part; do "$suite_file" "$part"; done
 else
-  echo "skipped: the checks of direct binding need containerd and the CNI plugins"
+  [[ $1 = contract || $1 = kills || -v TEST_HOST ]] || require_test_host
+  isolate "$1"
+  "$1"
 fi
-wait "$extender" && exit "$status"

@@ -1,7 +1,12 @@
 #!/bin/bash
-# The JUnit tests that have a nightly size: the bug bank, thousands of seeds, and simulations of whole traces.
-# tier: nightly
+# The JUnit tests marked @Large: more seeds, and simulations of whole traces.
+# usage: system/long-tests.sh [MODULE...]
+# piece: simulator 300s shared simulator
+# piece: bench 300s shared bench
+# piece: others 300s shared chaos dist
+# covers: scheduler simulator chaos
 set -uo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 2
-classes=$(grep -rl --include='*.java' 'stoker\.nightly' ./*/src/test | sed 's|.*/||; s|\.java$||' | paste -sd,)
-exec .ci/test -Dfast -Dstoker.nightly=true -Dtest.timeout=4h "-Dtest=$classes" -Dsurefire.failIfNoSpecifiedTests=false test
+# shellcheck source=system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+isolate "$@"
+run_tagged large "$@"

@@ -1,7 +1,11 @@
 #!/bin/bash
 # Alert rules under promtool, every dashboard's queries against the demo, and the compose file under podman.
+# usage: system/monitoring.sh [rules|demo|compose]...     all without a name
 # STOKER_ARCHIVE names an archive in target/dist to use instead of packing one.
-# tier: system nightly
+# piece: demo 240s shared rules demo
+# piece: compose 180s shared compose
+# covers: deploy/prometheus deploy/grafana deploy/compose.yaml deploy/Containerfile deploy/container docs/operate/alerts.md
+# covers: */server/metrics/* */dist/monitoring/*
 # needs: promtool prometheus
 # needs: python3 python3
 # needs: curl curl
@@ -16,30 +20,34 @@
 # needs: /usr/lib/podman/aardvark-dns aardvark-dns
 # needs: mmdebstrap mmdebstrap
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+# shellcheck source=system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-has() { # has WHAT_NEEDS_THEM TOOL...
-  local tool
-  for tool in "${@:2}"; do
-    command -v "$tool" >/dev/null || { echo "skipped: $1: no $tool"; return 1; }
-  done
+require prometheus promtool python3 curl
+
+rules() {
+  promtool check config --syntax-only deploy/prometheus/prometheus.yml
+  promtool test rules deploy/prometheus/tests/*.yml
+  python3 system/monitoring/check.py runbook
+  python3 deploy/grafana/generate.py --check
+  echo "skipped: Grafana: its queries are tested, its provisioning and rendering are not"
 }
 
-has everything prometheus promtool python3 curl || exit 77
-promtool check config --syntax-only deploy/prometheus/prometheus.yml
-promtool test rules deploy/prometheus/tests/*.yml
-python3 system/monitoring/check.py runbook
-python3 deploy/grafana/generate.py --check
-echo "skipped: Grafana: its queries are tested, its provisioning and rendering are not"
+demo() {
+  local host=()
+  require gcc
+  archive=${STOKER_ARCHIVE:-$(.ci/build --package)}
+  if system/test-host --check >/dev/null; then host=(system/test-host); fi
+  "${host[@]}" system/monitoring/demo.sh "$archive"
+}
 
-if [[ -v STOKER_SHORT ]]; then
-  echo "skipped: the demo's queries and the compose file: needs ./verify --nightly"
-  exit 0
-fi
-archive=${STOKER_ARCHIVE:-$(./stoker package | sed -n 1p)}
-if has "the demo" gcc; then system/monitoring/demo.sh "$archive"; fi
+compose() {
+  require podman podman-compose runc catatonit iptables /usr/lib/podman/{netavark,aardvark-dns} mmdebstrap
+  require_test_host
+  archive=${STOKER_ARCHIVE:-$(.ci/build --package)}
+  debian=$(system/debian-root)
+  system/test-host system/monitoring/compose.sh "$debian"
+}
 
-has compose podman podman-compose runc catatonit iptables /usr/lib/podman/{netavark,aardvark-dns} mmdebstrap || exit 0
-system/test-host --check || exit 0
-debian=$(system/debian-root) || { echo "$debian"; exit 0; }
-system/test-host system/monitoring/compose.sh "$debian"
+(($#)) || set -- rules demo compose
+for part; do "$part"; done

@@ -1,11 +1,14 @@
 #!/bin/bash
 # Real processes with default settings: jobs keep their processes through outages of the controller and the agents.
 # OUTAGES (default 6) is their number, LONGEST (default 12) the seconds that the first one lasts.
-# tier: nightly
+# piece: all 220s shared
+# covers: */agent/core/* */agent/witness/* */agent/process/* */server/agents/* */control/loop/*
 # needs: jq jq
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
-command -v jq >/dev/null || { echo "skipped: no jq"; exit 77; }
+# shellcheck source=system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+require jq
+isolate "$@"
 stoker=${STOKER:-$PWD/stoker} bare_path=$PATH outages=${OUTAGES:-6} seconds=${LONGEST:-12}
 unset STOKER_LEASE
 work=$(mktemp -d)

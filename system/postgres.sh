@@ -1,14 +1,15 @@
 #!/bin/bash
 # The history in a real PostgreSQL: the tests that SQLite passes too, and three controllers whose leader is killed.
+# piece: all 90s shared
+# covers: */server/history/* */server/api/history/* *.sql
 # needs: pg_ctlcluster postgresql
 set -uo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 2
+# shellcheck source=system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 initdb=$(command -v initdb || find /usr/lib/postgresql -name initdb 2>/dev/null | sort -V | tail -n 1)
-if [[ -z $initdb ]]; then
-  echo "skipped: needs PostgreSQL's server"
-  exit 77
-fi
+[[ -n $initdb ]] || unavailable "needs PostgreSQL's server"
+isolate "$@"
 bin=$(dirname "$initdb")
 folder=$(mktemp -d)
 owner=()
@@ -26,5 +27,5 @@ pg initdb -D data -U stoker -A scram-sha-256 --pwfile password -E UTF8 --no-sync
   pg pg_ctl -D data -l log -w -o "-p $port -k '' -c listen_addresses=127.0.0.1" start >/dev/null || exit 1
 url="jdbc:postgresql://127.0.0.1:$port/postgres?user=stoker&password=$password"
 
-STOKER_TEST_POSTGRES=$url mvn -B -q -Dfast -pl server -am test -Dtest=PostgresHistoryTest -Dsurefire.failIfNoSpecifiedTests=false &&
+STOKER_TEST_POSTGRES=$url .ci/junit server PostgresHistoryTest &&
   STOKER_HISTORY=$url STOKER_LEASE=60s ./stoker bench history --set jobs=0 --set tasks=0 --set submissions=0 --set "kills=${KILLS:-5}"

@@ -1,11 +1,15 @@
 #!/bin/bash
 # The Python package, from its wheel, against a controller and an agent under TLS. PYTHON names the interpreter.
+# piece: all 120s shared
+# covers: python api
 # needs: python3 python3
 # needs: torchrun python3-torch
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+# shellcheck source=system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 python=${PYTHON:-python3}
-command -v "$python" >/dev/null || { echo "skipped: no $python"; exit 77; }
+require "$python"
+isolate "$@"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 export STOKER=${STOKER:-$PWD/stoker}

@@ -1,22 +1,23 @@
 #!/bin/bash
 # PyTorch 2.x, Lightning and submitit from conda-forge, unmodified, and worker replacement; on CPUs with virtual GPUs.
 # usage: system/pytorch.sh [CHECK...]     all checks without a name
-# STOKER_TORCH_ENV names an environment to use instead of target/pytorch-env; STOKER_LAUNCHER another launcher.
-# tier: nightly
+# STOKER_TORCH_ENV names an environment to use instead of installing one; STOKER_LAUNCHER another launcher.
+# piece: frameworks 240s shared lightning_default_launcher lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
+# piece: protocol 240s shared failover_protocol
+# piece: times 240s alone failover_times
+# piece: cases 300s alone failover_cases
+# piece: faults 300s alone failover_faults
+# covers: python */control/replace/* */agent/launch/* */agent/checkpoints/*
 # needs: jq jq
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+# shellcheck source=system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 programs=$PWD/system/pytorch
 stoker=${STOKER_LAUNCHER:-$PWD/stoker}
-torch=${STOKER_TORCH_ENV:-$PWD/target/pytorch-env}
-packages=(python=3.12 pytorch-cpu=2.13 lightning=2.6 submitit=1.5)
-command -v jq >/dev/null || { echo "skipped: no jq"; exit 77; }
-if [[ ! -v STOKER_TORCH_ENV && $(cat "$torch/installed" 2>/dev/null) != "${packages[*]}" ]]; then
-  command -v micromamba >/dev/null || { echo "skipped: no micromamba to install ${packages[*]}"; exit 77; }
-  micromamba create -q -y -p "$torch" -c conda-forge "${packages[@]}" ||
-    { echo "skipped: micromamba did not install ${packages[*]}"; exit 77; }
-  echo "${packages[*]}" >"$torch/installed"
-fi
+torch=${STOKER_TORCH_ENV:-$STOKER_CACHE/pytorch-env}
+require jq
+[[ -v STOKER_TORCH_ENV ]] || conda_environment "$torch" python=3.12 pytorch-cpu=2.13 lightning=2.6 submitit=1.5
+isolate "$@"
 
 work=$(mktemp -d)
 cluster=$work
@@ -34,7 +35,6 @@ next_port && http=$port
 next_port && raft=$port
 next_port && agents=$port
 export STOKER_SERVER=http://127.0.0.1:$http PATH=$torch/bin:$work/bin:$PATH OMP_NUM_THREADS=1
-export PYTHONDONTWRITEBYTECODE=1
 start_cluster() {
   "$stoker" up --insecure-loopback --gpus 4 --lease 60s --data-dir "$work/data" --http "127.0.0.1:$http" \
     --raft "127.0.0.1:$raft" --agents "127.0.0.1:$agents" >"$work/up.out" 2>&1 &

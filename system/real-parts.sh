@@ -1,5 +1,9 @@
 #!/bin/bash
 # The JUnit tests with the tag `system`: torchrun, a browser, Prometheus, containers, and long runs of several processes.
+# usage: system/real-parts.sh [MODULE...]
+# piece: dist 300s shared dist
+# piece: others 180s shared agent server raft bench
+# covers: */dashboard/* */agent/container/* */agent/launch/* raft dist/src/test
 # needs: chromium chromium
 # needs: promtool prometheus
 # needs: torchrun python3-torch
@@ -8,5 +12,7 @@
 # needs: busybox busybox-static
 # needs: mkfs.ext4 e2fsprogs
 set -uo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 2
-exec .ci/test -Dfast -Psystem verify
+# shellcheck source=system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+isolate "$@"
+run_tagged system "$@"

@@ -1,26 +1,19 @@
 #!/bin/bash
 # llama-server from conda-forge behind the gateway, with TLS and tokens, called by OpenAI's client with its retries off.
-# STOKER_SERVING_ENV names an environment to use instead of target/serving-env; STOKER_LAUNCHER another launcher.
-# tier: system nightly
+# STOKER_SERVING_ENV names an environment to use instead of installing one; STOKER_LAUNCHER another launcher.
+# piece: all 300s shared
+# covers: gateway */control/service/* */control/route/* */agent/probe/* */server/pool/*
 # needs: jq jq
 # needs: curl curl
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+# shellcheck source=system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 programs=$PWD/system/serving
 stoker=${STOKER_LAUNCHER:-$PWD/stoker}
-conda=${STOKER_SERVING_ENV:-$PWD/target/serving-env}
-packages=('llama.cpp=*=cpu*' python=3.12 gguf openai)
-for tool in jq curl; do
-  command -v "$tool" >/dev/null || { echo "skipped: no $tool"; exit 77; }
-done
-if [[ ! -v STOKER_SERVING_ENV && $(cat "$conda/installed" 2>/dev/null) != "${packages[*]}" ]]; then
-  command -v micromamba >/dev/null || { echo "skipped: no micromamba to install ${packages[*]}"; exit 77; }
-  micromamba create -q -y -p "$conda" -c conda-forge "${packages[@]}" ||
-    { echo "skipped: micromamba did not install ${packages[*]}"; exit 77; }
-  echo "${packages[*]}" >"$conda/installed"
-fi
-# A checkout builds now, while it has the user's environment.
-"$stoker" version >/dev/null 2>&1 || true
+conda=${STOKER_SERVING_ENV:-$STOKER_CACHE/serving-env}
+require jq curl
+[[ -v STOKER_SERVING_ENV ]] || conda_environment "$conda" 'llama.cpp=*=cpu*' python=3.12 gguf openai
+isolate "$@"
 SECONDS=0
 
 work=$(mktemp -d)
@@ -46,7 +39,6 @@ clean_up() {
 }
 trap clean_up EXIT
 
-export PYTHONDONTWRITEBYTECODE=1
 cp "${STOKER_TRACES:-}/tiny-model/tiny.gguf" "$work" 2>/dev/null || "$conda/bin/python" "$programs/tiny_model.py" "$work/tiny.gguf"
 
 next_port && gateway=127.0.0.1:$port
@@ -119,12 +111,8 @@ step "streams, models and errors"
 serve 2 round-robin
 call basics || fail "basics"
 
-if [[ -v STOKER_SHORT ]]; then
-  echo "skipped: rollouts and faults under load, and node pools: needs ./verify --nightly"
-else
-  # shellcheck source=system/serving/changes.sh
-  . system/serving/changes.sh
-fi
+# shellcheck source=system/serving/changes.sh
+. system/serving/changes.sh
 # shellcheck source=system/serving/sharing.sh
 . system/serving/sharing.sh
 
@@ -133,8 +121,6 @@ await "the end of the replicas" processes_are 0
 stop gateway
 for name in "${!pids[@]}"; do stop "$name"; done
 
-if [[ ! -v STOKER_SHORT ]]; then
-  step "node pools"
-  bash "$programs/pool.sh"
-fi
+step "node pools"
+bash "$programs/pool.sh"
 echo "all passed after $SECONDS s"

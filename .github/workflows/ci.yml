@@ -5,8 +5,6 @@ on:
     branches: [main]
     tags: ["v*"]
   pull_request:
-  schedule:
-    - cron: "17 2 * * *"
   workflow_dispatch:
 
 permissions:
@@ -15,7 +13,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 350
+    timeout-minutes: 180
     # The tests install Debian's packages, and the system tests make namespaces and control groups.
     container:
       image: debian:12
@@ -25,7 +23,7 @@ jobs:
         run: apt-get update -qq && apt-get install -y -qq git ca-certificates curl bzip2 procps iproute2 zip
       - uses: actions/checkout@v4
         with:
-          # The upgrade test builds the previous release.
+          # The upgrade test builds earlier releases, and the order of the suites follows the history.
           fetch-depth: 0
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v2
@@ -36,14 +34,16 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
+      - uses: actions/cache@v4
+        with:
+          # When each suite last passed.
+          path: ~/.cache/stoker-tests/suites
+          key: suites-${{ github.run_id }}
+          restore-keys: suites-
       - name: Trust the checkout
         run: git config --global --add safe.directory '*'
       - name: Test
-        if: github.event_name != 'schedule'
-        run: .ci/run
-      - name: Nightly tests
-        if: github.event_name == 'schedule'
-        run: ./verify --nightly
+        run: .ci/run ${{ github.ref_type == 'tag' && '--all' || '' }}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
@@ -52,7 +52,6 @@ jobs:
 
   package:
     needs: test
-    if: github.event_name != 'schedule'
     strategy:
       matrix:
         runner: [ubuntu-24.04, ubuntu-24.04-arm]

@@ -55,6 +55,7 @@ def container() -> None:
     doctor = cluster.doctor()
     assert "every submitter's jobs run as root" in doctor, doctor
     if "runs jobs with `image`" not in doctor:
+        assert not os.environ.get("CI"), f"CI needs a container engine: {doctor}"
         print("skipped: the container: `stoker doctor` finds no engine")
         return
     run = "echo $(id -u) $(id -G) $(ulimit -n); echo made > made-inside"
@@ -281,10 +282,7 @@ def main() -> None:
     )
     # Alone, because it drains a node.
     together(account_on_one_node)
-    if "STOKER_SHORT" in os.environ:
-        print("skipped: the pages of docs/jobs: needs ./verify --nightly")
-    else:
-        together(*researcher.CHECKS)
+    together(*researcher.CHECKS)
     job, port = start_private_job()
     together(
         partial(other_job_gets_nothing, job),

@@ -1,7 +1,6 @@
 """Runs the commands of the page "Set up a lab", and checks what its two teams can do."""
 
 import json
-import os
 import re
 import shlex
 import subprocess
@@ -13,7 +12,6 @@ from cluster import TOP, api, output, refused, until
 
 PAGE = Path(__file__).parents[2] / "docs/operate/lab.md"
 INVITATION = "stoker-join-..."
-OPTIMIZE = "optimize --client" if "STOKER_SHORT" in os.environ else "optimize"
 
 
 def follow_page() -> None:
@@ -41,7 +39,7 @@ def follow(steps: list[tuple[str, str, str]], node: str) -> None:
             if where in machines.UIDS:
                 done = cluster.stoker(where, *shlex.split(text)[1:])
             else:
-                done = machines.run(where, text.replace(INVITATION, invitation).replace("optimize", OPTIMIZE))
+                done = machines.run(where, text.replace(INVITATION, invitation))
             assert (done.returncode != 0) == expected.startswith("error:"), done
             for line in expected.splitlines():
                 assert re.search(".*".join(map(re.escape, line.split("..."))), done.stdout), (line, done)

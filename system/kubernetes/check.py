@@ -134,7 +134,7 @@ def check_other_conventions() -> None:
     k.bound("plugins-2")
 
 
-def nightly_faults() -> None:
+def check_faults() -> None:
     for name in "f-0", "f-1", "f-2":
         k.make(name, 8, gang("f", 3))
     k.bound("f-0", "f-1", "f-2")
@@ -192,7 +192,7 @@ run: |
     assert state(job) == "completed" and "rank 1 of 2, $(RANK) $$" in log and "hello" in log, log
 
 
-def nightly_own_jobs_fail_and_are_cancelled() -> None:
+def check_own_jobs_fail_and_are_cancelled() -> None:
     run = ["run", "--image", "localhost/busybox:1", "--", "expr", "6000", "+", "543"]
     assert "6543" in k.run(k.LAUNCHER, *run)
     failing = submit("retries: 0\nrun: exit 3")

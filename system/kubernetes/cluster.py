@@ -18,7 +18,6 @@ FOLDER = Path(os.environ["TEST_HOST"])
 PLANE = FOLDER / "plane"
 LAUNCHER = os.environ.get("STOKER_LAUNCHER", str(HERE.parent.parent / "stoker"))
 CHART = HERE.parent.parent / "deploy/helm/stoker"
-SHORT = "STOKER_SHORT" in os.environ
 GPU = "nvidia.com/gpu"
 
 
@@ -89,12 +88,11 @@ def start(log: str, *command: object) -> "subprocess.Popen[bytes]":
 
 
 def run_checks(functions: Json) -> None:
-    """Runs each check_NAME, and each nightly_NAME unless the run is short. Arguments choose names instead."""
+    """Runs each check_NAME. Arguments choose names instead."""
     try:
         for function, check in list(functions.items()):
-            tier, _, name = function.partition("_")
-            chosen = name in sys.argv if sys.argv[1:] else tier == "check" or not SHORT
-            if tier in ("check", "nightly") and chosen:
+            prefix, _, name = function.partition("_")
+            if prefix == "check" and (name in sys.argv or not sys.argv[1:]):
                 began = time.monotonic()
                 check()
                 remove()

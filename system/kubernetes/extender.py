@@ -9,7 +9,7 @@ import urllib.error
 import cluster as k
 from cluster import Json
 
-CONTROLLERS = 1 if k.SHORT else 3
+CONTROLLERS = 3
 KEY = k.FOLDER / "scheduler.pem"
 JOBS = "/apis/batch/v1/namespaces/default/jobs"
 CLAIMS = "/api/v1/namespaces/default/persistentvolumeclaims"
@@ -144,7 +144,7 @@ def check_new_volume() -> None:
     volume_lets_gang_start("new")
 
 
-def nightly_tokens_are_refused() -> None:
+def check_tokens_are_refused() -> None:
     for name in "viewer", "submitter", "operator", "gateway":
         token = re.findall(r"stoker_[0-9a-f]{72}", k.stoker("token", "create", "a-" + name, "--role", name))[0]
         for number in range(CONTROLLERS):
@@ -154,7 +154,7 @@ def nightly_tokens_are_refused() -> None:
                 assert refusal.code in (401, 403), refusal
 
 
-def nightly_cancel_ends_a_job() -> None:
+def check_cancel_ends_a_job() -> None:
     spec: Json = {"completionMode": "Indexed", "completions": 2, "parallelism": 2}
     spec["template"] = {"spec": k.pod_spec(8, tolerations=TOLERATE)}
     spec["podFailurePolicy"] = {"rules": [{"action": "Ignore", "onPodConditions": [{"type": "DisruptionTarget"}]}]}
@@ -172,7 +172,7 @@ def nightly_cancel_ends_a_job() -> None:
     k.wait("no pod is left", lambda: not k.pods("train-"))
 
 
-def nightly_preemption() -> None:
+def check_preemption() -> None:
     k.kubectl("create", "priorityclass", "high", "--value", "1000")
     for name in "low-0", "low-1":
         k.make(name, 8, k.gang("low", 2), tolerations=TOLERATE)
@@ -186,7 +186,7 @@ def nightly_preemption() -> None:
     k.bound("high")
 
 
-def nightly_preemption_for_a_host_port() -> None:
+def check_preemption_for_a_host_port() -> None:
     k.kubectl("create", "priorityclass", "urgent", "--value", "1000")
     containers = [{**k.pod_spec(1)["containers"][0], "ports": [{"containerPort": 22, "hostPort": 2222}]}]
     for name in "holder-0", "holder-1":
@@ -200,7 +200,7 @@ def nightly_preemption_for_a_host_port() -> None:
     k.bound("urgent")
 
 
-def nightly_scheduler_dies_during_a_bind() -> None:
+def check_scheduler_dies_during_a_bind() -> None:
     gang_waits_for_volume("restart")
     processes["scheduler"].kill()
     holds(0)
@@ -208,7 +208,7 @@ def nightly_scheduler_dies_during_a_bind() -> None:
     volume_lets_gang_start("restart")
 
 
-def nightly_leader_dies_during_a_bind() -> None:
+def check_leader_dies_during_a_bind() -> None:
     gang_waits_for_volume("failover")
     first = leader()
     processes[f"c{first}"].kill()
@@ -217,7 +217,7 @@ def nightly_leader_dies_during_a_bind() -> None:
     volume_lets_gang_start("failover")
 
 
-def nightly_parked_pods_start_under_a_new_leader() -> None:
+def check_parked_pods_start_under_a_new_leader() -> None:
     k.stoker("queue", "create", "long", "--max-gpus", "1")
     names = [f"long-{i}" for i in range(230)]
     for name in names:
@@ -236,7 +236,7 @@ def nightly_parked_pods_start_under_a_new_leader() -> None:
     holds(0)
 
 
-def nightly_revoked_certificate_is_replaced() -> None:
+def check_revoked_certificate_is_replaced() -> None:
     certs("revoke", "--scheduler", "kube-scheduler")
     k.make("late", 8, k.gang("never-whole", 2), tolerations=TOLERATE)
     k.wait("it is refused", lambda: "code 401" in (k.FOLDER / "scheduler.log").read_text())

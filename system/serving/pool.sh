@@ -2,7 +2,6 @@
 # A pool whose commands start and stop real agents on loopback: a gang makes it grow, and it shrinks again.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-command -v jq >/dev/null || { echo "skipped: no jq"; exit 77; }
 stoker=${STOKER_LAUNCHER:-${STOKER:-$PWD/stoker}} bare_path=$PATH
 work=$(mktemp -d)
 # shellcheck source=system/package/cluster.sh

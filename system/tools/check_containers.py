@@ -33,7 +33,7 @@ def mpi_in_image(conda: Conda, kind: str) -> None:
     assert layouts(text) == ["aabb", "aabb"] and text.count("inside") == 4, text
 
 
-@check(OPEN_MPI, short=True)
+@check(OPEN_MPI)
 def container_pmix() -> None:
     mpi_in_image(OPEN_MPI, "pmix")
 

@@ -40,7 +40,7 @@ def mpirun(conda: Conda) -> None:
         assert (rank["CUDA_VISIBLE_DEVICES"], rank["MINE"]) == ("0,1,2,3", "1"), text
 
 
-@check(OPEN_MPI, short=True)
+@check(OPEN_MPI)
 def mpirun_openmpi() -> None:
     mpirun(OPEN_MPI)
 
@@ -50,7 +50,7 @@ def mpirun_mpich() -> None:
     mpirun(MPICH)
 
 
-@check(OPEN_MPI, short=True)
+@check(OPEN_MPI)
 def mpi_pmix() -> None:
     text = sbatch(TWO_NODES, f"srun --mpi=pmix {PROGRAM}", OPEN_MPI).ends()
     assert layouts(text) == ["aabb"], text

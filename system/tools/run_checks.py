@@ -1,7 +1,6 @@
 """Runs the checks of all files `check_*.py` here. Arguments: the archive or a launcher, or `--needs`; then names."""
 
 import importlib
-import os
 import subprocess
 import sys
 import time
@@ -19,9 +18,7 @@ def select(names: list[str]) -> list[suite.Check]:
     for name in names:
         if not any(one.startswith(name) for one in known):
             sys.exit(f"tools: expected one of {' '.join(known)}; found {name}")
-    if names:
-        return [one for one in suite.CHECKS if one.name.startswith(tuple(names))]
-    return [one for one in suite.CHECKS if one.short or "STOKER_SHORT" not in os.environ]
+    return [one for one in suite.CHECKS if not names or one.name.startswith(tuple(names))]
 
 
 def passes(check: suite.Check) -> bool:
@@ -52,8 +49,6 @@ def main() -> None:
         for log in TOP.glob("*.out"):
             print(log.name, log.read_text()[-1000:], sep="\n")
         raise
-    if len(checks) < len(suite.CHECKS) and not sys.argv[2:]:
-        print(f"skipped: {len(suite.CHECKS) - len(checks)} checks; ./verify --nightly tools runs them")
 
 
 main()

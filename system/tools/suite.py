@@ -40,7 +40,6 @@ class Check:
     name: str
     run: Callable[[], None]
     needs: tuple[Conda, ...]
-    short: bool
 
 
 CHECKS: list[Check] = []
@@ -48,9 +47,9 @@ OPEN_MPI = Conda("openmpi", "openmpi=5 mpi4py libpmix")
 MPICH = Conda("mpich", "mpich mpi4py")
 
 
-def check(*needs: Conda, short: bool = False) -> Callable[[Callable[[], None]], None]:
-    """Registers a check. A short one also runs under STOKER_SHORT."""
-    return lambda run: CHECKS.append(Check(run.__name__, run, needs, short))
+def check(*needs: Conda) -> Callable[[Callable[[], None]], None]:
+    """Registers a check."""
+    return lambda run: CHECKS.append(Check(run.__name__, run, needs))
 
 
 def on(machine: str, text: str) -> str:

@@ -25,10 +25,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /// Damages the files of real journals and opens them again.
 @Timeout(180)
+@Isolated("it reads the log of the whole JVM")
 class DamagedJournalTest {
 
     private static final JournalConfig.Limits SMALL =

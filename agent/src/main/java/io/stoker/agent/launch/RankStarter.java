@@ -42,8 +42,10 @@ public final class RankStarter {
               case $_lines in
                 whole) one "$@" | (trap '' TERM; exec sed -u '' 9>&-) & _printers="$_printers $!" ;;
                 labelled)
-                  { trap : TERM; one "$@" 2>&1 >&8 8>&- | label >&2 8>&-; } 8>&1 | label &
-                  _printers="$_printers $!" ;;
+                  # Each printer is a job's last command: `wait` waits for a whole job.
+                  _errors=$_pipe.$_i; rm -f "$_errors"; mkfifo "$_errors" || exit 126
+                  { trap '' TERM; rm -f "$_errors"; label; } <"$_errors" >&2 & _printers="$_printers $!"
+                  one "$@" 2>"$_errors" | label & _printers="$_printers $!" ;;
                 *) one "$@" & ;;
               esac
               _i=$((_i + 1))

@@ -14,6 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Several ranks side by side, as real processes.
 class RankStarterTest {
@@ -156,11 +158,17 @@ class RankStarterTest {
                 .hasSize(20_000);
     }
 
-    @Test
-    void doesNotWaitForWhatARankLeftRunning() throws Exception {
-        Ended ended = run(2, 1_000, Lines.LABELLED, "sleep 20 & echo $RANK");
+    @ParameterizedTest
+    @EnumSource(Lines.class)
+    void doesNotWaitForWhatARankLeftRunning(Lines lines) throws Exception {
+        Ended ended = run(1, 1_000, lines, "sleep 60 & echo $! >left; echo out; echo error >&2");
 
-        assertThat(ended.lines()).contains("4: 4", "5: 5");
+        long pid = Long.parseLong(Files.readString(directory.resolve("left")).strip());
+        ProcessHandle left = ProcessHandle.of(pid).orElseThrow();
+        assertThat(left.info().command()).as("the program that still runs").isPresent();
+        left.destroy();
+        String label = lines == Lines.LABELLED ? "4: " : "";
+        assertThat(ended.lines()).containsExactlyInAnyOrder(label + "out", label + "error");
     }
 
     @Test

@@ -27,10 +27,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /// Secrets are planted and used, well and badly; then everything that the server wrote or says to
 /// others is searched for them.
+@Isolated("it reads the log of the whole JVM")
 class SecretsStayTest {
 
     private static final String IN_ENVIRONMENT = "c4n4ry-env-77";

@@ -1,0 +1,120 @@
+# shellcheck shell=bash disable=SC2154 # ./verify sets log and install.
+# Runs the steps of ./verify, several at a time, and sums up their output. A step may print lines `skipped: REASON`,
+# `failure: TEXT` and `total: PASSED FAILED SKIPPED`, and exits with 77 when it left out everything.
+
+skipped=() failed=() passed_steps=0
+# By process id, for each running step.
+declare -A step_name=() step_began=()
+outputs=${log%.log}
+
+output_of() { echo "$outputs/${1//[^[:alnum:].-]/_}.log"; }
+
+# Starts a program in a process group of its own: start NAME TIMEOUT_SECONDS COMMAND...
+start() {
+  # A background command would ignore INT and QUIT, and so would the programs that tests send these to.
+  timeout --kill-after 30 "$2" env --default-signal "${@:3}" >"$(output_of "$1")" 2>&1 </dev/null &
+  step_name[$!]=$1 step_began[$!]=$SECONDS
+}
+
+# Waits until a step ends, and sets $name, $code and $seconds.
+await_step() {
+  local pid
+  while :; do
+    for pid in "${!step_name[@]}"; do
+      kill -0 "$pid" 2>/dev/null && continue
+      wait "$pid"
+      code=$? name=${step_name[$pid]} seconds=$((SECONDS - step_began[$pid]))
+      unset "step_name[$pid]" "step_began[$pid]"
+      { printf '\n== %s\n' "$name" && cat "$(output_of "$name")"; } >>"$log"
+      return
+    done
+    sleep 0.2
+  done
+}
+
+timed_out() { ((code == 124 || code == 137)); }
+
+# Prints and counts the result of the step that has just ended.
+report_step() {
+  local output reason result=ok
+  output=$(output_of "$name")
+  while IFS= read -r reason; do skipped+=("$name: $reason"); done < <(sed -n 's/^skipped: //p' "$output" | uniq)
+  if ((code == 0)); then
+    passed_steps=$((passed_steps + 1))
+  elif ((code == 77)) && [[ -z ${CI:-} ]]; then
+    result=skipped
+  else
+    result=FAILED failed+=("$name")
+    if timed_out; then echo "failure: stopped after $seconds s; its output is in $output" >>"$output"; fi
+    if ((code == 77)); then echo "failure: CI needs every tool: $(grep '^skipped: ' "$output")" >>"$output"; fi
+  fi
+  printf '%-7s %s (%d s)%s\n' "$result" "$name" "$seconds" "$(count_tests "$output")"
+  # A run that is stopped at a time limit never prints the summary.
+  [[ $result != FAILED ]] || explain "$output" | head -n 25 | cut -c 1-200 | sed 's/^/  | /'
+}
+
+# Runs one step, while no other runs: step NAME COMMAND...
+step() {
+  start "$1" 3h "${@:2}"
+  await_step
+  report_step
+  ((code == 0))
+}
+
+stop_steps() {
+  ((${#step_name[@]} == 0)) || kill "${!step_name[@]}" 2>/dev/null
+  wait
+}
+
+count_tests() {
+  awk '/^total: [0-9]+ [0-9]+ [0-9]+$/ { tests += $2 + $3 + $4; failures += $3; skips += $4 }
+    END { if (tests) printf ": %d JUnit tests, %d failed, %d skipped", tests, failures, skips }' "$1"
+}
+
+# Prints the failed tests of a step, else Maven's errors, else the end of its output.
+explain() {
+  sed -n 's/^failure: //p' "$1" | grep -a '' || grep -a -m 60 '^.\{0,10\}\[ERROR\]' "$1" || tail -n 80 "$1"
+}
+
+# Installs what is missing, where it may. Takes lines of: tool, Debian package, what is lost without it.
+provide() {
+  local tool package purpose missing
+  mapfile -t missing < <(while read -r tool package _; do has_tool "$tool" || echo "$package"; done <<<"$1" | sort -u | grep .)
+  if ((${#missing[@]})) && [[ $install = yes && $(id -u) = 0 ]] && command -v apt-get >/dev/null; then
+    echo "installing Debian packages: ${missing[*]}"
+    export DEBIAN_FRONTEND=noninteractive
+    {
+      apt-get update -qq
+      # One package that cannot be installed must not keep the others out.
+      apt-get install -y -qq --no-install-recommends "${missing[@]}" ||
+        for package in "${missing[@]}"; do apt-get install -y -qq --no-install-recommends "$package"; done
+    } >>"$log" 2>&1
+  fi
+  while read -r tool package purpose; do
+    if [[ -z $purpose ]] || has_tool "$tool"; then continue; fi
+    if [[ -z ${CI:-} ]]; then
+      skipped+=("$purpose: no $tool (Debian package $package)")
+    else
+      failed+=("tool $package")
+      echo "failure: CI needs every tool: no $tool for $purpose" >"$(output_of "tool $package")"
+    fi
+  done <<<"$1"
+}
+
+# Failures come last, because a CI service may show only the end of the output. Fails when a step did.
+summarize() {
+  local what result=green
+  if grep -qa '^time: ' "$log"; then
+    what=$(sed -n 's/^time: /  /p' "$log" | sort -rn | head -n 30)
+    printf '\nslowest test classes:\n%s\n' "$what" >>"$log"
+  fi
+  for what in "${skipped[@]}"; do echo "skipped $what"; done
+  for what in "${failed[@]}"; do
+    echo "FAILED  $what"
+    explain "$(output_of "$what")" | cut -c 1-500 | sed 's/^/  | /'
+  done
+  ((${#failed[@]} == 0)) || result="FAILED (${failed[*]})"
+  echo "steps: $passed_steps passed, ${#failed[@]} failed"
+  echo "$result after $SECONDS s$(count_tests "$log")"
+  ((${#failed[@]} == 0))
+}
