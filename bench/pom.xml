@@ -4,6 +4,7 @@
   <parent><groupId>io.stoker</groupId><artifactId>stoker-parent</artifactId><version>${revision}</version></parent>
   <artifactId>stoker-bench</artifactId>
   <properties>
+    <test.jit.level>4</test.jit.level>
     <slow.tests>BenchmarksTest</slow.tests>
   </properties>
   <dependencies>
