@@ -29,11 +29,14 @@ class AgentCrashLoopTest {
         int jobs = 0;
         for (int crash = 1; crash <= CRASHES; crash++) {
             Process agent = AgentInAProcess.launch(port, data, directory.resolve("log"));
-            controller.awaitRegistration(crash);
-            jobs += JOBS_EACH;
-            order(controller, ran, jobs);
-            assertThat(agent.waitFor(random.nextInt(1, 250), TimeUnit.MILLISECONDS)).isFalse();
-            agent.destroyForcibly().waitFor();
+            try {
+                controller.awaitRegistration(crash);
+                jobs += JOBS_EACH;
+                order(controller, ran, jobs);
+                assertThat(agent.waitFor(random.nextInt(1, 250), TimeUnit.MILLISECONDS)).isFalse();
+            } finally {
+                agent.destroyForcibly().waitFor();
+            }
         }
         ManagedChannel channel = controller.channel();
         Agent last = Agent.start(AgentConfig.of("node-1", data).withVirtualGpus(4), channel);

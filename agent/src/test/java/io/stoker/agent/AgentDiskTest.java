@@ -72,12 +72,17 @@ class AgentDiskTest {
         assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=48m", "tmpfs", directory), "no mounts");
         try {
             start(AgentConfig.of("node-1", directory.resolve("agent")));
-            controller.start(2, 1, 0, AgentProcessTest.script("sleep 4; echo fine"));
+            Path go = directory.resolve("go");
+            String bystander = "until [ -e %s ]; do sleep 0.1; done; echo fine".formatted(go);
+            controller.start(2, 1, 0, AgentProcessTest.script(bystander));
+            controller.awaitStarted(2, 1, 0);
             controller.start(1, 1, 0, AgentProcessTest.script(FILL.formatted(100)));
 
             WorkerExited exited = controller.awaitExited(1, 1, 0);
 
             assertThat(exited.getMessage()).contains("disk was full", "more than any other");
+            TestWaits.await().until(() -> directory.toFile().getUsableSpace() > 1 << 20);
+            Files.createFile(go);
             assertThat(controller.awaitExited(2, 1, 0).getCode()).isZero();
             assertThat(controller.log(2, 1, 0)).isEqualTo("fine\n");
         } finally {

@@ -74,7 +74,7 @@ public final class RankStarter {
             if [ -n "$_printers" ]; then
               # What ranks left running may keep their output open for ever.
               [ -e "$_stopped" ] || (sleep 2; kill -KILL $_printers) >/dev/null 2>&1 &
-              wait $_printers
+              wait $_printers 2>/dev/null
             fi
             exit "$worst"
             """;
