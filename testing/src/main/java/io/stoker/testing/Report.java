@@ -16,8 +16,8 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
 /// Prints the lines that `./verify` sums up: `failure:` and `time:` at once, so that a run which is
-/// stopped still has them, then `skipped:` by reason and `total:`. JUnit loads it as a service, also
-/// under Maven; it prints only when the system property `stoker.report` names the module.
+/// stopped still has them, then `skipped:` by reason and `total:`. JUnit loads it as a service,
+/// also under Maven; it prints only when the system property `stoker.report` names the module.
 public final class Report implements TestExecutionListener {
 
     private final String module;

@@ -115,7 +115,8 @@ class SuitesTest {
         checkout.suite("a", "# needs: /no/such/*.so some-package", "");
 
         assertThat(checkout.run(SYSTEM).code()).isZero();
-        assertThat(checkout.run("CI=true " + SYSTEM).output()).contains("FAILED  a", "some-package");
+        assertThat(checkout.run("CI=true " + SYSTEM).output())
+                .contains("FAILED  a", "some-package");
     }
 
     @Test
