@@ -15,6 +15,8 @@ read_pieces() {
     [[ -x $file ]] || continue
     suite=$(basename "$file" .sh)
     while read -r part seconds mode words; do
+      [[ $seconds =~ ^[0-9]+s$ && $mode =~ ^(shared|alone)$ ]] ||
+        misuse "$file: expected '# piece: NAME 240s shared|alone ARGUMENT...'; found '$part $seconds $mode'"
       piece=$suite:$part
       piece=${piece%:all}
       all_pieces+=("$piece")
@@ -33,7 +35,7 @@ select_pieces() {
     for piece in "${all_pieces[@]}"; do
       if [[ $piece = "$wanted" || $piece = "$wanted":* ]]; then pieces+=("$piece"); fi
     done
-    ((${#pieces[@]} > found)) || { echo "verify: --system: expected one of: ${all_pieces[*]}; found $wanted" >&2; exit 2; }
+    ((${#pieces[@]} > found)) || misuse "--system: expected one of: ${all_pieces[*]}; found $wanted"
   done
 }
 
@@ -72,7 +74,7 @@ plan() {
 
 # Prints how long a piece took last time on this machine, else what its header says.
 estimate() {
-  if [[ -s $records/passed/$1 ]]; then cut -d' ' -f 3 "$records/passed/$1"; else echo "${piece_seconds[$1]}"; fi
+  grep -soE ' [0-9]+$' "$records/passed/$1" | tr -d ' ' | grep . || echo "${piece_seconds[$1]}"
 }
 
 leave_out() {
@@ -98,7 +100,7 @@ finish_piece() {
   fi
   report_step
   ((code == 0)) || return
-  echo "$(date +%s) $(git rev-parse HEAD 2>/dev/null || echo none) $seconds" >"$records/passed/$name"
+  echo "$(date +%s) $(git rev-parse -q --verify HEAD 2>/dev/null || echo none) $seconds" >"$records/passed/$name"
   rm -f "$records/left-out/$name"
 }
 
