@@ -14,12 +14,27 @@ import java.util.function.BiConsumer;
 /// machine.
 public final class StateDigest {
 
+    private static final String FEATURE_LEVEL = "feature level";
+
     private StateDigest() {}
 
     /// {@return SHA-256 of an image, in hexadecimal}
     public static String of(StateImage image) {
         MessageDigest digest = sha256();
         parts(image, (_, part) -> add(digest, part));
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    /// {@return the same without the feature level, to compare results across releases}
+    public static String withoutFeatureLevel(StateImage image) {
+        MessageDigest digest = sha256();
+        parts(
+                image,
+                (name, part) -> {
+                    if (!name.equals(FEATURE_LEVEL)) {
+                        add(digest, part);
+                    }
+                });
         return HexFormat.of().formatHex(digest.digest());
     }
 
@@ -42,7 +57,7 @@ public final class StateDigest {
         sink.accept("reservations", image.reservations());
         sink.accept("reliability", image.reliability());
         if (image.featureLevel() > FeatureLevel.FIRST) {
-            sink.accept("feature level", image.featureLevel());
+            sink.accept(FEATURE_LEVEL, image.featureLevel());
         }
         if (!image.powerBudgets().isEmpty()) {
             sink.accept("power budgets", image.powerBudgets());

@@ -1,6 +1,7 @@
 package io.stoker.simulator.edge.experiment;
 
 import io.stoker.control.BrainConfig;
+import io.stoker.control.state.ClusterState;
 import io.stoker.model.Draws;
 import io.stoker.model.NodeSpec;
 import io.stoker.simulator.edge.checkpoint.RunFile;
@@ -17,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /// Runs an experiment on the calling thread. The run itself is a pure function of the experiment;
@@ -38,7 +40,7 @@ public final class Simulation {
     private long toldNanos;
     private double peakHeapMib;
     private double doneRatio;
-    private boolean hashes = true;
+    private Function<ClusterState, String> hash = ClusterState::digest;
 
     private Simulation(
             Experiment experiment, ProgressListener listener, Optional<Recorder> recorder) {
@@ -67,11 +69,17 @@ public final class Simulation {
     ///
     /// @throws ExperimentException when its parts do not go together
     public static Result measure(Experiment experiment, ProgressListener listener) {
+        return runWithHash(experiment, listener, _ -> "");
+    }
+
+    /// Runs an experiment with another hash of the brain's last state.
+    static Result runWithHash(
+            Experiment experiment, ProgressListener listener, Function<ClusterState, String> hash) {
         if (experiment.repack().isPresent()) {
             return run(experiment, listener);
         }
         Simulation simulation = new Simulation(experiment, listener, Optional.empty());
-        simulation.hashes = false;
+        simulation.hash = hash;
         return simulation.run();
     }
 
@@ -174,7 +182,7 @@ public final class Simulation {
                 experiment.name(),
                 "brain",
                 experiment.world().seed(),
-                hashes ? cluster.state().digest() : "",
+                hash.apply(cluster.state()),
                 tally.measures(endAt, cluster.fleet().use(endAt), endless),
                 cluster.steps(),
                 cluster.journalEntries(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.control.digest.StateDigest;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Small seeded experiments give the results that are recorded in `golden/hashes.txt`.
+/// Small seeded experiments give the results that are recorded in `golden/hashes.txt`. The state
+/// hash leaves out the feature level, so a new level alone changes no line.
 class GoldenHashesTest {
 
     private static final Path GOLDEN = Path.of("src/test/resources/golden/hashes.txt");
@@ -66,7 +68,11 @@ class GoldenHashesTest {
         Experiment experiment =
                 new Experiments(new TraceFolder(Optional.empty(), here))
                         .parse(settings, EXPERIMENT, "golden", here, overrides);
-        Result result = Simulation.run(experiment, ProgressListener.NONE);
+        Result result =
+                Simulation.runWithHash(
+                        experiment,
+                        ProgressListener.NONE,
+                        state -> StateDigest.withoutFeatureLevel(state.image()));
         assertThat(result.measures().violations()).as(settings).isEmpty();
         byte[] measures =
                 MessageDigest.getInstance("SHA-256").digest(measures(result).getBytes(UTF_8));
