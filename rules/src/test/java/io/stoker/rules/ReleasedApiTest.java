@@ -26,7 +26,8 @@ class ReleasedApiTest {
     private static final String SAMPLE = ReleasedApi.describe(Sample.class);
 
     @ParameterizedTest
-    @ValueSource(strings = {"released-api.txt", "released-api-c1778c74.txt"})
+    @ValueSource(
+            strings = {"released-api.txt", "released-api-c1778c74.txt", "released-api-0.2.0.txt"})
     void theReleasedApiIsUnchanged(String file) throws IOException {
         Files.write(
                 RULES.resolve("target/released-api.txt"),
