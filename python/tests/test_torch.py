@@ -244,6 +244,14 @@ class TorchTest(unittest.TestCase):
         self.trains(3, 2)
         self.assertEqual(int(self.steps(3)[0][1]), int(self.steps(1)[-1][1]) + 1)
 
+    def test_a_checkpoint_of_0_2_0_resumes(self) -> None:
+        """That release saved it from `train` after 5 steps. `tearDown` compares the later losses with plain PyTorch."""
+        self.variables["STOKER_RESUME_FROM"] = str(Path(__file__).with_name("checkpoint-0.2.0.pt"))
+        self.settings["total"] = 12
+        self.begin(1)
+        self.exits(0, 0, "resumes after step 5")
+        self.assertEqual([int(words[1]) for words in self.steps(0)], list(range(5, 12)))
+
     def test_under_scope_gang_only_a_notice_to_all_stops_the_training(self) -> None:
         self.fields["peers"] = []
         self.begin(2)
