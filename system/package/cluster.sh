@@ -5,7 +5,7 @@ declare -A pids=() joins=()
 
 fail() {
   echo "FAILED: $*" >&2
-  tail -n 15 "$cluster"/*.out >&2
+  [[ ! -v cluster ]] || tail -n 15 "$cluster"/*.out >&2
   exit 1
 }
 

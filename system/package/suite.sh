@@ -1,0 +1,40 @@
+# shellcheck shell=bash
+# What the suites `package` and `upgrade` share: a folder, a PATH without Java, and the unpacked archive.
+
+for tool in jq curl; do
+  command -v "$tool" >/dev/null || { echo "skipped: no $tool"; exit 77; }
+done
+work=$(mktemp -d)
+chmod 755 "$work"
+# shellcheck source=system/package/cluster.sh
+. system/package/cluster.sh
+
+clean_up() {
+  local folder
+  for folder in "$work"/*/job; do [[ ! -d $folder ]] || touch "$folder/stop"; done
+  kill "${pids[@]}" 2>/dev/null || true
+  wait
+  rm -rf "$work"
+}
+trap clean_up EXIT
+section() { echo "-- $* (at $SECONDS s)"; }
+
+# Every program of the system but Java's and Maven's.
+bare_path=$work/path
+mkdir "$bare_path"
+find /usr/bin/ /bin/ -maxdepth 1 ! -type d ! -name 'java*' ! -name 'mvn*' -exec ln -sf -t "$bare_path" {} +
+
+start_cluster() {
+  start_controller
+  start_agent n1
+  start_agent n2
+  await_both_nodes
+}
+
+# Sets $archive, and $installed to where it is unpacked.
+unpack_archive() {
+  archive=${STOKER_ARCHIVE:-$(./stoker package | grep '\.tar\.gz$')}
+  installed=$work/installed\ here
+  mkdir "$installed"
+  tar -xzf "$archive" -C "$installed" --strip-components=1
+}
