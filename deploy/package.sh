@@ -16,14 +16,23 @@ top="stoker-${version:?}"
 tree="$work/$top"
 payload="$work/payload"
 
+# The first without a known flaw that concerns Stoker: SECURITY.md.
+minimum_jdk=25.0.5.1
+jdk_version="$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$jdk/release")"
+if ! printf '%s\n' "$minimum_jdk" "$jdk_version" | sort -CV; then
+    echo "stoker: warning: the packages contain JDK $jdk_version from $jdk, which has known vulnerabilities" \
+        "(SECURITY.md). Before you publish them, delete target/stoker and pack with a JAVA_HOME of $minimum_jdk or later." >&2
+fi
+
 mkdir -p "$payload" "$tree"/{bin,builds,plugins,examples}
 cp -R "$build"/{lib,bench,lib.list,bench.list,commit} "$payload/"
-# Two libraries bring native code for twenty platforms, 16 MiB that this archive can never use.
+# Three libraries bring native code for twenty platforms, 20 MiB that this archive can never use.
 machine="$(uname -m)"
 if command -v zip >/dev/null && [[ $machine = x86_64 || $machine = aarch64 ]]; then
     for jar in "$payload"/lib/{sqlite-jdbc,zstd-jni}-*.jar; do
         zip -qd "$jar" '*.so' '*.dll' '*.dylib' -x "*/Linux*/$machine/*" "linux/${machine/x86_64/amd64}/*"
     done
+    zip -qd "$payload"/lib/ratis-thirdparty-misc-*.jar 'META-INF/native/*' -x "*_${machine/aarch64/aarch_64}.so"
 fi
 # jdeps also asks for java.desktop, which only unused corners of libraries need.
 modules=java.base,java.naming,java.net.http,java.sql,jdk.jfr,jdk.management,jdk.unsupported,jdk.net,jdk.zipfs,jdk.jcmd
