@@ -327,6 +327,7 @@
             <configuration>
               <projectType>application</projectType>
               <includeTestScope>false</includeTestScope>
+              <excludeArtifactId><id>stoker-testing</id></excludeArtifactId>
               <outputFormat>json</outputFormat>
             </configuration>
             <executions><execution><phase>package</phase><goals><goal>makeAggregateBom</goal></goals></execution></executions>

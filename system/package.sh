@@ -2,6 +2,9 @@
 # Installs Stoker as users do, from the archive and from a clone, and restarts it under running jobs.
 # usage: system/package.sh [archive | clone]      both without an argument
 # STOKER_ARCHIVE names an archive of `./stoker package` to use instead of packing one.
+# piece: archive 150s shared archive
+# piece: clone 200s shared clone
+# covers: stoker deploy/*.sh deploy/config deploy/debian pom.xml examples/custom-executor
 # needs: zip zip
 # needs: git git
 # needs: jq jq
@@ -9,7 +12,8 @@
 # needs: nginx nginx-light
 # needs: torchrun python3-torch
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+# shellcheck source=system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 [[ $* =~ ^(archive|clone|)$ ]] || { echo "package: expected archive or clone, found $*" >&2; exit 2; }
 repository=$PWD
 # shellcheck source=system/package/suite.sh
@@ -152,16 +156,13 @@ check_clone() {
   if ((EUID == 0)); then
     expect "(Java " setpriv --reuid 65534 --regid 65534 --clear-groups "${environment[@]}" "$stoker" version --client
   else
-    echo "skipped: the checkout of another user: needs root"
+    lacks "the checkout of another user: needs root"
   fi
 }
 
 [[ ${1:-} = clone ]] || check_archive
 if [[ ${1:-} != archive ]]; then
-  git rev-parse -q --verify HEAD >/dev/null 2>&1 || {
-    echo "skipped: the clone: this is no git repository"
-    exit $(($# ? 77 : 0))
-  }
+  git rev-parse -q --verify HEAD >/dev/null 2>&1 || unavailable "the clone: this is no git repository"
   check_clone
 fi
 section "done"

@@ -1,22 +1,21 @@
 #!/bin/bash
 # Upgrades a cluster of an earlier release to the archive, one daemon at a time, under running jobs.
-# usage: system/upgrade.sh [--prepare] [COMMIT]      from 0.2.0 and from 0.1.0 without a commit
-# --prepare only builds those releases, which may need the network. The builds are kept in STOKER_CACHE.
+# usage: system/upgrade.sh [COMMIT]      from 0.2.0 and from 0.1.0 without a commit
+# The builds of these releases are kept in STOKER_CACHE.
 # STOKER_ARCHIVE names an archive of `./stoker package` to use instead of packing one.
+# piece: 0.2.0 120s shared fa66967b
+# piece: 0.1.0 120s shared c0a9fa77
+# covers: system/package protocol */FeatureLevel.java */control/state/* *.sql
 # needs: zip zip
 # needs: git git
 # needs: jq jq
 # needs: curl curl
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+# shellcheck source=system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 first_release=c0a9fa77
 releases=(fa66967b "$first_release")
-builds=${STOKER_CACHE:-$HOME/.cache/stoker-tests}/releases
-prepare=no
-if [[ ${1:-} = --prepare ]]; then
-  prepare=yes
-  shift
-fi
+builds=$STOKER_CACHE/releases
 (($# == 0)) || releases=("$@")
 
 # Builds in place, because a build of 0.1.0 cannot be moved.
@@ -37,11 +36,10 @@ build_release() (
 mkdir -p "$builds"
 for i in "${!releases[@]}"; do
   commit=$(git rev-parse -q --verify "${releases[i]}^{commit}" 2>/dev/null) ||
-    { echo "skipped: the history lacks commit ${releases[i]}"; exit 77; }
+    unavailable "the history lacks commit ${releases[i]}"
   releases[i]=${commit:0:8}
   build_release "${releases[i]}"
 done
-[[ $prepare = no ]] || exit 0
 
 # shellcheck source=system/package/suite.sh
 . system/package/suite.sh

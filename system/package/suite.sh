@@ -1,9 +1,10 @@
 # shellcheck shell=bash
 # What the suites `package` and `upgrade` share: a folder, a PATH without Java, and the unpacked archive.
 
-for tool in jq curl; do
-  command -v "$tool" >/dev/null || { echo "skipped: no $tool"; exit 77; }
-done
+require jq curl
+STOKER_ARCHIVE=${STOKER_ARCHIVE:-$(.ci/build --package)}
+export STOKER_ARCHIVE
+isolate "$@"
 work=$(mktemp -d)
 chmod 755 "$work"
 # shellcheck source=system/package/cluster.sh
@@ -33,7 +34,7 @@ start_cluster() {
 
 # Sets $archive, and $installed to where it is unpacked.
 unpack_archive() {
-  archive=${STOKER_ARCHIVE:-$(./stoker package | grep '\.tar\.gz$')}
+  archive=$STOKER_ARCHIVE
   installed=$work/installed\ here
   mkdir "$installed"
   tar -xzf "$archive" -C "$installed" --strip-components=1

@@ -426,6 +426,22 @@ class AgentsPortIT {
     }
 
     @Test
+    void aJobOnItsOwnNodeWaitsUntilThatNodeHasListedItsStore() throws Exception {
+        KeptCheckpoint saved = savedAtHome();
+        stop();
+        open();
+        carryOut(at -> new Command.LoseNode(at, 0, "test"));
+        Line home = new Line(node("n1"));
+        TestWaits.await()
+                .until(() -> controller.views().job(1).orElseThrow().attempts().size() == 2);
+        controller.shell().upToDate().get();
+
+        home.tell(saved);
+
+        assertThat(home.resumesFrom()).containsExactly(saved);
+    }
+
+    @Test
     void aNewLeaderTellsACopyFromAForgeryWhenTheJobsOwnNodeIsGone() throws Exception {
         KeptCheckpoint saved = savedAtHome();
         stop();

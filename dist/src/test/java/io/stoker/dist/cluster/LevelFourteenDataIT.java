@@ -77,11 +77,6 @@ class LevelFourteenDataIT {
             output(admin, "service", "delete", "chat");
 
             try (var _ = agent()) {
-                // A job does not wait for the store of the node that saved its checkpoint.
-                TestWaits.await()
-                        .untilAsserted(() ->
-                                assertThat(output(admin, "job", "2", "-o", "json"))
-                                        .containsPattern("keptOn\": \\[\\s*\"n1"));
                 output(admin, "release", "2");
                 output(admin, "wait", "2", "--timeout", "1m");
                 assertThat(output(admin, "logs", "2"))

@@ -158,7 +158,8 @@ final class CheckpointDispatch implements AutoCloseable {
     /// {@return whether a job's newest checkpoint is kept by nodes, and none of them has said so}
     ///
     /// Nodes come to a new leader one after the other. A worker that was started before the right
-    /// one came would begin anew.
+    /// one came would begin anew. The node that saved it has the plain files, unless they were
+    /// deleted, so only its own list is waited for.
     private boolean unseen(Order.StartWorker order) {
         Order.Recovery newest = order.recovery();
         boolean kept = !newest.path().isEmpty() && order.spec().checkpoint().path().isEmpty();
@@ -167,6 +168,7 @@ final class CheckpointDispatch implements AutoCloseable {
                 && shell.views()
                         .node(order.nodeId())
                         .filter(node -> node.spec().name().equals(newest.node()))
+                        .filter(node -> copies.heard(node.id()))
                         .isEmpty();
     }
 
