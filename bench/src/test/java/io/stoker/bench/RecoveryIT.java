@@ -28,16 +28,19 @@ class RecoveryIT {
     @BeforeEach
     void writeCommand() throws Exception {
         Path command = folder.resolve("stoker");
+        String arguments = System.getProperty("stoker.test.java");
         Files.writeString(
                 command,
                 """
                 #!/bin/sh
                 exec '%s' --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \\
-                  -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx512m -cp '%s' io.stoker.cli.Main "$@"
+                  -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx512m %s io.stoker.cli.Main "$@"
                 """
                         .formatted(
                                 Path.of(System.getProperty("java.home"), "bin", "java"),
-                                System.getProperty("java.class.path")));
+                                arguments == null
+                                        ? "-cp '%s'".formatted(System.getProperty("java.class.path"))
+                                        : "'@%s'".formatted(arguments)));
         Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwx------"));
         stoker = command.toString();
     }

@@ -41,13 +41,17 @@ public final class LiveProcess implements AutoCloseable {
                 List.of("--raft", FreePorts.nextAddress(), "--agents", FreePorts.nextAddress()));
         words.addAll(List.of(more));
         LiveProcess live = new LiveProcess(java(words), folder, http);
-        live.awaitLine("Stoker is up at ");
-        live.awaitPort();
+        live.awaitUp();
         return live;
     }
 
     /// {@return a command line that runs `stoker` with these words}
     public static List<String> java(List<String> words) {
+        return java("512m", words);
+    }
+
+    /// The same with another size of the heap.
+    public static List<String> java(String heap, List<String> words) {
         // A build that runs in the background or under nohup ignores INT or HUP, and a child
         // inherits that.
         List<String> command = new ArrayList<>(List.of("env", "--default-signal"));
@@ -58,10 +62,14 @@ public final class LiveProcess implements AutoCloseable {
                         "--sun-misc-unsafe-memory-access=allow",
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
-                        "-Xmx512m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "io.stoker.cli.Main"));
+                        "-Xmx" + heap));
+        // The file names the class path and an ahead-of-time cache, which shortens the start.
+        String arguments = System.getProperty("stoker.test.java");
+        command.addAll(
+                arguments == null
+                        ? List.of("-cp", System.getProperty("java.class.path"))
+                        : List.of("@" + arguments));
+        command.add("io.stoker.cli.Main");
         command.addAll(words);
         return command;
     }
@@ -112,8 +120,7 @@ public final class LiveProcess implements AutoCloseable {
     void restart() throws Exception {
         lines = new LinkedBlockingQueue<>();
         process = launch();
-        awaitLine("Stoker is up at ");
-        awaitPort();
+        awaitUp();
     }
 
     /// Asks it to stop, as Ctrl-C does.
@@ -153,9 +160,14 @@ public final class LiveProcess implements AutoCloseable {
         }
     }
 
-    private void awaitPort() throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), httpPort)) {
-            socket.getOutputStream().flush();
+    /// Ends the process if it does not come up, because then no test has it to close.
+    private void awaitUp() throws IOException, InterruptedException {
+        try {
+            awaitLine("Stoker is up at ");
+            new Socket(InetAddress.getLoopbackAddress(), httpPort).close();
+        } catch (IOException | InterruptedException | AssertionError failed) {
+            close();
+            throw failed;
         }
     }
 

@@ -3,6 +3,7 @@ package io.stoker.dist.dashboard;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stoker.dist.TestWaits;
+import io.stoker.dist.cluster.LiveProcess;
 import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -35,17 +36,8 @@ final class DemoProcess implements AutoCloseable {
             throws IOException, InterruptedException {
         List<Integer> ports = List.of(FreePorts.next(), FreePorts.next(), FreePorts.next());
         String address = "http://127.0.0.1:" + ports.get(0);
-        ProcessBuilder builder =
-                new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Xmx1g",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "io.stoker.cli.Main",
+        List<String> words =
+                List.of(
                         "demo",
                         "--http",
                         "127.0.0.1:" + ports.get(0),
@@ -53,6 +45,7 @@ final class DemoProcess implements AutoCloseable {
                         "127.0.0.1:" + ports.get(1),
                         "--agents",
                         "127.0.0.1:" + ports.get(2));
+        ProcessBuilder builder = new ProcessBuilder(LiveProcess.java("1g", words));
         builder.command().addAll(List.of(flags));
         Path log = folder.resolve("demo.log");
         builder.redirectErrorStream(true).redirectOutput(log.toFile());
