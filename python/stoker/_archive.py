@@ -9,7 +9,7 @@ import struct
 import warnings
 import zlib
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext, suppress
 from itertools import islice
 from pathlib import Path
 
@@ -59,10 +59,15 @@ def send(tunnel: Tunnel, paths: list[Path]) -> str:
 def _chunks(paths: list[Path]) -> Iterator[bytes]:
     """Cuts between files, so that an edit changes few chunks. A rolling hash would be too slow in Python."""
     buffer = bytearray()
+    sent = {paths[0].parent}
     for path in paths:
         name = "/".join(path.relative_to(paths[0]).parts)
-        with _local(path):
+        # What was deleted since the listing is left out, with all below it.
+        with _local(path), suppress(FileNotFoundError) if name else nullcontext():
+            if path.parent not in sent:
+                continue
             found = path.lstat()
+            sent.add(path)
             due = len(buffer) >= _MIN_CHUNK_BYTES and zlib.crc32(os.fsencode(name)) % 16 == 0
             if buffer and (due or found.st_size >= MAX_FRAME_BYTES):
                 yield bytes(buffer)
@@ -80,13 +85,14 @@ def _entry(path: Path, name: str, found: os.stat_result) -> Iterator[bytes]:
     if not kind:
         warnings.warn(f"upload: left out {path}, which is a pipe, socket or device", stacklevel=1)
         return
-    yield bytes([kind]) + _java_text(name) + struct.pack(">H", found.st_mode & 0o777)
-    if kind == _LINK:
-        yield _java_text(os.readlink(path))
-    elif kind == _FILE:
+    # Nothing is yielded before the entry is open, because it may be gone by now.
+    head = bytes([kind]) + _java_text(name) + struct.pack(">H", found.st_mode & 0o777)
+    if kind != _FILE:
+        yield head + (_java_text(os.readlink(path)) if kind == _LINK else b"")
+    else:
         with path.open("rb") as file:
             left = os.fstat(file.fileno()).st_size
-            yield struct.pack(">Q", left)
+            yield head + struct.pack(">Q", left)
             while piece := file.read(min(left, MAX_FRAME_BYTES)):
                 left -= len(piece)
                 yield piece

@@ -22,7 +22,8 @@ def select(folder: Path, ignores: Callable[[Path], bool] | None = None) -> Itera
     yield folder
     for path in sorted(folder.iterdir()):
         if path.name != ".git" and not ignores(path):
-            yield from select(path, ignores) if is_folder(path) else [path]
+            with suppress(FileNotFoundError):  # Another program may delete it meanwhile.
+                yield from select(path, ignores) if is_folder(path) else [path]
 
 
 def is_folder(path: Path) -> bool:

@@ -3,6 +3,7 @@
 import io
 import os
 import random
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -80,6 +81,18 @@ class LocalTest(unittest.TestCase):
         before = set(_archive._chunks(_archive.list_folder(self.home)))
         self.write("train.py", "pass")
         self.assertLess(sum(map(len, set(_archive._chunks(_archive.list_folder(self.home))) - before)), 100)
+
+    def test_an_upload_leaves_out_what_vanishes(self) -> None:
+        for name in ("early/x", "late/x", "model.tmp", "train.py"):
+            self.write(name, "pass")
+        listed = []
+        for path in _git.select(self.home):
+            listed.append(path)
+            if path.name == "early":
+                shutil.rmtree(path)
+        shutil.rmtree(self.home / "late")
+        (self.home / "model.tmp").unlink()
+        self.assertEqual(list(_archive._chunks(listed)), list(_archive._chunks([self.home, self.home / "train.py"])))
 
     def test_a_download_stays_in_its_folder_and_keeps_old_files(self) -> None:
         class Stream(io.BytesIO):

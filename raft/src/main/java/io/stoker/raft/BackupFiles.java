@@ -11,6 +11,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -52,6 +53,8 @@ public record BackupFiles(Path data, List<Path> files, Map<String, String> texts
                 out.writeUTF(data.relativize(file).toString());
                 out.writeLong(size);
                 copy(Channels.newInputStream(in), size, out);
+            } catch (NoSuchFileException goneMeanwhile) {
+                // A temporary file, or the oldest audit log. Nothing of it has been written.
             }
         }
         for (Map.Entry<String, String> text : texts.entrySet()) {

@@ -3,6 +3,7 @@ package io.stoker.raft;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.StateImage;
+import io.stoker.model.edge.FileTree;
 import io.stoker.protocol.CommandCodec;
 import io.stoker.protocol.MalformedException;
 import io.stoker.raft.api.Admission;
@@ -17,10 +18,8 @@ import io.stoker.raft.storage.SnapshotFiles;
 import io.stoker.raft.storage.StateNote;
 import io.stoker.raft.storage.StoredMembers;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.server.GrpcServices;
@@ -342,17 +340,9 @@ public final class RatisJournal implements AutoCloseable {
     /// {@return bytes of the journal's files on disk; the newest file of the log is made larger
     /// ahead of time}
     public long sizeBytes() {
-        try (Stream<Path> files = Files.walk(group)) {
-            return files.mapToLong(
-                            file -> {
-                                try {
-                                    return Files.isRegularFile(file) ? Files.size(file) : 0;
-                                } catch (IOException goneMeanwhile) {
-                                    return 0;
-                                }
-                            })
-                    .sum();
-        } catch (IOException | UncheckedIOException goneMeanwhile) {
+        try {
+            return FileTree.bytes(group);
+        } catch (IOException unreadable) {
             return 0;
         }
     }

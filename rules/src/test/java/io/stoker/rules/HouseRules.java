@@ -241,6 +241,16 @@ final class HouseRules {
                 .allowEmptyShould(true);
     }
 
+    ArchRule walksSurviveVanishedFiles() {
+        return noClasses()
+                .that(handwritten())
+                .should()
+                .accessTargetWhere(
+                        calls(Set.of("java.nio.file.Files.walk", "java.nio.file.Files.find")))
+                .as("folders are walked with FileTree, which survives a file that vanishes")
+                .allowEmptyShould(true);
+    }
+
     ArchRule onlyProgramsHaveMain() {
         return noMethods()
                 .that()

@@ -31,6 +31,7 @@ import io.stoker.rules.offenders.scheduler.Locks;
 import io.stoker.rules.offenders.server.CallsForeignCode;
 import io.stoker.rules.offenders.server.EndsProcess;
 import io.stoker.rules.offenders.server.IsProgram;
+import io.stoker.rules.offenders.server.WalksFolder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,6 +79,7 @@ class HouseRulesTest {
                         HouseRules::onlyTheAgentCallsForeignCode,
                         CallsForeignCode.class),
                 new Case("exit", HouseRules::onlyProgramsExit, EndsProcess.class),
+                new Case("walks", HouseRules::walksSurviveVanishedFiles, WalksFolder.class),
                 new Case("main", HouseRules::onlyProgramsHaveMain, IsProgram.class),
                 new Case(
                         "static fields are final",

@@ -3,6 +3,7 @@ package io.stoker.agent.cgroup;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -187,7 +188,11 @@ public sealed interface Cgroups permits Version1, Version2, CorePinning, Cgroups
         try (DirectoryStream<Path> inner =
                 Files.newDirectoryStream(group, entry -> Files.isDirectory(entry))) {
             for (Path one : inner) {
-                removeGroup(one);
+                try {
+                    removeGroup(one);
+                } catch (NoSuchFileException removedMeanwhile) {
+                    // The container's engine removes its groups too.
+                }
             }
         }
         try {

@@ -1,5 +1,6 @@
 package io.stoker.agent.cgroup;
 
+import io.stoker.model.edge.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,8 +56,14 @@ final class Cpusets {
         both.addAll(cpus);
         write(group.resolve(CPUS), both);
         for (Path inner : groupsIn(group)) {
-            if (!read(inner.resolve(CPUS)).isEmpty()) {
-                move(inner, cpus);
+            try {
+                if (!read(inner.resolve(CPUS)).isEmpty()) {
+                    move(inner, cpus);
+                }
+            } catch (IOException failed) {
+                if (!FileTree.vanished(inner, failed)) {
+                    throw failed;
+                }
             }
         }
         write(group.resolve(CPUS), cpus);

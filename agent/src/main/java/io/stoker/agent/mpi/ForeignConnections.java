@@ -3,6 +3,7 @@ package io.stoker.agent.mpi;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,7 @@ final class ForeignConnections {
             known.addAll(sockets.keySet());
             sockets.keySet().retainAll(foreign);
             return List.copyOf(sockets.values());
-        } catch (IOException closedMeanwhile) {
+        } catch (IOException unreadable) {
             return List.of();
         }
     }
@@ -42,9 +43,13 @@ final class ForeignConnections {
         Map<String, Integer> sockets = new TreeMap<>();
         try (DirectoryStream<Path> all = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
             for (Path one : all) {
-                sockets.put(
-                        Files.readSymbolicLink(one).toString(),
-                        Integer.valueOf(one.getFileName().toString()));
+                try {
+                    sockets.put(
+                            Files.readSymbolicLink(one).toString(),
+                            Integer.valueOf(one.getFileName().toString()));
+                } catch (NoSuchFileException closedMeanwhile) {
+                    // The other connections are still judged.
+                }
             }
         }
         return sockets;

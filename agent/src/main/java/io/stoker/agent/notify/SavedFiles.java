@@ -3,14 +3,12 @@ package io.stoker.agent.notify;
 import io.stoker.agent.os.TmpLink;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.CheckpointReport.Outcome;
+import io.stoker.model.edge.FileTree;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.stream.Stream;
 
 /// Looks at what a worker says that it saved: a checkpoint counts when it is where the job may
 /// write, and as large as it was said to be.
@@ -87,7 +85,7 @@ final class SavedFiles {
                     "");
         } catch (NoSuchFileException missing) {
             return failed("there is nothing at " + said.path());
-        } catch (IOException | UncheckedIOException | InvalidPathException unreadable) {
+        } catch (IOException | InvalidPathException unreadable) {
             return failed("%s cannot be read: %s".formatted(said.path(), unreadable.getMessage()));
         }
     }
@@ -97,27 +95,13 @@ final class SavedFiles {
     }
 
     private static Found measure(Path path, long since) throws IOException {
-        if (Files.isRegularFile(path)) {
-            return found(path, since);
-        }
-        try (Stream<Path> files = Files.walk(path)) {
-            return files.filter(Files::isRegularFile)
-                    .map(file -> {
-                        try {
-                            return found(file, since);
-                        } catch (NoSuchFileException removedMeanwhile) {
-                            return Found.NOTHING;
-                        } catch (IOException unreadable) {
-                            throw new UncheckedIOException(unreadable);
-                        }
-                    })
-                    .reduce(Found.NOTHING, Found::and);
-        }
+        Found[] all = {Found.NOTHING};
+        FileTree.forEachFile(path, (_, file) -> all[0] = all[0].and(found(file, since)));
+        return all[0];
     }
 
     /// A file system that does not keep when a file was made gives the time of its last change.
-    private static Found found(Path file, long since) throws IOException {
-        BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+    private static Found found(BasicFileAttributes attributes, long since) {
         long made = attributes.creationTime().toMillis();
         long changed = attributes.lastModifiedTime().toMillis();
         return new Found(

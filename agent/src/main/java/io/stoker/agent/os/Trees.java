@@ -1,11 +1,13 @@
 package io.stoker.agent.os;
 
+import io.stoker.model.edge.FileTree;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.nio.file.SimpleFileVisitor;
@@ -46,7 +48,11 @@ public final class Trees {
         try (SecureDirectoryStream<Path> inside =
                 folder.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {
             for (Path each : inside) {
-                delete(inside, each.getFileName(), deepest - 1);
+                try {
+                    delete(inside, each.getFileName(), deepest - 1);
+                } catch (NoSuchFileException deletedMeanwhile) {
+                    // A process of the job may still be cleaning up.
+                }
             }
         } catch (DirectoryIteratorException unreadable) {
             throw new IOException(unreadable);
@@ -69,22 +75,7 @@ public final class Trees {
 
     /// {@return the sizes of all files below a directory; those that cannot be read count nothing}
     public static long bytes(Path root) throws IOException {
-        long[] bytes = {0};
-        Files.walkFileTree(
-                root,
-                new SimpleFileVisitor<>() {
-                    @Override
-                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                        bytes[0] += attributes.size();
-                        return FileVisitResult.CONTINUE;
-                    }
-
-                    @Override
-                    public FileVisitResult visitFileFailed(Path file, IOException unreadable) {
-                        return FileVisitResult.CONTINUE;
-                    }
-                });
-        return bytes[0];
+        return FileTree.bytes(root);
     }
 
     /// Deletes a directory, or a file. Folders that a program made read-only or unreadable go too.
@@ -114,13 +105,16 @@ public final class Trees {
                     @Override
                     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
                             throws IOException {
-                        Files.delete(file);
+                        Files.deleteIfExists(file);
                         return FileVisitResult.CONTINUE;
                     }
 
                     @Override
                     public FileVisitResult visitFileFailed(Path folder, IOException failed)
                             throws IOException {
+                        if (!folder.equals(root) && FileTree.vanished(folder, failed)) {
+                            return FileVisitResult.CONTINUE;
+                        }
                         if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)
                                 || Files.isReadable(folder)) {
                             throw failed;
@@ -142,7 +136,7 @@ public final class Trees {
                         if (failure.isPresent()) {
                             throw failure.get();
                         }
-                        Files.delete(directory);
+                        Files.deleteIfExists(directory);
                         return FileVisitResult.CONTINUE;
                     }
                 });

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
@@ -132,7 +133,11 @@ record Survey(List<Found> found) {
                 found.add(new Found(path, mode, new Kind.Folder()));
                 for (Path inside : sorted(at)) {
                     String name = String.valueOf(inside.getFileName());
-                    add(inside, path.isEmpty() ? name : path + "/" + name, found, opening);
+                    try {
+                        add(inside, path.isEmpty() ? name : path + "/" + name, found, opening);
+                    } catch (NoSuchFileException goneMeanwhile) {
+                        // The store compares two surveys, which shows any change that matters.
+                    }
                 }
             }
             default ->

@@ -4,12 +4,11 @@ import io.stoker.agent.logs.LogFile;
 import io.stoker.agent.logs.LogSpace;
 import io.stoker.agent.os.Trees;
 import io.stoker.model.edge.ClockSteps;
+import io.stoker.model.edge.FileTree;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -41,7 +40,12 @@ public record Retention(Path workers, LogSpace space) {
                 if (inUse.test(entry.getFileName().toString())) {
                     continue;
                 }
-                long endedAt = Files.getLastModifiedTime(entry).toMillis();
+                long endedAt;
+                try {
+                    endedAt = Files.getLastModifiedTime(entry).toMillis();
+                } catch (NoSuchFileException deletedMeanwhile) {
+                    continue;
+                }
                 if (now - endedAt > ClockSteps.SYSTEM.extend(keepMillis(entry))) {
                     deleted += Trees.deleteIfPossible(entry) ? 1 : 0;
                 } else {
@@ -73,21 +77,6 @@ public record Retention(Path workers, LogSpace space) {
 
     private static long bytes(Path directory) throws IOException {
         LogFile log = new LogFile(directory);
-        long[] bytes = {log.bytes()};
-        Files.walkFileTree(
-                directory,
-                new SimpleFileVisitor<>() {
-                    @Override
-                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                        bytes[0] += file.equals(log.text()) ? 0 : attributes.size();
-                        return FileVisitResult.CONTINUE;
-                    }
-
-                    @Override
-                    public FileVisitResult visitFileFailed(Path file, IOException unreadable) {
-                        return FileVisitResult.CONTINUE;
-                    }
-                });
-        return bytes[0];
+        return log.bytes() + FileTree.bytes(directory) - log.text().toFile().length();
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stoker.dist.recovery.ProcessWords;
 import io.stoker.model.StateImage;
+import io.stoker.model.edge.FileTree;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.Backup;
 import io.stoker.raft.api.JournalException;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
@@ -297,10 +297,6 @@ public final class LiveCluster implements AutoCloseable {
 
     /// Deletes a folder with all that is in it.
     public static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
-        }
+        FileTree.delete(folder);
     }
 }

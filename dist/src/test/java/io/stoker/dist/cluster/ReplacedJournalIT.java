@@ -10,6 +10,7 @@ import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
+import io.stoker.model.edge.FileTree;
 import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -142,11 +143,9 @@ class ReplacedJournalIT {
 
     private String setAside(String root) throws IOException {
         StringBuilder all = new StringBuilder();
-        try (Stream<Path> files = Files.walk(folder.resolve(root).resolve("set-aside"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                all.append(Files.readString(file, StandardCharsets.ISO_8859_1));
-            }
-        }
+        FileTree.forEachFile(
+                folder.resolve(root).resolve("set-aside"),
+                (file, _) -> all.append(Files.readString(file, StandardCharsets.ISO_8859_1)));
         return all.toString();
     }
 

@@ -7,8 +7,8 @@ import io.stoker.cli.config.SettingsLoader;
 import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.AgentProcess;
+import io.stoker.model.edge.FileTree;
 import io.stoker.spec.json.JsonReader;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,18 +39,10 @@ class UploadFailoverIT {
                 .set("STOKER_TOKEN", Files.readString(folder.resolve("c0/token")).strip());
     }
 
-    private List<Path> uploads(int controller) {
-        return files(folder.resolve("c" + controller).toFile())
+    private List<Path> uploads(int controller) throws IOException {
+        return FileTree.files(folder.resolve("c" + controller)).stream()
                 .filter(file -> file.toString().endsWith(".upload"))
                 .toList();
-    }
-
-    /// `Files.walk` fails when the running controller renames a file.
-    private static Stream<Path> files(File file) {
-        File[] inside = file.listFiles();
-        return inside == null
-                ? Stream.of(file.toPath())
-                : Stream.of(inside).flatMap(UploadFailoverIT::files);
     }
 
     @Test

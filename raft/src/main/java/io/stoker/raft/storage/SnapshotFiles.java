@@ -2,6 +2,7 @@ package io.stoker.raft.storage;
 
 import io.stoker.model.StateImage;
 import io.stoker.model.edge.AtomicFile;
+import io.stoker.model.edge.FileTree;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.SnapshotCodec;
 import io.stoker.raft.api.JournalException;
@@ -24,7 +25,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
-import java.util.stream.Stream;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
@@ -90,13 +90,13 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
         if (folder == null || !Files.isDirectory(folder)) {
             return;
         }
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-                    channel.force(true);
-                }
-            }
-        }
+        FileTree.forEachFile(
+                folder,
+                (file, _) -> {
+                    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                        channel.force(true);
+                    }
+                });
     }
 
     /// Writes a snapshot so that a crash at any point leaves either the old or the new one.

@@ -1,13 +1,13 @@
 package io.stoker.server.upload;
 
 import io.stoker.model.edge.AtomicFile;
+import io.stoker.model.edge.FileTree;
 import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,17 +54,17 @@ final class UploadOwner {
         Path aside =
                 Files.createTempDirectory(
                         folder.resolveSibling(""), folder.getFileName() + ".set-aside-");
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path link = aside.resolve(folder.relativize(file));
-                Files.createDirectories(link.resolveSibling(""));
-                try {
-                    Files.createLink(link, file);
-                } catch (FileSystemException otherDevice) {
-                    Files.copy(file, link);
-                }
-            }
-        }
+        FileTree.forEachFile(
+                folder,
+                (file, _) -> {
+                    Path link = aside.resolve(folder.relativize(file));
+                    Files.createDirectories(link.resolveSibling(""));
+                    try {
+                        Files.createLink(link, file);
+                    } catch (FileSystemException otherDevice) {
+                        Files.copy(file, link);
+                    }
+                });
         LOG.warn(
                 "the uploads in {} belong to another cluster or a newer journal; they are kept in {}",
                 folder,

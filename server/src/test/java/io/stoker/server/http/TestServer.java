@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.stoker.api.explain.WhatIfRequest;
 import io.stoker.api.explain.WhatIfResult;
 import io.stoker.model.StateImage;
+import io.stoker.model.edge.FileTree;
 import io.stoker.protocol.files.UploadStore;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.TestWaits;
@@ -147,10 +148,8 @@ public final class TestServer implements AutoCloseable {
         faces.close();
         metrics.close();
         cluster.close();
-        try (var files = Files.walk(data)) {
-            for (Path file : files.toList().reversed()) {
-                Files.delete(file);
-            }
+        try {
+            FileTree.delete(data);
         } catch (IOException failed) {
             throw new AssertionError(failed);
         }

@@ -11,7 +11,6 @@ import io.stoker.server.upload.NeededUploads;
 import io.stoker.trust.Authority;
 import io.stoker.trust.EncryptionKeys;
 import java.io.IOException;
-import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -95,7 +94,8 @@ public final class BackupParts {
     }
 
     private static List<Path> filesIn(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder, 1, FileVisitOption.FOLLOW_LINKS)) {
+        try (Stream<Path> files =
+                Files.isDirectory(folder) ? Files.list(folder) : Stream.of(folder)) {
             return files.filter(
                             file -> Files.isRegularFile(file) && !file.toString().endsWith(".lock"))
                     .sorted()

@@ -9,6 +9,7 @@ import com.github.luben.zstd.ZstdOutputStream;
 import io.stoker.control.Brain;
 import io.stoker.model.Command;
 import io.stoker.model.edge.AtomicFile;
+import io.stoker.model.edge.FileTree;
 import io.stoker.scheduler.Planner;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /// A run in a file. A new one replaces the old one in one step, so that there is a whole one at any
@@ -138,11 +138,7 @@ public final class RunFile {
             try {
                 Path code =
                         Path.of(part.getProtectionDomain().getCodeSource().getLocation().toURI());
-                List<Path> files;
-                try (Stream<Path> found = Files.walk(code)) {
-                    files = found.filter(Files::isRegularFile).sorted().toList();
-                }
-                for (Path each : files) {
+                for (Path each : FileTree.files(code)) {
                     sum.update(code.relativize(each).toString().getBytes(StandardCharsets.UTF_8));
                     sum.update(Files.readAllBytes(each));
                 }

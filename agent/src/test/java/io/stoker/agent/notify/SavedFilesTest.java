@@ -1,0 +1,57 @@
+package io.stoker.agent.notify;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.model.CheckpointReport;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SavedFilesTest {
+    @TempDir private Path folder;
+
+    @Test
+    void aCheckpointCountsWhileAnotherRankRenamesItsFile() throws Exception {
+        Path step = Files.createDirectory(folder.resolve("step-1"));
+        Files.writeString(step.resolve("rank1.pt"), "weights");
+        Path none = folder.resolve("none");
+        var places =
+                new Places(
+                        none,
+                        none,
+                        folder,
+                        folder,
+                        _ -> true,
+                        FileTime.fromMillis(0),
+                        _ -> {},
+                        none,
+                        "");
+        var said = new Said.Checkpoint(1, "step-1", 7, 0, 0, 1);
+        var otherRank =
+                new FutureTask<>(() -> {
+                    for (int i = 0; i < 5_000; i++) {
+                        Files.move(
+                                Files.writeString(step.resolve("rank0.pt.tmp"), ""),
+                                step.resolve("rank0.pt"),
+                                StandardCopyOption.ATOMIC_MOVE);
+                    }
+                    return step;
+                });
+        Thread writer = Thread.ofPlatform().start(otherRank);
+
+        try {
+            do {
+                CheckpointReport report = SavedFiles.check(said, places, 0);
+                assertThat(report.outcome())
+                        .as("%s", report)
+                        .isEqualTo(CheckpointReport.Outcome.SAVED);
+            } while (writer.isAlive());
+        } finally {
+            otherRank.get();
+        }
+    }
+}
