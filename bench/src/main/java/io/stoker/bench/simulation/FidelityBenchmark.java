@@ -45,7 +45,7 @@ public final class FidelityBenchmark implements Benchmark {
             """;
 
     /// What must be alike, by its name in the results.
-    private static final Map<String, ToDoubleFunction<Measures>> MEASURES =
+    static final Map<String, ToDoubleFunction<Measures>> MEASURES =
             Map.of(
                     "jctSeconds.mean",
                     run -> run.jctSeconds().map(Distribution::mean).orElseThrow(),
@@ -129,7 +129,7 @@ public final class FidelityBenchmark implements Benchmark {
         return percent;
     }
 
-    private static Experiment experiment(Parameters parameters, int seed) {
+    static Experiment experiment(Parameters parameters, int seed) {
         return new Experiments(new TraceFolder(Optional.empty(), Path.of("")))
                 .parse(
                         "bench",

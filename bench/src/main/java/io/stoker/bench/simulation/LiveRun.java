@@ -118,7 +118,7 @@ final class LiveRun {
     }
 
     /// Hands events to the tally in their order, those of the nodes' first moments before the run.
-    private static final class Recording implements Views.EventListener {
+    static final class Recording implements Views.EventListener {
         private final List<Views.Recorded> before = new ArrayList<>();
         private final CountDownLatch unfinished;
         private Optional<RunTally> tally = Optional.empty();
@@ -146,6 +146,10 @@ final class LiveRun {
                 lastAt = recorded.at();
                 unfinished.countDown();
             }
+        }
+
+        boolean isFinished() {
+            return unfinished.getCount() == 0;
         }
 
         synchronized Measures measures() {
