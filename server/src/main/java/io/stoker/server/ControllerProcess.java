@@ -9,6 +9,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.stoker.control.Fleet;
 import io.stoker.model.Decommission;
 import io.stoker.model.NodeState;
+import io.stoker.model.StateImage;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.raft.AgreedClock;
 import io.stoker.raft.api.JournalConfig;
@@ -33,6 +34,8 @@ import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -49,7 +52,7 @@ import org.slf4j.LoggerFactory;
 public final class ControllerProcess implements AutoCloseable {
 
     private static final int MAX_MESSAGE_BYTES = 16 << 20;
-    private static final long NOTE_SECONDS = 5;
+    private static final long NOTE_SECONDS = 30;
     private static final int LEAST_AGENT_THREADS = 4;
     private static final Logger LOG = LoggerFactory.getLogger(ControllerProcess.class);
 
@@ -291,22 +294,25 @@ public final class ControllerProcess implements AutoCloseable {
         } catch (InterruptedException hurried) {
             Thread.currentThread().interrupt();
         } finally {
-            noteState();
+            // The lead is handed over first, so that a slow brain delays only this process.
+            CompletableFuture<StateImage> last = shell.image();
+            shell.broken().thenRun(() -> last.cancel(false));
             journal.close();
+            noteState(last);
             shell.close();
         }
     }
 
     /// Leaves the hash of the last state beside the journal, unless the shell has stopped already.
-    private void noteState() {
-        if (shell.broken().isDone()) {
-            return;
-        }
+    private void noteState(CompletableFuture<StateImage> last) {
         try {
-            journal.note(shell.image().get(NOTE_SECONDS, TimeUnit.SECONDS));
+            journal.note(last.get(NOTE_SECONDS, TimeUnit.SECONDS));
         } catch (InterruptedException hurried) {
             Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException | IOException harmless) {
+        } catch (CancellationException
+                | ExecutionException
+                | TimeoutException
+                | IOException harmless) {
             LOG.info("the last state was not noted: {}", harmless.toString());
         }
     }

@@ -14,7 +14,10 @@ import io.stoker.model.Order;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerExit;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.raft.JournalReader;
+import io.stoker.raft.JournalReplay;
 import io.stoker.raft.api.JournalConfig;
+import io.stoker.raft.api.JournalException;
 import io.stoker.server.shell.ShellConfig;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -104,6 +107,28 @@ class ControllerProcessTest {
             assertThat(controller.shell().views().job(51).orElseThrow().spec().name())
                     .isEqualTo("after");
         }
+    }
+
+    @Test
+    void leavesTheJournalBeforeItWaitsForABusyBrainAndStillNotesItsState() throws Exception {
+        var controller = start(FreePorts.next());
+        ask(controller, at -> new Command.SubmitJob(at, JobSpec.named("job"), Optional.empty()));
+        var busy = new CompletableFuture<Void>();
+        controller.shell().read(_ -> busy.join());
+
+        Thread stop = Thread.ofPlatform().start(controller::close);
+        try {
+            TestWaits.await()
+                    .ignoreException(JournalException.class)
+                    .untilAsserted(() -> JournalReader.open(directory).close());
+        } finally {
+            busy.complete(null);
+            stop.join();
+        }
+
+        assertThat(JournalReplay.of(directory, (_, _, _) -> {}).compared())
+                .extracting(JournalReplay.Compared::what)
+                .containsExactly("stop");
     }
 
     @Test
