@@ -42,10 +42,18 @@ final class Coordinator {
         this.neverInitialized = step.allRanks();
     }
 
+    /// The messages of one server.
+    interface Source {
+        Message receive() throws IOException;
+    }
+
     /// Serves one server until its connection ends.
-    void serve(PeerLink link) throws IOException {
+    void serve(Source link, Consumer<Message> server) throws IOException {
         Message hello = link.receive();
-        join(hello.number(), hello.text(), link::send);
+        if (hello.number() < 0 || hello.number() >= step.hosts().size()) {
+            throw new IOException("expected a node of the step, found " + hello.number());
+        }
+        join(hello.number(), hello.text(), server);
         try {
             while (true) {
                 receive(hello.number(), link.receive());
@@ -78,6 +86,14 @@ final class Coordinator {
     }
 
     synchronized void receive(int node, Message message) {
+        if (!isValid(node, message)) {
+            end(
+                    -1,
+                    1,
+                    "the MPI server on %s sent a message %s with a wrong rank or node"
+                            .formatted(step.hosts().get(node), message.kind()));
+            return;
+        }
         int rank = message.rank();
         switch (message.kind()) {
             case INITIALIZED -> {
@@ -104,6 +120,19 @@ final class Coordinator {
             case END -> end(-1, message.number(), message.text());
             case JOIN -> {}
         }
+    }
+
+    private boolean isValid(int node, Message message) {
+        int rank = message.rank();
+        return switch (message.kind()) {
+            case INITIALIZED, FINALIZED, EXITED, ABORTED, FETCH -> step.hasRank(rank);
+            case FENCE ->
+                    message.members().length() <= step.size()
+                            && (rank == Message.WHOLE_NODE
+                                    || step.hasRank(rank) && step.nodes().get(rank) == node);
+            case FETCHED -> servers.containsKey(message.number());
+            case END, JOIN -> true;
+        };
     }
 
     private void send(int node, Message message) {

@@ -2,6 +2,7 @@ package io.stoker.agent.mpi;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
@@ -61,11 +62,20 @@ record Message(Kind kind, int rank, int number, BitSet members, byte[] data) {
 
     static Message read(DataInputStream in) throws IOException {
         return new Message(
-                Kind.valueOf(in.readUTF()),
+                kind(in.readUTF()),
                 in.readInt(),
                 in.readInt(),
                 BitSet.valueOf(bytes(in)),
                 bytes(in));
+    }
+
+    private static Kind kind(String name) throws IOException {
+        try {
+            return Kind.valueOf(name);
+        } catch (IllegalArgumentException unknown) {
+            throw new IOException(
+                    "expected a kind of message, found %.20s".formatted(name), unknown);
+        }
     }
 
     private static byte[] bytes(DataInputStream in) throws IOException {
@@ -74,8 +84,11 @@ record Message(Kind kind, int rank, int number, BitSet members, byte[] data) {
             throw new IOException(
                     "expected at most %d bytes in a fence, found %d".formatted(MAX_BYTES, length));
         }
-        byte[] bytes = new byte[length];
-        in.readFully(bytes);
+        // Memory grows with what arrives, not with what is announced.
+        byte[] bytes = in.readNBytes(length);
+        if (bytes.length < length) {
+            throw new EOFException();
+        }
         return bytes;
     }
 }

@@ -138,7 +138,12 @@ public final class MpiServer {
         StepFiles.write(files.contact(), contact.text());
         Coordinator own = new Coordinator(step);
         coordinator = Optional.of(own);
-        Listener.start(port, socket -> own.serve(new PeerLink(socket, contact, true)));
+        Listener.start(
+                port,
+                socket -> {
+                    PeerLink link = new PeerLink(socket, contact, true);
+                    own.serve(link::receive, link::send);
+                });
         return bound == null ? new Contact("127.0.0.1", contact.port(), contact.secret()) : contact;
     }
 

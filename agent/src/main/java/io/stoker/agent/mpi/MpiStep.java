@@ -70,6 +70,10 @@ public record MpiStep(
         return nodes.size();
     }
 
+    boolean hasRank(int rank) {
+        return rank >= 0 && rank < size();
+    }
+
     BitSet allRanks() {
         BitSet ranks = new BitSet();
         ranks.set(0, size());

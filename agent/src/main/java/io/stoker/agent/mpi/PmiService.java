@@ -75,7 +75,8 @@ final class PmiService implements RankService {
         byte[] expected = (key + " ").getBytes(StandardCharsets.US_ASCII);
         if (MessageDigest.isEqual(expected, socket.getInputStream().readNBytes(expected.length))) {
             socket.setSoTimeout(0);
-            new PmiSession(this, step, new PmiWire(socket), coordinator).serve();
+            var wire = new PmiWire(socket.getInputStream(), socket.getOutputStream());
+            new PmiSession(this, step, wire, coordinator).serve();
         }
     }
 

@@ -24,7 +24,12 @@ final class PmiSession {
         this.step = step;
         this.wire = wire;
         this.coordinator = coordinator;
-        this.rank = Integer.parseInt(wire.line());
+        String line = wire.line();
+        this.rank = line.matches("\\d{1,9}") ? Integer.parseInt(line) : -1;
+        if (!step.hasRank(rank)) {
+            throw new IOException(
+                    "expected a rank below %d, found %.20s".formatted(step.size(), line));
+        }
     }
 
     void serve() throws IOException {

@@ -3,8 +3,8 @@ package io.stoker.agent.mpi;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,9 +22,9 @@ final class PmiWire {
     private final DataInputStream in;
     private final OutputStream out;
 
-    PmiWire(Socket socket) throws IOException {
-        this.in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-        this.out = socket.getOutputStream();
+    PmiWire(InputStream in, OutputStream out) {
+        this.in = new DataInputStream(new BufferedInputStream(in));
+        this.out = out;
     }
 
     String line() throws IOException {

@@ -20,6 +20,8 @@ import io.stoker.model.WorkerExit;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.jobfile.JobFile;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Job files with ordinary and extreme values go through the brain under random policies. Whatever
 /// the reader accepts must neither throw nor break an invariant.
+@Seeded
 class BrainFuzzTest {
     /// A key, then its values.
     private static final List<String> KEYS =
@@ -73,7 +76,7 @@ class BrainFuzzTest {
     private int started;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Boolean.getBoolean("stoker.nightly") ? 1_000 : 12);
+        return Seeds.range(1, 12);
     }
 
     @ParameterizedTest
@@ -107,8 +110,10 @@ class BrainFuzzTest {
                     .as("turn %d under %s with%n%s", turn, brain.state().policy(), file)
                     .doesNotThrowAnyException();
         }
-        assertThat(accepted).isGreaterThan(30);
-        assertThat(started).isPositive();
+        if (Seeds.areFixed()) {
+            assertThat(accepted).isGreaterThan(30);
+            assertThat(started).isPositive();
+        }
     }
 
     private void turn(String file) {

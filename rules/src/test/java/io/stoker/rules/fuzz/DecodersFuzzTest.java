@@ -37,6 +37,7 @@ import io.stoker.raft.api.JournalException;
 import io.stoker.server.access.AuditReaders;
 import io.stoker.server.access.TokenText;
 import io.stoker.server.api.log.RankReader;
+import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.QueryReaders;
 import io.stoker.simulator.edge.trace.TraceException;
 import io.stoker.simulator.edge.trace.TraceFormat;
@@ -54,6 +55,8 @@ import io.stoker.spec.json.TreeJson;
 import io.stoker.spec.sbatch.Misuse;
 import io.stoker.spec.sbatch.SlurmScript;
 import io.stoker.spec.slurm.SlurmOptions;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import io.stoker.trust.Authority;
 import io.stoker.trust.Holder;
 import io.stoker.trust.JoinToken;
@@ -78,13 +81,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Seeded
 @Timeout(300)
 class DecodersFuzzTest {
 
-    /// More by hand: `-Dstoker.fuzz=1000000`, and other seeds with `-Dstoker.fuzz.seed=7`.
+    /// More by hand: `-Dstoker.fuzz=1000000`.
     static final int INPUTS = Integer.getInteger("stoker.fuzz", 1_000);
 
-    private static final long SEED = Long.getLong("stoker.fuzz.seed", 1);
+    private static final long SEED = Seeds.of(1);
     private static final JobFile.Defaults DEFAULTS =
             new JobFile.Defaults(1_766_000_000_000L, "ana");
     private static final Path REPOSITORY = repository();
@@ -531,6 +535,10 @@ class DecodersFuzzTest {
                 texts("at:2", "id:120", "YXQ6Mg", "at:2147483647"),
                 INPUTS,
                 Trial.text("cursor of a list", QueryReaders::cursor));
+        holds(
+                texts("0-120_1-4096"),
+                INPUTS,
+                Trial.text("cursor of a log", RankReader::cursor, ProblemException.class));
         holds(
                 texts(
                         "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}",

@@ -4,13 +4,17 @@ import static io.stoker.rules.fuzz.DecodersFuzzTest.INPUTS;
 import static io.stoker.rules.fuzz.DecodersFuzzTest.files;
 import static io.stoker.rules.fuzz.DecodersFuzzTest.holds;
 import static io.stoker.rules.fuzz.DecodersFuzzTest.texts;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.agent.checkpoints.SavedReaders;
 import io.stoker.agent.slurm.AskReaders;
 import io.stoker.simulator.edge.experiment.ExperimentException;
 import io.stoker.simulator.edge.experiment.ExperimentReaders;
+import io.stoker.simulator.edge.experiment.Experiments;
+import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.spec.sbatch.Misuse;
+import io.stoker.testing.Seeded;
 import io.stoker.trust.Holder;
 import io.stoker.trust.Invitations;
 import io.stoker.trust.UntrustedException;
@@ -21,13 +25,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// As [DecodersFuzzTest], for small files that one program leaves for another, and experiments.
+@Seeded
 @Timeout(300)
 class FilesFuzzTest {
 
@@ -74,10 +81,18 @@ class FilesFuzzTest {
 
     @Test
     void experiments() {
+        var experiments = new Experiments(new TraceFolder(Optional.empty(), directory));
+        List<byte[]> all = files("examples/experiments", ".yaml");
+        holds(all, INPUTS, Trial.text("tree", ExperimentReaders::tree, ExperimentException.class));
+        // Reading makes every node, which takes too long for a large cluster.
+        Pattern large = Pattern.compile("nodes: \\d{3}");
         holds(
-                files("examples/experiments", ".yaml"),
+                all.stream().filter(one -> !large.matcher(new String(one, UTF_8)).find()).toList(),
                 INPUTS,
-                Trial.text("experiment", ExperimentReaders::tree, ExperimentException.class));
+                Trial.text(
+                        "experiment",
+                        text -> experiments.parse("file", text, "name", directory, Map.of()),
+                        ExperimentException.class));
     }
 
     @Test

@@ -168,7 +168,7 @@ final class LineReads {
                         .orElse(nothing);
     }
 
-    private static SortedMap<Integer, Long> cursor(String text) {
+    static SortedMap<Integer, Long> cursor(String text) {
         SortedMap<Integer, Long> cursor = new TreeMap<>();
         for (String one : text.isEmpty() ? new String[0] : text.split("_")) {
             if (!one.matches("\\d{1,6}-\\d{1,18}")) {

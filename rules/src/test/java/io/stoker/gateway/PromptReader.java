@@ -1,0 +1,11 @@
+package io.stoker.gateway;
+
+/// Lets the fuzz test reach a reader that is not public.
+public final class PromptReader {
+
+    private PromptReader() {}
+
+    public static Object blocks(byte[] body) {
+        return Prompts.blocks(body);
+    }
+}
