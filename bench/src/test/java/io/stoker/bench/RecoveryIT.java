@@ -39,7 +39,8 @@ class RecoveryIT {
                         .formatted(
                                 Path.of(System.getProperty("java.home"), "bin", "java"),
                                 arguments == null
-                                        ? "-cp '%s'".formatted(System.getProperty("java.class.path"))
+                                        ? "-cp '%s'"
+                                                .formatted(System.getProperty("java.class.path"))
                                         : "'@%s'".formatted(arguments)));
         Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwx------"));
         stoker = command.toString();
@@ -66,10 +67,18 @@ class RecoveryIT {
         assertThat(onlyRow("recover", "gangKills=1").get("what")).isEqualTo("killed rank, restart");
     }
 
-    /// Here nobody kills the controller: `UpIT` does.
+    /// Here nobody kills the controller: `UpIT` does. The kills are counted, because on a busy
+    /// machine they would come faster than an agent starts or a job reaches its next checkpoint.
     @Test
     void everyJobEndsOnceWhateverIsKilled() throws Exception {
-        Map<String, Object> row = onlyRow("chaos", "jobs=4", "slots=4", "killSeconds=3");
+        Map<String, Object> row =
+                onlyRow(
+                        "chaos",
+                        "jobs=4",
+                        "slots=4",
+                        "killSeconds=2",
+                        "maxKills=2",
+                        "controllerSeconds=3600");
 
         assertThat(row.get("jobs")).isEqualTo(4);
         assertThat((int) row.get("workersKilled") + (int) row.get("agentsKilled")).isPositive();

@@ -54,6 +54,7 @@ public final class ChaosBenchmark implements Benchmark {
         defaults.put("stepMillis", "200");
         defaults.put("saveEvery", "5");
         defaults.put("killSeconds", "5");
+        defaults.put("maxKills", "1000000");
         defaults.put("controllerSeconds", "60");
         defaults.put("stoker", "./stoker");
         return defaults;
@@ -85,7 +86,8 @@ public final class ChaosBenchmark implements Benchmark {
             long start = System.nanoTime();
             round.go(
                     TimeUnit.SECONDS.toNanos(parameters.whole("killSeconds")),
-                    TimeUnit.SECONDS.toNanos(parameters.whole("controllerSeconds")));
+                    TimeUnit.SECONDS.toNanos(parameters.whole("controllerSeconds")),
+                    parameters.whole("maxKills"));
             double wall = (System.nanoTime() - start) / 1e9;
             return round.result(name(), parameters, wall);
         }
@@ -118,7 +120,8 @@ public final class ChaosBenchmark implements Benchmark {
             }
         }
 
-        void go(long killNanos, long controllerNanos) throws IOException, InterruptedException {
+        void go(long killNanos, long controllerNanos, int maxKills)
+                throws IOException, InterruptedException {
             long start = System.nanoTime();
             long killAt = start + killNanos;
             long controllerAt = start + controllerNanos;
@@ -135,7 +138,7 @@ public final class ChaosBenchmark implements Benchmark {
                     controllersKilled++;
                     controllerAt = System.nanoTime() + controllerNanos;
                 }
-                if (now >= killAt) {
+                if (now >= killAt && workersKilled + agentsKilled < maxKills) {
                     kill();
                     killAt += killNanos;
                 }

@@ -94,7 +94,9 @@ class FidelityTest implements Timers, FleetPort, Fleet {
             while (!recording.isFinished()) {
                 assertThat(now - START_AT).as("simulated time").isLessThan(60_000);
                 long arrivesAt =
-                        next < arrivals.count() ? START_AT + arrivals.atMillis(next) : Long.MAX_VALUE;
+                        next < arrivals.count()
+                                ? START_AT + arrivals.atMillis(next)
+                                : Long.MAX_VALUE;
                 // The brain's own timers are not known here.
                 long dueAt = timers.isEmpty() ? Long.MAX_VALUE : timers.element().at();
                 now = Math.min(Math.min(arrivesAt, dueAt), now + TICK_MILLIS);
