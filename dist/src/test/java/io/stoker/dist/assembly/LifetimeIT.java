@@ -59,6 +59,9 @@ class LifetimeIT {
                                 "--raft", FreePorts.nextAddress(),
                                 "--gateway", "off"));
         command.set(command.indexOf(Main.class.getName()), LifetimeIT.class.getName());
+        // An argument file need not name the classes of the tests.
+        String classPath = "--class-path=" + System.getProperty("java.class.path");
+        command.replaceAll(word -> word.startsWith("@") ? classPath : word);
         Path log = folder.resolve("log");
         var builder = new ProcessBuilder(command).directory(folder.toFile());
         builder.environment().put("HOME", folder.toString());

@@ -172,21 +172,6 @@ class GatewayIT {
     }
 
     @Test
-    void simulatedServicesGetNoRequests() throws Exception {
-        String address = FreePorts.nextAddress();
-        try (LiveProcess demo = LiveProcess.start("demo", folder, "--gateway", address)) {
-            TestWaits.await()
-                    .until(
-                            () -> get(demo.url() + "/api/v1/services", "none").body(),
-                            services -> services.contains("simulated-chat"));
-
-            assertThat(get(demo.url() + "/api/v1/routing/table", "none").body())
-                    .contains("\"services\":[]");
-            demo.stop();
-        }
-    }
-
-    @Test
     void theGatewayOfAFollowerReportsToTheLeader() throws Exception {
         String address = FreePorts.nextAddress();
         try (LiveProcess first = LiveProcess.start("controller", folder, "--name", "c1");

@@ -145,27 +145,29 @@ public final class LiveProcess implements AutoCloseable {
         return "http://127.0.0.1:" + httpPort;
     }
 
-    /// {@return the first line with this text, from now on}
-    String awaitLine(String text) throws InterruptedException {
+    /// {@return the first line with this text, from now on} Only the test's timeout limits the
+    /// wait: a start takes seconds of CPU, which a busy machine stretches without bound.
+    String awaitLine(String text) {
         List<String> seen = new ArrayList<>();
-        while (true) {
-            String line = lines.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-            if (line == null || line.equals("(end of output)")) {
-                throw new AssertionError("expected a line with '" + text + "', found " + seen);
+        try {
+            for (String line = lines.take(); !line.equals("(end of output)"); line = lines.take()) {
+                if (line.contains(text)) {
+                    return line;
+                }
+                seen.add(line);
             }
-            if (line.contains(text)) {
-                return line;
-            }
-            seen.add(line);
+        } catch (InterruptedException timeout) {
+            Thread.currentThread().interrupt();
         }
+        throw new AssertionError("expected a line with '" + text + "', found " + seen);
     }
 
     /// Ends the process if it does not come up, because then no test has it to close.
-    private void awaitUp() throws IOException, InterruptedException {
+    private void awaitUp() throws IOException {
         try {
             awaitLine("Stoker is up at ");
             new Socket(InetAddress.getLoopbackAddress(), httpPort).close();
-        } catch (IOException | InterruptedException | AssertionError failed) {
+        } catch (IOException | AssertionError failed) {
             close();
             throw failed;
         }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What no scheduler could do, asked for on the command line of a live cluster with 2 GPUs: the
+/// What no scheduler could do, asked for on the command line of a live cluster with 4 GPUs: the
 /// field, what was found and the way out, and nothing is left behind.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 class RefusalsIT {
@@ -62,15 +62,18 @@ class RefusalsIT {
                             ExitCode.USAGE,
                             List.of("order", "magic", "choose one of fifo")),
                     new OfWords(
+                            List.of("submit", "--gpus", "1", "--workers", "500", "--", "true"),
+                            ExitCode.UNSCHEDULABLE,
+                            List.of("500")),
+                    new OfWords(
                             List.of("policy", "place=magic"),
                             ExitCode.USAGE,
                             List.of("place", "magic", "choose one of best-fit")));
 
     @Test
     void namesFieldValueAndWayOut() throws Exception {
-        try (LiveProcess up =
-                LiveProcess.start("up", folder, "--data-dir", "data", "--gpus", "2")) {
-            Shell shell = up.shell();
+        try (TwoNodes cluster = TwoNodes.start(folder)) {
+            Shell shell = new Shell(folder).set("STOKER_SERVER", cluster.url());
             for (OfJob each : JOBS) {
                 Files.writeString(folder.resolve("job.yaml"), "run: x\n" + each.file() + "\n");
                 refused(shell.run("submit", "job.yaml"), each.file(), each.code(), each.says());

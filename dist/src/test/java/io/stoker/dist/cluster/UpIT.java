@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
+import io.stoker.model.edge.FileTree;
 import io.stoker.protocol.net.FreePorts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -15,7 +16,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,17 +102,6 @@ class UpIT {
     }
 
     @Test
-    void refusesJobThatCouldNeverRun() throws Exception {
-        try (LiveProcess up =
-                LiveProcess.start("up", folder, "--data-dir", "data", "--gpus", "2")) {
-            Shell.Ran ran =
-                    up.shell().run("submit", "--gpus", "1", "--workers", "500", "--", "true");
-
-            assertThat(ran.code()).isEqualTo(ExitCode.UNSCHEDULABLE);
-        }
-    }
-
-    @Test
     void letsInWhoHasTheTokenOfItsFirstStart() throws Exception {
         try (LiveProcess up =
                 LiveProcess.start("up", folder, "--data-dir", "data", "--gpus", "1")) {
@@ -169,14 +158,14 @@ class UpIT {
         String said = shell.run("logs", ran.out().lines().findFirst().orElse("")).out();
 
         assertThat(said).as(ran.err()).contains(value.length() + " letters", "\n0");
-        try (Stream<Path> files = Files.walk(folder.resolve("data"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-                assertThat(text.contains(value))
-                        .as(file.toString())
-                        .isEqualTo(file.endsWith("ana/hf"));
-            }
-        }
+        FileTree.forEachFile(
+                folder.resolve("data"),
+                (file, _) ->
+                        assertThat(
+                                        Files.readString(file, StandardCharsets.ISO_8859_1)
+                                                .contains(value))
+                                .as(file.toString())
+                                .isEqualTo(file.endsWith("ana/hf")));
     }
 
     @Test
@@ -248,27 +237,21 @@ class UpIT {
     }
 
     @Test
-    void refusesAddressesThatOthersCanReachWithoutTls() throws Exception {
-        String said =
-                output(
-                        "up",
-                        "--http",
-                        "0.0.0.0:0",
-                        "--tls",
-                        "off",
-                        "--data-dir",
-                        folder.resolve("data").toString());
+    void refusesAddressesThatOthersCanReachWithoutTls() {
+        Shell.Ran ran = new Shell(folder).run("up", "--http", "0.0.0.0:0", "--tls", "off");
 
-        assertThat(said).contains("http (flag --http): other machines can reach 0.0.0.0:0");
+        assertThat(ran.code()).isEqualTo(ExitCode.USAGE);
+        assertThat(ran.err()).contains("http (flag --http): other machines can reach 0.0.0.0:0");
     }
 
     @Test
     void refusesDataDirectoryThatIsNoDirectory() throws Exception {
         Path file = Files.writeString(folder.resolve("file"), "x");
 
-        String said = output("up", "--data-dir", file.resolve("below").toString());
+        Shell.Ran ran = new Shell(folder).run("up", "--data-dir", file.resolve("below").toString());
 
-        assertThat(said).contains("cannot be written").contains("--data-dir");
+        assertThat(ran.code()).isEqualTo(ExitCode.FAILURE);
+        assertThat(ran.err()).contains("cannot be written").contains("--data-dir");
     }
 
     private String output(String... words) throws Exception {

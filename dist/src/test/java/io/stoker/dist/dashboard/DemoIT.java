@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.stoker.dist.Shell;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,6 +50,10 @@ class DemoIT {
                     .hasMessageContaining("422")
                     .hasMessageContaining("loseNode: there is no node");
 
+            demo.await("/api/v1/services", now -> now.toString().contains("simulated-chat"));
+            assertThat(demo.get("/api/v1/routing/table").required("services"))
+                    .as("simulated services get no requests")
+                    .isEmpty();
             JsonNode series =
                     demo.await("/api/v1/cluster/series", now -> now.path("items").size() > 1);
             assertThat(series.path("items").size()).isGreaterThan(1);
@@ -57,7 +62,7 @@ class DemoIT {
 
     @Test
     void refusesASpeedOutOfRange() {
-        assertThatThrownBy(() -> DemoProcess.start(folder, "--speed", "0"))
-                .hasMessageContaining("--speed: expected a number from 0.1 to 100, found 0");
+        assertThat(new Shell(folder).run("demo", "--speed", "0").err())
+                .contains("--speed: expected a number from 0.1 to 100, found 0");
     }
 }
