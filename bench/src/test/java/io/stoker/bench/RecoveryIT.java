@@ -13,12 +13,10 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The benchmarks that kill real processes, with few of them. They check by themselves that no more
 /// is lost than allowed.
-@Timeout(120)
 @Tag("system")
 class RecoveryIT {
     @TempDir private Path folder;

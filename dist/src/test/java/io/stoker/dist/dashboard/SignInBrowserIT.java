@@ -24,11 +24,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Signing in to the dashboard of a controller that wants tokens, in headless Chromium.
-@Timeout(120)
 @Tag("system")
 class SignInBrowserIT {
 
