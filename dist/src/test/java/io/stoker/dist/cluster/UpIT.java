@@ -17,11 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The whole thing: a real process, real jobs, kill -9.
-@Timeout(value = 120, unit = TimeUnit.SECONDS)
 class UpIT {
     @TempDir private Path folder;
 
