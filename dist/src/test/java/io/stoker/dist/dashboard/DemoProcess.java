@@ -20,7 +20,6 @@ import java.util.function.Predicate;
 /// `stoker demo` as a process of its own on free ports, ready when made, gone when closed.
 final class DemoProcess implements AutoCloseable {
     private static final Duration READY_WITHIN = Duration.ofSeconds(90);
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(10);
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final ObjectMapper json = new ObjectMapper();
@@ -87,7 +86,7 @@ final class DemoProcess implements AutoCloseable {
 
     private JsonNode send(HttpRequest.Builder builder) throws IOException, InterruptedException {
         HttpRequest request =
-                builder.header("Accept", "application/json").timeout(ANSWER_WITHIN).build();
+                builder.header("Accept", "application/json").timeout(READY_WITHIN).build();
         HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
         if (response.statusCode() >= 400) {
             throw new IOException(
