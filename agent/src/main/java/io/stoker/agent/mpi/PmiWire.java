@@ -15,9 +15,12 @@ import java.util.regex.Pattern;
 final class PmiWire {
     private static final int MAX_BYTES = 1 << 16;
     private static final int LENGTH_BYTES = 6;
+
+    // Both are anchored: a search from every character would take quadratic time.
     private static final Pattern FIELD_1 =
-            Pattern.compile("([^ =]+)=((?<= value=| message=| error_msg=).*|\\S*)");
-    private static final Pattern FIELD_2 = Pattern.compile("([^;=]+)=((?:[^;]++|;;)*+);");
+            Pattern.compile(
+                    "(?:\\G|(?<=[ =]))([^ =]++)=((?<= value=| message=| error_msg=).*|\\S*)");
+    private static final Pattern FIELD_2 = Pattern.compile("\\G([^;=]++)=((?:[^;]++|;;)*+);");
 
     private final DataInputStream in;
     private final OutputStream out;

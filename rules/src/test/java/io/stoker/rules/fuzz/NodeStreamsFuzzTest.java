@@ -52,13 +52,14 @@ class NodeStreamsFuzzTest {
                         .map(frame -> "%-6d%s".formatted(frame.length(), frame))
                         .collect(Collectors.joining("", "0\ncmd=init pmi_version=2\n", ""));
         MpiReaders readers = new MpiReaders();
-        holds(
-                texts(version1, version2),
-                INPUTS * 2,
+        Trial trial =
                 Trial.text(
                         "PMI",
                         text -> readers.pmi(text.getBytes(StandardCharsets.UTF_8)),
-                        IOException.class));
+                        IOException.class);
+        holds(texts(version1, version2), INPUTS * 2, trial);
+        String longWord = "a".repeat(60_000);
+        holds(texts("0\n" + longWord + "\n", "0\n60000 " + longWord), 20, trial);
     }
 
     @Test
