@@ -133,6 +133,8 @@ class SignInBrowserIT {
             Page admin = browser.newPage();
             admin.navigate(controller.dashboard());
             admin.waitForSelector("top-bar [data-state=live]");
+            // The overview's charts would take CPU from the other pages for the whole test.
+            admin.navigate(controller.url() + "/docs");
             for (String role : List.of("viewer", "submitter", "operator")) {
                 Page page = browser.newPage();
                 page.navigate(controller.url() + "/#/jobs");
