@@ -25,6 +25,8 @@ import io.stoker.model.cost.Rate;
 import io.stoker.model.cost.WaitFor;
 import io.stoker.scheduler.cost.JobPricing;
 import io.stoker.scheduler.cost.LimitReached;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -194,9 +196,10 @@ class CostLifeTest {
         assertThat(t.stateOf(cheap)).isEqualTo(JobState.SCHEDULED);
     }
 
+    @Seeded
     @Test
     void noStartOnAGridBeatsTheChosenOne() {
-        Draws draws = Draws.stream(7, "test/rates");
+        Draws draws = Draws.stream(Seeds.of(7), "test/rates");
         for (int trial = 0; trial < 200; trial++) {
             double[] values = new double[1 + draws.below(8)];
             Arrays.setAll(values, _ -> draws.below(5));

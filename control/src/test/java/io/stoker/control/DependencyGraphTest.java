@@ -11,12 +11,12 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.RetryRules;
 import io.stoker.model.WorkerExit;
+import io.stoker.testing.SeededRange;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Random graphs of jobs on a cluster with room for all, so only dependencies keep a job waiting.
 /// What each job was submitted with is judged anew from what the jobs' histories say, by rules
@@ -28,8 +28,7 @@ class DependencyGraphTest {
     private final Theatre theatre = new Theatre();
     private final Map<Long, DependencyRules> asked = new TreeMap<>();
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @SeededRange(last = 8)
     void aJobStartsExactlyWhenItIsAllowedTo(long seed) {
         Draws draws = Draws.stream(seed, "graphs");
         for (int node = 0; node < 10; node++) {
@@ -54,8 +53,10 @@ class DependencyGraphTest {
         theatre.pass(60_000);
         judge();
 
-        assertThat(jobs()).anyMatch(job -> job.state() == JobState.COMPLETED);
-        assertThat(jobs()).anyMatch(job -> job.state() == JobState.PENDING);
+        if (Seeds.areFixed()) {
+            assertThat(jobs()).anyMatch(job -> job.state() == JobState.COMPLETED);
+            assertThat(jobs()).anyMatch(job -> job.state() == JobState.PENDING);
+        }
     }
 
     private void advance(Draws draws, JobImage job) {

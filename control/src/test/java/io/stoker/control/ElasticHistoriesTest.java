@@ -18,6 +18,9 @@ import io.stoker.model.RetryRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.SeededRange;
+import io.stoker.testing.Seeds;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -141,10 +144,12 @@ class ElasticHistoriesTest {
         }
     }
 
+    @Seeded
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, -6, -7, -8})
-    void replaysToTheSameStateFromTheStartAndFromASnapshot(long seed) {
-        peopleScale = seed < 0;
+    void replaysToTheSameStateFromTheStartAndFromASnapshot(long fixedSeed) {
+        long seed = Seeds.of(fixedSeed);
+        peopleScale = fixedSeed < 0;
         live(seed, 400);
         int cut = (int) (t.journal.size() * Draws.stream(seed, "cut").unit());
 
@@ -155,8 +160,10 @@ class ElasticHistoriesTest {
         apply(second, t.journal.subList(cut, t.journal.size()));
 
         assertThat(second.state().digest()).isEqualTo(t.state().digest());
-        assertThat(t.events).anyMatch(Event.GangGrown.class::isInstance);
-        assertThat(t.events).anyMatch(Event.GangShrunk.class::isInstance);
+        if (Seeds.areFixed()) {
+            assertThat(t.events).anyMatch(Event.GangGrown.class::isInstance);
+            assertThat(t.events).anyMatch(Event.GangShrunk.class::isInstance);
+        }
     }
 
     private static void apply(StateMachine machine, List<Command> commands) {
@@ -164,8 +171,7 @@ class ElasticHistoriesTest {
     }
 
     /// A snapshot in the middle of a life gives the scheduler the same indexes: both plan alike.
-    @ParameterizedTest
-    @ValueSource(longs = {5, 6})
+    @SeededRange(first = 5, last = 6)
     void restoresWhatTheSchedulerKnows(long seed) {
         live(seed, 300);
         ClusterState restored = StateRestorer.restore(t.state().image());
@@ -186,8 +192,7 @@ class ElasticHistoriesTest {
                 .isEqualTo(known.elastic().nextPauseOver(t.now));
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {7, 8, 9})
+    @SeededRange(first = 7, last = 9)
     void accountsForAllThatWasHeld(long seed) {
         live(seed, 300);
         t.state()

@@ -21,6 +21,8 @@ import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.reservation.SelectedNodesBusy;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -143,6 +145,7 @@ class NodeSelectorLifeTest {
                 .containsExactly(0b110L);
     }
 
+    @Seeded
     @ParameterizedTest
     @CsvSource({"none,off", "easy,priority", "conservative,priority"})
     void everyJobRunsAndOnlyWhereItMay(String backfill, String preemption) {
@@ -152,7 +155,7 @@ class NodeSelectorLifeTest {
                         PolicySpec.DEFAULT.withBackfill(backfill).withPreemption(preemption),
                         "ada"));
         reserve("kept", "n5:0");
-        SplittableRandom random = new SplittableRandom(3);
+        SplittableRandom random = new SplittableRandom(Seeds.of(3));
         Map<Long, String> jobs = new TreeMap<>();
         for (int round = 0; round < 400; round++) {
             if (round < 150) {

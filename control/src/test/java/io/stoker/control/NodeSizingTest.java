@@ -26,6 +26,8 @@ import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.placement.TooFewNodes;
 import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.state.Policies;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -197,10 +199,11 @@ class NodeSizingTest {
                 .containsExactly(new TooFewNodes(2, 1));
     }
 
+    @Seeded
     @Test
     void everyPlacementStartsAGangExactlyWhenEnoughNodesHaveRoom() {
         nodes("4 4 4 4 4 4");
-        var random = new SplittableRandom(1);
+        var random = new SplittableRandom(Seeds.of(1));
         List<TopologyRules> rules =
                 List.of(
                         TopologyRules.NONE,

@@ -19,6 +19,8 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.feature.PodJob;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -188,10 +190,11 @@ class PodJobTest extends PodCluster {
     }
 
     /// Role `i` may always use node `i`, so each gang has a place.
+    @Seeded
     @Test
     void rolesWithOverlappingNodesAlwaysFindTheirPlace() {
         IntStream.range(2, 12).forEach(i -> t.joinReal("n" + i, 4, 0));
-        var random = new Random(1);
+        var random = new Random(Seeds.of(1));
         for (int round = 0; round < 40; round++) {
             List<String> hosts =
                     IntStream.range(0, 12)

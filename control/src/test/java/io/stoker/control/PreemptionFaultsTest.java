@@ -14,6 +14,8 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,6 +102,7 @@ class PreemptionFaultsTest {
     /// Kueue #14543 and #6861: jobs of queues that borrow from each other take each other's place
     /// in turns, over a hundred times. Here a crowd of them comes to rest as soon as nobody new
     /// comes, and nobody is stopped more often than others came.
+    @Seeded
     @ParameterizedTest
     @ValueSource(ints = {14_543, 14_544, 14_549, 14_564})
     void queuesThatBorrowFromEachOtherDoNotTakeTurnsForEver(int seed) {
@@ -110,7 +113,7 @@ class PreemptionFaultsTest {
         for (String queue : queues) {
             t.ask(new Command.PutQueue(t.now, new QueueSpec(queue, false).withQuota(8_000), "ada"));
         }
-        Draws draws = Draws.stream(seed, "loops");
+        Draws draws = Draws.stream(Seeds.of(seed), "loops");
         for (int i = 0; i < 200; i++) {
             submit(
                     job(1 + draws.below(3), 1 + draws.below(8), 100 * draws.below(10))
@@ -128,7 +131,9 @@ class PreemptionFaultsTest {
             obey();
         }
         int before = stopped().size();
-        assertThat(before).as("stops while jobs came").isBetween(10, 200);
+        if (Seeds.areFixed()) {
+            assertThat(before).as("stops while jobs came").isBetween(10, 200);
+        }
         for (int minute = 0; minute < 60; minute++) {
             t.pass(60_000);
             obey();

@@ -21,12 +21,12 @@ import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerRequest;
+import io.stoker.testing.SeededRange;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// While no capacity is lost, every promise is kept: random jobs, some promised and some not, some
 /// without limits, under every order and with and without backfilling, on nodes with whole and
@@ -39,8 +39,7 @@ class PromisesKeptTest {
     private final Theatre theatre = new Theatre();
     private final TreeMap<Long, Long> endsAt = new TreeMap<>();
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+    @SeededRange(last = 10)
     void nobodyWithAPromiseMissesItsDeadline(long seed) {
         Draws draws = Draws.stream(seed, "promises");
         theatre.ask(
@@ -71,7 +70,9 @@ class PromisesKeptTest {
         }
         live(theatre.now + 3_600_000, draws);
 
-        assertThat(promised).hasSizeGreaterThan(3);
+        if (Seeds.areFixed()) {
+            assertThat(promised).hasSizeGreaterThan(3);
+        }
         assertThat(promised).allMatch(id -> theatre.stateOf(id) == JobState.COMPLETED);
         assertThat(theatre.events).noneMatch(Event.DeadlineAtRisk.class::isInstance);
     }

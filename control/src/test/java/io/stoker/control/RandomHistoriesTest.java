@@ -17,13 +17,14 @@ import io.stoker.model.JobState;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerState;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.SeededRange;
+import io.stoker.testing.Seeds;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Random cluster lives: every kind of command in random order, honest and late reports mixed. The
@@ -33,12 +34,7 @@ class RandomHistoriesTest {
 
     private static final int STEPS = 1_500;
 
-    static LongStream seeds() {
-        return LongStream.rangeClosed(1, Boolean.getBoolean("stoker.nightly") ? 32 : 3);
-    }
-
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @SeededRange(last = 3)
     void replaysToTheSameState(long seed) {
         Theatre theatre = RandomLife.live(seed, STEPS);
 
@@ -49,8 +45,7 @@ class RandomHistoriesTest {
         assertThat(replayed.state().digest()).isEqualTo(theatre.state().digest());
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {11, 12, 13, 14})
+    @SeededRange(first = 11, last = 14)
     void goesOnAlikeFromASnapshotAtAnyPlace(long seed) {
         Theatre theatre = RandomLife.live(seed, STEPS);
         int cut = (int) (theatre.journal.size() * Draws.stream(seed, "cut").unit());
@@ -67,10 +62,11 @@ class RandomHistoriesTest {
 
     /// Invariant I8: whoever is stopped is stopped in the same step as a place is kept for the one
     /// who needs it. Elsewhere preemption never ends an attempt.
+    @Seeded
     @Test
     void stopsNobodyUnlessTheGangLands() {
         int stopped = 0;
-        for (long seed = 41; seed < 45; seed++) {
+        for (long seed = Seeds.of(41); seed < Seeds.of(45); seed++) {
             Theatre theatre = RandomLife.live(seed, STEPS);
             var machine = new StateMachine(new ClusterState());
             for (Command command : theatre.journal) {
@@ -78,11 +74,15 @@ class RandomHistoriesTest {
                 long gone = events.stream().filter(RandomHistoriesTest::isPreemption).count();
                 stopped += (int) gone;
                 if (gone > 0) {
-                    assertThat(events).hasAtLeastOneElementOfType(Event.GangClaimed.class);
+                    assertThat(events)
+                            .as("seed %d", seed)
+                            .hasAtLeastOneElementOfType(Event.GangClaimed.class);
                 }
             }
         }
-        assertThat(stopped).as("the test must be able to fail").isPositive();
+        if (Seeds.areFixed()) {
+            assertThat(stopped).as("the test must be able to fail").isPositive();
+        }
     }
 
     private static boolean isPreemption(Event event) {
@@ -98,8 +98,7 @@ class RandomHistoriesTest {
         assertThat(RandomLife.live(seed + 100, 300).state().digest()).isNotEqualTo(here);
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {21, 22, 23, 24})
+    @SeededRange(first = 21, last = 24)
     void endsEveryJobOnceFaultsStop(long seed) {
         Theatre theatre = RandomLife.live(seed, 400);
         heal(theatre);

@@ -31,12 +31,11 @@ import io.stoker.model.WorkerRequest;
 import io.stoker.model.WorkerRetries;
 import io.stoker.model.WorkerState;
 import io.stoker.model.Workload;
+import io.stoker.testing.SeededRange;
+import io.stoker.testing.Seeds;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// Random failures, moves and resizes of gangs with `retries.scope: worker`. `Theatre` checks the
 /// invariants after every command.
@@ -46,12 +45,7 @@ class ReplacementHistoriesTest {
 
     private final Theatre t = new Theatre();
 
-    static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("stoker.seeds", 20));
-    }
-
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @SeededRange(last = 20)
     void everyJobEndsAndEveryReplicaAgrees(long seed) {
         Draws draws = Draws.stream(seed, "replacements");
         t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.NEWEST));
@@ -79,7 +73,9 @@ class ReplacementHistoriesTest {
             holders().forEach(one -> report(one, 0));
         }
 
-        assertThat(t.events).anyMatch(WorkerReplaced.class::isInstance);
+        if (Seeds.areFixed()) {
+            assertThat(t.events).anyMatch(WorkerReplaced.class::isInstance);
+        }
         assertThat(t.state().image().jobs())
                 .allMatch(job ->
                         job.state().terminal()

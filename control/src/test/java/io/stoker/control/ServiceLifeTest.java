@@ -20,6 +20,7 @@ import io.stoker.model.ServiceStatus.Replica;
 import io.stoker.model.StateImage;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerImage;
+import io.stoker.testing.SeededRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -334,8 +335,7 @@ class ServiceLifeTest {
                 .contains("no earlier revision");
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    @SeededRange(last = 12)
     void afterAnyHistoryItConvergesAndOwnsEveryLiveJob(long seed) {
         Random random = new Random(seed);
         stage.theatre.ask(new Command.RaiseFeatureLevel(stage.theatre.now, FeatureLevel.NEWEST));

@@ -2,6 +2,8 @@ package io.stoker.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -17,9 +19,10 @@ class ArrayRulesTest {
         return new ArrayRules(ranges, 0);
     }
 
+    @Seeded
     @Test
     void findsTheMissingIndexThatLookingAtEachWouldFind() {
-        Draws draws = Draws.stream(1, "arrays");
+        Draws draws = Draws.stream(Seeds.of(1), "arrays");
         for (int round = 0; round < 20_000; round++) {
             ArrayRules own = drawn(draws);
             ArrayRules other = drawn(draws);

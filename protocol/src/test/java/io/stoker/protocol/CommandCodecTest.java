@@ -15,6 +15,8 @@ import io.stoker.model.Workload;
 import io.stoker.protocol.proto.BatchRecord;
 import io.stoker.protocol.proto.CommandRecord;
 import io.stoker.protocol.proto.Pair;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -26,10 +28,11 @@ import org.junit.jupiter.api.Test;
 
 class CommandCodecTest {
 
+    @Seeded
     @Test
     void everyBatchComesBackAsItWas() throws MalformedException {
         Set<Class<?>> seen = new HashSet<>();
-        for (int seed = 0; seed < 2_000; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(2_000); seed++) {
             List<Command> batch = new RandomCommands(seed).batch();
             byte[] bytes = CommandCodec.encode(batch);
             assertThat(CommandCodec.decode(bytes)).as("seed " + seed).isEqualTo(batch);
@@ -38,25 +41,36 @@ class CommandCodecTest {
                     .isEqualTo(bytes);
             batch.forEach(command -> seen.add(command.getClass()));
         }
-        assertThat(seen)
-                .containsExactlyInAnyOrderElementsOf(
-                        Stream.of(Command.class.getPermittedSubclasses())
-                                .flatMap(family -> Stream.of(family.getPermittedSubclasses()))
-                                .toList());
+        if (Seeds.areFixed()) {
+            assertThat(seen)
+                    .containsExactlyInAnyOrderElementsOf(
+                            Stream.of(Command.class.getPermittedSubclasses())
+                                    .flatMap(family -> Stream.of(family.getPermittedSubclasses()))
+                                    .toList());
+        }
     }
 
+    @Seeded
     @Test
     void wordsOfTheAgentsProtocolComeBackAsTheyWere() throws MalformedException {
-        for (int seed = 0; seed < 500; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(500); seed++) {
             RandomCommands random = new RandomCommands(seed);
             JobSpec job = random.job();
-            assertThat(WordsCodec.decode(WordsCodec.encode(job))).isEqualTo(job);
+            assertThat(WordsCodec.decode(WordsCodec.encode(job)))
+                    .as("seed %d", seed)
+                    .isEqualTo(job);
             var node = random.node();
-            assertThat(WordsCodec.decode(WordsCodec.encode(node))).isEqualTo(node);
+            assertThat(WordsCodec.decode(WordsCodec.encode(node)))
+                    .as("seed %d", seed)
+                    .isEqualTo(node);
             var allocation = random.allocation();
-            assertThat(WordsCodec.decode(WordsCodec.encode(allocation))).isEqualTo(allocation);
+            assertThat(WordsCodec.decode(WordsCodec.encode(allocation)))
+                    .as("seed %d", seed)
+                    .isEqualTo(allocation);
             RunningWorker worker = random.running();
-            assertThat(WordsCodec.decode(WordsCodec.encode(worker))).isEqualTo(worker);
+            assertThat(WordsCodec.decode(WordsCodec.encode(worker)))
+                    .as("seed %d", seed)
+                    .isEqualTo(worker);
         }
     }
 
@@ -74,9 +88,10 @@ class CommandCodecTest {
         assertThatThrownBy(() -> WordsCodec.faultKind("")).isInstanceOf(MalformedException.class);
     }
 
+    @Seeded
     @Test
     void randomBytesGiveOneKindOfException() {
-        Draws draws = Draws.stream(7, "garbage");
+        Draws draws = Draws.stream(Seeds.of(7), "garbage");
         int refused = 0;
         for (int round = 0; round < 20_000; round++) {
             byte[] bytes = new byte[draws.below(80)];
@@ -85,21 +100,26 @@ class CommandCodecTest {
             }
             refused += decodesOrRefuses(bytes) ? 0 : 1;
         }
-        assertThat(refused).isGreaterThan(19_000);
+        if (Seeds.areFixed()) {
+            assertThat(refused).isGreaterThan(19_000);
+        }
     }
 
+    @Seeded
     @Test
     void damagedBatchesGiveOneKindOfException() {
-        Draws draws = Draws.stream(8, "damage");
+        Draws draws = Draws.stream(Seeds.of(8), "damage");
         int refused = 0;
         for (int round = 0; round < 10_000; round++) {
-            byte[] bytes = CommandCodec.encode(new RandomCommands(round).batch());
+            byte[] bytes = CommandCodec.encode(new RandomCommands(Seeds.of(round)).batch());
             for (int i = 1 + draws.below(4); i > 0; i--) {
                 bytes[draws.below(bytes.length)] ^= (byte) (1 << draws.below(8));
             }
             refused += decodesOrRefuses(bytes) ? 0 : 1;
         }
-        assertThat(refused).isGreaterThan(1_000);
+        if (Seeds.areFixed()) {
+            assertThat(refused).isGreaterThan(1_000);
+        }
     }
 
     @Test

@@ -9,6 +9,8 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobTexts;
 import io.stoker.model.Workload;
 import io.stoker.protocol.proto.BatchRecord;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -98,9 +100,10 @@ class SimilarJobsTest {
         assertThat(CommandCodec.decode(CommandCodec.encode(batch))).isEqualTo(batch);
     }
 
+    @Seeded
     @Test
     void randomSweepsAmongOtherCommandsComeBackAsTheyWere() throws MalformedException {
-        for (int seed = 0; seed < 1_000; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(1_000); seed++) {
             Draws draws = Draws.stream(seed, "sweep");
             RandomCommands random = new RandomCommands(seed);
             List<Command> batch = new ArrayList<>(random.batch());
@@ -124,12 +127,13 @@ class SimilarJobsTest {
         }
     }
 
+    @Seeded
     @Test
     void aDifferenceInAnyOnePartOfAJobComesBack() throws Exception {
         RecordComponent[] parts = JobSpec.class.getRecordComponents();
         var constructor = JobSpec.class.getConstructors()[0];
         Set<String> differed = new TreeSet<>();
-        for (int seed = 0; seed < 200; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(200); seed++) {
             RandomCommands random = new RandomCommands(seed);
             JobSpec job = random.job();
             JobSpec other = random.job();
@@ -146,13 +150,17 @@ class SimilarJobsTest {
                 }
                 List<Command> batch = List.of(submit(1, job), submit(2, mixed));
 
-                assertThat(CommandCodec.decode(CommandCodec.encode(batch))).isEqualTo(batch);
+                assertThat(CommandCodec.decode(CommandCodec.encode(batch)))
+                        .as("seed %d", seed)
+                        .isEqualTo(batch);
                 if (!mixed.equals(job)) {
                     differed.add(changed.getName());
                 }
             }
         }
-        assertThat(parts).extracting(RecordComponent::getName).isSubsetOf(differed);
+        if (Seeds.areFixed()) {
+            assertThat(parts).extracting(RecordComponent::getName).isSubsetOf(differed);
+        }
     }
 
     @Test

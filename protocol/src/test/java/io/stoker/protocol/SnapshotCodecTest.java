@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.model.Draws;
 import io.stoker.model.StateImage;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class SnapshotCodecTest {
 
+    @Seeded
     @Test
     void everyImageComesBackAsItWas() throws MalformedException {
-        for (int seed = 0; seed < 100; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(100); seed++) {
             StateImage image = new RandomStates(seed).state();
             byte[] bytes = SnapshotCodec.encode(image);
             assertThat(SnapshotCodec.decode(bytes)).as("seed " + seed).isEqualTo(image);
@@ -20,9 +23,10 @@ class SnapshotCodecTest {
         }
     }
 
+    @Seeded
     @Test
     void everyFlippedBitIsNoticed() {
-        Draws draws = Draws.stream(3, "flips");
+        Draws draws = Draws.stream(Seeds.of(3), "flips");
         byte[] bytes = SnapshotCodec.encode(new RandomStates(11).state());
         for (int round = 0; round < 500; round++) {
             byte[] damaged = bytes.clone();
@@ -55,9 +59,10 @@ class SnapshotCodecTest {
                 .hasMessage("snapshot: expected its end, found 1 more bytes");
     }
 
+    @Seeded
     @Test
     void randomBytesGiveOneKindOfException() {
-        Draws draws = Draws.stream(9, "garbage");
+        Draws draws = Draws.stream(Seeds.of(9), "garbage");
         for (int round = 0; round < 5_000; round++) {
             byte[] bytes = new byte[draws.below(60)];
             for (int i = 0; i < bytes.length; i++) {

@@ -14,14 +14,14 @@ import io.stoker.model.TopologyRules;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.queue.Promises;
+import io.stoker.testing.SeededRange;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// What backfilling promises, over random clusters of nodes with several GPUs, in racks, and random
 /// gangs: whole GPUs and shares, with and without topology rules, exact run times.
@@ -96,9 +96,8 @@ class BackfillPropertyTest {
         return all;
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-    void underEasyNobodyThatPassesDelaysTheHead(int seed) {
+    @SeededRange(last = 12)
+    void underEasyNobodyThatPassesDelaysTheHead(long seed) {
         Draws draws = Draws.stream(seed, "backfill");
         int[] heads = {0};
         boolean single = seed % 3 == 0;
@@ -127,12 +126,13 @@ class BackfillPropertyTest {
                                 }
                             }
                         });
-        assertThat(heads[0]).isPositive();
+        if (Seeds.areFixed()) {
+            assertThat(heads[0]).isPositive();
+        }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-    void underConservativePromisesOnlyMoveForwardAndAreKept(int seed) {
+    @SeededRange(last = 12)
+    void underConservativePromisesOnlyMoveForwardAndAreKept(long seed) {
         Draws draws = Draws.stream(seed, "backfill");
         boolean single = seed % 3 == 0;
         int percent = seed % 2 == 0 ? 100 : 50;
@@ -166,7 +166,9 @@ class BackfillPropertyTest {
                         }
                     }
                 });
-        assertThat(promised).isNotEmpty();
+        if (Seeds.areFixed()) {
+            assertThat(promised).isNotEmpty();
+        }
         assertThat(rehearsal.state.pending().promises().broken()).isZero();
     }
 }

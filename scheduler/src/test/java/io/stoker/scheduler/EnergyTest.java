@@ -19,6 +19,8 @@ import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.state.Policies;
+import io.stoker.testing.SeededRange;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -144,8 +146,7 @@ class EnergyTest {
 
     /// Random clusters, budgets and jobs: no plan takes a domain beyond its budget, and what is
     /// counted is what a recount finds.
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @SeededRange(last = 8)
     void noPlanBreaksABudget(long seed) {
         Draws draws = Draws.stream(seed, "power");
         for (int node = 0; node < 12; node++) {
@@ -190,7 +191,9 @@ class EnergyTest {
                         .isLessThanOrEqualTo(budget.watts());
             }
         }
-        assertThat(blocked).as("budgets were in the way").isPositive();
+        if (Seeds.areFixed()) {
+            assertThat(blocked).as("budgets were in the way").isPositive();
+        }
     }
 
     private static WorkerRequest worker(Draws draws) {

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Draws;
 import io.stoker.scheduler.quota.FairTree;
+import io.stoker.testing.SeededRange;
 import java.util.Arrays;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// What Ghodsi et al. (NSDI 2011, section 3) prove of dominant resource fairness, on random
 /// instances. Tasks are whole, so each bound leaves one task of slack, of whichever queue.
@@ -61,8 +60,7 @@ class FairPropertyTest {
     }
 
     /// Nobody gets fewer tasks than from a part of the cluster of its own, by its weight.
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @SeededRange(last = 4)
     void sharingIncentive(long seed) {
         Draws draws = Draws.stream(seed, "sharing");
         for (int round = 0; round < 250; round++) {
@@ -85,8 +83,7 @@ class FairPropertyTest {
     }
 
     /// Asking for more than its tasks need gets nobody more tasks.
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @SeededRange(last = 4)
     void strategyProofness(long seed) {
         Draws draws = Draws.stream(seed, "lies");
         for (int round = 0; round < 250; round++) {
@@ -108,8 +105,7 @@ class FairPropertyTest {
 
     /// No queue starves: between two of its turns every other queue gets no more turns than its
     /// share of the weights, by the size of its tasks, and one.
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @SeededRange(last = 4)
     void nobodyStarves(long seed) {
         Draws draws = Draws.stream(seed, "starving");
         for (int round = 0; round < 100; round++) {

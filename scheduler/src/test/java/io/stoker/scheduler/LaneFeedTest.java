@@ -17,6 +17,8 @@ import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.order.Orders;
 import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.state.SchedulerState;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -48,11 +50,12 @@ class LaneFeedTest {
         return starts;
     }
 
+    @Seeded
     @ParameterizedTest
     @CsvSource({"easy,4", "conservative,1"})
     void leavingShapesOutChangesNoStart(String backfill, int seeds) {
         PolicySpec policy = Clusters.PLAIN.withBackfill(backfill).withBackfillDepth(5);
-        for (int seed = 0; seed < seeds * (Boolean.getBoolean("stoker.nightly") ? 25 : 1); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(seeds); seed++) {
             Draws draws = Draws.stream(seed, "lanes");
             List<PendingJob> jobs = new ArrayList<>();
             for (int id = 1; id <= 400; id++) {
@@ -78,11 +81,12 @@ class LaneFeedTest {
         }
     }
 
+    @Seeded
     @Test
     void leavingOutFailedSearchesChangesNoPreemption() {
         int evictions = 0;
         int leftOut = 0;
-        for (int seed = 0; seed < 300; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(300); seed++) {
             CyclePlan indexed = preemptingCycle(seed, 0);
             CyclePlan each = preemptingCycle(seed, EACH_TURN);
 
@@ -95,12 +99,14 @@ class LaneFeedTest {
             long turnsSaved = (each.report().work() - indexed.report().work()) / Cycle.TURN_WORK;
             leftOut += turnsSaved > 200 ? 1 : 0;
         }
-        assertThat(evictions).isGreaterThan(300);
-        assertThat(leftOut).isGreaterThan(100);
+        if (Seeds.areFixed()) {
+            assertThat(evictions).isGreaterThan(300);
+            assertThat(leftOut).isGreaterThan(100);
+        }
     }
 
     /// Four full nodes, a gang that needs all of them, and unlike jobs of which most end in time.
-    private static CyclePlan preemptingCycle(int seed, int limit) {
+    private static CyclePlan preemptingCycle(long seed, int limit) {
         Draws draws = Draws.stream(seed, "misses");
         FreeIndex free = new FreeIndex();
         SchedulerState state = SchedulerState.of(new PendingQueue(Clusters.FIFO), free);

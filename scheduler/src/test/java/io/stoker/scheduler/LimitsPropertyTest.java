@@ -17,13 +17,12 @@ import io.stoker.scheduler.order.Orders;
 import io.stoker.scheduler.quota.QuotaTree;
 import io.stoker.scheduler.running.QuotaLayout;
 import io.stoker.scheduler.state.SchedulerState;
+import io.stoker.testing.SeededRange;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.LongStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// Limits and quotas of queues and limits of users over long seeded histories: no start ever goes
 /// over one, and nobody who is within all of them and fits is kept waiting.
@@ -40,12 +39,7 @@ class LimitsPropertyTest {
     private long nextId = 1;
     private long now;
 
-    static LongStream seeds() {
-        return LongStream.rangeClosed(1, Boolean.getBoolean("stoker.nightly") ? 32 : 3);
-    }
-
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @SeededRange(last = 3)
     void limitsHoldAndNobodyWaitsForNothing(long seed) {
         Draws draws = Draws.stream(seed, "limits");
         for (int node = 0; node < NODES; node++) {
@@ -61,7 +55,9 @@ class LimitsPropertyTest {
                 default -> cycle();
             }
         }
-        assertThat(nextId).isGreaterThan(300);
+        if (Seeds.areFixed()) {
+            assertThat(nextId).isGreaterThan(300);
+        }
     }
 
     private void define(QueueSpec queue) {

@@ -12,9 +12,9 @@ import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.scheduler.state.SchedulerState;
+import io.stoker.testing.SeededRange;
+import io.stoker.testing.Seeds;
 import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// The short way through a cycle against the long one, on clusters of any kind that fill and empty.
 class LoneStartTest {
@@ -22,8 +22,7 @@ class LoneStartTest {
     private final FreeIndex free = new FreeIndex();
     private int shortWays;
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @SeededRange(last = 8)
     void comesToWhatTheWholeCycleComesTo(long seed) {
         Draws draws = Draws.stream(seed, "lone");
         for (int node = 0; node < 12; node++) {
@@ -32,7 +31,9 @@ class LoneStartTest {
         for (int round = 0; round < 400; round++) {
             compare(seed, draws, round);
         }
-        assertThat(shortWays).as("seed %d goes the short way", seed).isGreaterThan(20);
+        if (Seeds.areFixed()) {
+            assertThat(shortWays).as("seed %d goes the short way", seed).isGreaterThan(20);
+        }
     }
 
     private void compare(long seed, Draws draws, int round) {

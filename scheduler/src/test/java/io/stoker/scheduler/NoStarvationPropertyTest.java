@@ -11,8 +11,12 @@ import io.stoker.model.TimeRules;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.order.Order;
 import io.stoker.scheduler.state.Policies;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NoStarvationPropertyTest {
 
     private static final long LONGEST_RUN = 20;
-    private static final int SEEDS = Boolean.getBoolean("stoker.nightly") ? 40 : 15;
+    private static final int SEEDS = 15;
 
     private static List<NodeSpec> nodes() {
         List<NodeSpec> nodes = new ArrayList<>();
@@ -49,11 +53,11 @@ class NoStarvationPropertyTest {
         return jobs;
     }
 
-    /// {@return how many jobs started later than the bound, over all seeds}
-    private static int late(PolicySpec policy) {
+    /// {@return the seeds in which a job started later than the bound}
+    private static Set<Long> late(PolicySpec policy) {
         Order order = Policies.order(policy).orElseThrow();
-        int late = 0;
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        Set<Long> late = new TreeSet<>();
+        for (long seed = Seeds.of(1); seed <= Seeds.of(SEEDS); seed++) {
             List<PendingJob> jobs = jobs(seed);
             Rehearsal rehearsal = new Rehearsal(nodes());
             rehearsal.state.pending().setPolicy(policy);
@@ -69,12 +73,15 @@ class NoStarvationPropertyTest {
                     }
                 }
                 long bound = lastOfThem + policy.reserveAfterMillis() + (ahead + 1) * LONGEST_RUN;
-                late += rehearsal.startedAt.get(job.jobId()) > bound ? 1 : 0;
+                if (rehearsal.startedAt.get(job.jobId()) > bound) {
+                    late.add(seed);
+                }
             }
         }
         return late;
     }
 
+    @Seeded
     @ParameterizedTest
     @CsvSource({
         "fifo, none, 30",
@@ -90,12 +97,12 @@ class NoStarvationPropertyTest {
                         .withBackfill(backfill)
                         .withReserveAfterMillis(reserveAfter);
 
-        assertThat(late(policy)).isZero();
+        assertThat(late(policy)).as("seeds").isEmpty();
     }
 
     /// The bound is one that can be missed.
     @Test
     void withoutAnyProtectionLargeGangsStarve() {
-        assertThat(late(PLAIN)).isPositive();
+        assertThat(late(PLAIN)).isNotEmpty();
     }
 }

@@ -16,14 +16,13 @@ import io.stoker.scheduler.order.Order;
 import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.score.WorkMix;
 import io.stoker.scheduler.state.Policies;
+import io.stoker.testing.SeededRange;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// A queue that remembers its refusals, over long seeded histories, against a planner that looks at
 /// every job and every node in every cycle.
@@ -153,12 +152,7 @@ class PlannerPropertyTest {
         queue.remove(gang.jobId());
     }
 
-    static LongStream seeds() {
-        return LongStream.rangeClosed(1, Boolean.getBoolean("stoker.nightly") ? 64 : 6);
-    }
-
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @SeededRange(last = 6)
     void startsExactlyWhatAPlannerWithoutMemoryStarts(long seed) {
         Draws draws = Draws.stream(seed, "planner");
         PolicySpec policy =
@@ -203,7 +197,11 @@ class PlannerPropertyTest {
                 }
             }
         }
-        assertThat(placed).as("seed %d places enough to mean something", seed).isGreaterThan(20);
+        if (Seeds.areFixed()) {
+            assertThat(placed)
+                    .as("seed %d places enough to mean something", seed)
+                    .isGreaterThan(20);
+        }
     }
 
     private Plan plan(PendingQueue queue, PolicySpec policy) {

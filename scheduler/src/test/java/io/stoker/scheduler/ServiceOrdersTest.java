@@ -19,6 +19,8 @@ import io.stoker.scheduler.order.Order;
 import io.stoker.scheduler.order.ServiceHistory;
 import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.state.Policies;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -228,9 +230,10 @@ class ServiceOrdersTest {
     }
 
     /// The definition, word by word: all D that end at a sample, each probability counted out.
+    @Seeded
     @Test
     void gittinsAgreesWithItsDefinitionOnRandomHistories() {
-        for (long seed = 0; seed < 50; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(50); seed++) {
             Draws draws = Draws.stream(seed, "gittins");
             List<Long> samples = new ArrayList<>();
             ServiceHistory history = new ServiceHistory();
@@ -264,9 +267,10 @@ class ServiceOrdersTest {
 
     /// The queue keeps every order through adds, removes, learning and changes of order: what it
     /// gives is what sorting by the order's own comparison gives.
+    @Seeded
     @Test
     void keepsEveryOrderThroughRandomHistories() {
-        for (long seed = 0; seed < 30; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(30); seed++) {
             Draws draws = Draws.stream(seed, "service-orders");
             List<String> names = Policies.orderNames();
             PendingQueue queue = new PendingQueue(named("fifo", 0));

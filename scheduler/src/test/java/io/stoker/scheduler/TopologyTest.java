@@ -15,13 +15,12 @@ import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.testing.SeededRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class TopologyTest {
 
@@ -115,8 +114,7 @@ class TopologyTest {
                 .containsExactly(3, 5, 6);
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+    @SeededRange(last = 10)
     void findsADomainExactlyWhenOneHasRoomAndStaysInsideIt(long seed) {
         Draws draws = Draws.stream(seed, "topology");
         for (int node = 0; node < 60; node++) {

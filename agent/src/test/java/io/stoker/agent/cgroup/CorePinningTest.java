@@ -2,6 +2,8 @@ package io.stoker.agent.cgroup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,9 +84,10 @@ class CorePinningTest {
         assertThat(cpus("part")).hasSize(8);
     }
 
+    @Seeded
     @Test
     void noTwoWorkersShareACoreHoweverOftenTheAgentRestarts() throws IOException {
-        Random random = new Random(7);
+        Random random = new Random(Seeds.of(7));
         Map<String, Integer> live = new TreeMap<>();
         Cgroups cgroups = startAgent();
         for (int step = 0; step < 200; step++) {

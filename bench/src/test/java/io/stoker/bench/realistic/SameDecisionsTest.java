@@ -17,10 +17,10 @@ import io.stoker.simulator.edge.experiment.Simulation;
 import io.stoker.simulator.report.JobRow;
 import io.stoker.simulator.shell.World;
 import io.stoker.simulator.workload.Arrivals;
+import io.stoker.testing.Large;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 
@@ -63,11 +63,17 @@ class SameDecisionsTest {
         }
     }
 
+    @Large
+    @ParameterizedTest
+    @CsvFileSource(resources = "/same-decisions-large.txt", delimiter = ' ')
+    void jobsOfFurtherQueuesStartAsRecorded(
+            int seed, String backfill, String preemption, Mix mix, String digest) {
+        jobsStartAsRecorded(seed, backfill, preemption, mix, digest);
+    }
+
     @ParameterizedTest
     @CsvFileSource(resources = "/same-decisions.txt", delimiter = ' ')
     void jobsStartAsRecorded(int seed, String backfill, String preemption, Mix mix, String digest) {
-        Assumptions.assumeTrue(
-                seed % 5 < 2 || Boolean.getBoolean("stoker.nightly"), "needs ./verify --nightly");
         boolean easy = !backfill.equals("conservative");
         Draws draws = Draws.stream(seed, "scenario");
         PolicySpec policy =

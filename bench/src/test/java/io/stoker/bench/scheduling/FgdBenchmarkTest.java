@@ -10,6 +10,7 @@ import io.stoker.simulator.edge.experiment.ProgressListener;
 import io.stoker.simulator.edge.experiment.Simulation;
 import io.stoker.simulator.edge.trace.OpenbTrace;
 import io.stoker.simulator.edge.trace.TraceFolder;
+import io.stoker.testing.Large;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// A small part of the FGD paper's table; `stoker bench fgd` runs all of it.
 class FgdBenchmarkTest {
@@ -32,11 +32,8 @@ class FgdBenchmarkTest {
                 "needs the openb trace; examples/traces/README.md says how to get it");
     }
 
+    @Large
     @Test
-    @EnabledIfSystemProperty(
-            named = "stoker.nightly",
-            matches = "true",
-            disabledReason = "needs ./verify --nightly")
     void fgdAndBestFitGiveThePublishedValuesInThePublishedOrder() {
         FgdBenchmark benchmark = new FgdBenchmark();
 
@@ -58,11 +55,8 @@ class FgdBenchmarkTest {
     }
 
     /// Mix learned from what has come: no knowledge that a live cluster lacks.
+    @Large
     @Test
-    @EnabledIfSystemProperty(
-            named = "stoker.nightly",
-            matches = "true",
-            disabledReason = "needs ./verify --nightly")
     void stokersOwnPlacementLeavesFewerGpusIdleThanFgd() {
         FgdBenchmark benchmark = new FgdBenchmark();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.model.RouteRules;
 import io.stoker.model.RouteRules.Balance;
+import io.stoker.testing.SeededRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -13,8 +14,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class ServiceRouterTest extends RouterRig {
     @Test
@@ -113,11 +112,11 @@ final class ServiceRouterTest extends RouterRig {
                 .containsExactly(new GatewayReport.Load("chat", 1_000, 0, 0, 0, 0));
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @SeededRange(last = 6)
     void inRandomHistoriesEveryRequestEndsOnceAndDrainsAreExact(long seed) {
         Random random = new Random(seed);
-        RouteRules rules = rules(Balance.values()[(int) seed % 3], 0, seed > 4 ? 0 : 2);
+        boolean unlimited = (seed - 1) % 6 >= 4;
+        RouteRules rules = rules(Balance.values()[(int) (seed % 3)], 0, unlimited ? 0 : 2);
         List<Long> ready = List.of();
         int unfinished = 0;
         long now = 0;
@@ -153,7 +152,7 @@ final class ServiceRouterTest extends RouterRig {
             }
             assertThat(router.open()).isEqualTo(open.size());
             assertThat(router.waiting()).isEqualTo(unfinished - open.size() - refused.size());
-            assertThat(router.replicas(now)).allMatch(one -> seed > 4 || one.open() <= 2);
+            assertThat(router.replicas(now)).allMatch(one -> unlimited || one.open() <= 2);
             Set<Long> draining = new TreeSet<>(open.values());
             ready.forEach(draining::remove);
             assertThat(report(now).draining()).containsExactlyElementsOf(draining);

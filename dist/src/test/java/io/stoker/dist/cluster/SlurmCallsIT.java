@@ -6,6 +6,7 @@ import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
 import io.stoker.spec.sbatch.PassedOn;
 import io.stoker.spec.slurm.SlurmOptions;
+import io.stoker.testing.Large;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -196,11 +196,8 @@ class SlurmCallsIT {
         assertThat(javaStarts()).isEqualTo(starts + 1);
     }
 
+    @Large
     @Test
-    @EnabledIfSystemProperty(
-            named = "stoker.nightly",
-            matches = "true",
-            disabledReason = "needs ./verify --nightly")
     void changedSettingsAreReadAgain() throws Exception {
         assertThat(
                         bash(
@@ -208,11 +205,8 @@ class SlurmCallsIT {
                 .contains("gone.pem");
     }
 
+    @Large
     @Test
-    @EnabledIfSystemProperty(
-            named = "stoker.nightly",
-            matches = "true",
-            disabledReason = "needs ./verify --nightly")
     void aViewerSubmitsNothing() throws Exception {
         signIn("guest", "viewer");
         String said = bash("sbatch job.sh");
@@ -238,11 +232,8 @@ class SlurmCallsIT {
         assertThat(bash(script.toString()).lines()).isEqualTo(secrets);
     }
 
+    @Large
     @Test
-    @EnabledIfSystemProperty(
-            named = "stoker.nightly",
-            matches = "true",
-            disabledReason = "needs ./verify --nightly")
     void waitingOutlastsTheController() throws Exception {
         bash("(sbatch --parsable -W job.sh >waited; echo $? >>ended) >ended 2>&1 &");
         TestWaits.await().until(() -> bash("cat waited"), id -> id.matches("\\d+"));

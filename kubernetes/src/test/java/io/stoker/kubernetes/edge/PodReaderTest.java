@@ -12,6 +12,8 @@ import io.stoker.kubernetes.object.Traits;
 import io.stoker.model.Cause;
 import io.stoker.model.Draws;
 import io.stoker.model.NodeSelector;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -47,9 +49,10 @@ class PodReaderTest {
         assertThat(pod.requests()).isEqualTo(Amounts.of(2, 4_510, 2_049, 1));
     }
 
+    @Seeded
     @Test
     void nodeAffinityMatchesWhereKubernetesSaysItDoes() throws IOException {
-        Draws draws = Draws.stream(1, "affinity");
+        Draws draws = Draws.stream(Seeds.of(1), "affinity");
         List<String> keys = List.of("zone", "rack", "example.com/disk");
         List<String> values = List.of("a", "b", "");
         for (int round = 0; round < 500; round++) {

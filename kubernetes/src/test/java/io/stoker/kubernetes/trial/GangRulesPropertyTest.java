@@ -7,28 +7,29 @@ import io.stoker.kubernetes.object.Binding;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.model.Draws;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// A gang with random rules between its pods runs if those pods could be placed one by one.
 class GangRulesPropertyTest {
     private static final List<String> ROLES = List.of("p", "q", "r");
 
+    @Seeded
     @Test
     void aGangThatHasAPlacementRunsWithoutLosingAPod() {
-        List<Integer> wrong = new ArrayList<>();
+        List<Long> wrong = new ArrayList<>();
         int possible = 0;
         // These two are rare: a follower with anti-affinity, and a chain of followers.
-        IntStream seeds =
-                IntStream.concat(
-                        IntStream.of(1234, 1327),
-                        IntStream.range(0, Integer.getInteger("stoker.seeds", 150)));
-        for (int seed : seeds.toArray()) {
+        LongStream seeds = LongStream.concat(LongStream.of(1234, 1327), Seeds.range(0, 149));
+        for (long seed : seeds.toArray()) {
             Draws draws = Draws.stream(seed, "rules");
             var s =
                     new Scenario(
@@ -48,7 +49,9 @@ class GangRulesPropertyTest {
                 }
             }
         }
-        assertThat(possible).isGreaterThan(50);
+        if (Seeds.areFixed()) {
+            assertThat(possible).isGreaterThan(50);
+        }
         assertThat(wrong).as("seeds, of %d", possible).isEmpty();
     }
 

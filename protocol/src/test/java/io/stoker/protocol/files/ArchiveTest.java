@@ -3,6 +3,8 @@ package io.stoker.protocol.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -61,6 +63,7 @@ class ArchiveTest {
                 .doesNotContain("hidden");
     }
 
+    @Seeded
     @Test
     void noStreamWritesOutsideItsTarget() throws IOException {
         Path outside = Files.createDirectory(folder.resolve("outside"));
@@ -82,7 +85,7 @@ class ArchiveTest {
                         "../outside/x",
                         kept.toString(),
                         "a/../../outside/x");
-        Random random = new Random(1);
+        Random random = new Random(Seeds.of(1));
         int accepted = 0;
         for (int run = 0; run < 1_500; run++) {
             Path target = Files.createDirectory(folder.resolve("t" + run));
@@ -112,7 +115,9 @@ class ArchiveTest {
             assertThat(outside.toFile().list()).containsExactly("x");
             assertThat(kept).hasContent("kept");
         }
-        assertThat(accepted).isPositive();
+        if (Seeds.areFixed()) {
+            assertThat(accepted).isPositive();
+        }
     }
 
     @Test

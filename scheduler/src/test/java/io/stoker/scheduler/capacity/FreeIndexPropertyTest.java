@@ -14,10 +14,9 @@ import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.score.Placement;
 import io.stoker.scheduler.state.Policies;
+import io.stoker.testing.SeededRange;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// The index against [NaiveCluster] over seeded histories.
 class FreeIndexPropertyTest {
@@ -144,8 +143,7 @@ class FreeIndexPropertyTest {
         return gangs.isEmpty() ? List.of() : gangs.getFirst().workers();
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    @SeededRange(last = 12)
     void equalsNaiveRecountAndPlacesExactlyWhatFits(long seed) {
         Draws draws = Draws.stream(seed, "index");
         for (int step = 0; step < 1_500; step++) {
@@ -159,8 +157,7 @@ class FreeIndexPropertyTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {21, 22, 23, 24})
+    @SeededRange(first = 21, last = 24)
     void plansOnlyWhatCanBeAllocated(long seed) {
         Draws draws = Draws.stream(seed, "valid");
         for (int step = 0; step < 800; step++) {
@@ -181,8 +178,7 @@ class FreeIndexPropertyTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {31, 32, 33, 34})
+    @SeededRange(first = 31, last = 34)
     void rollbackRestoresEverything(long seed) {
         Draws draws = Draws.stream(seed, "rollback");
         for (int round = 0; round < 60; round++) {

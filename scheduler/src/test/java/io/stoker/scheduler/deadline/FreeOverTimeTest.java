@@ -11,6 +11,8 @@ import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.reservation.PromisedPlace;
 import io.stoker.scheduler.reservation.PromisedPlaces;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -47,9 +49,10 @@ class FreeOverTimeTest {
         assertThat(free.nextAfter(160, 50, WHOLE)).isEqualTo(FreeOverTime.NEVER);
     }
 
+    @Seeded
     @Test
     void findsTheFirstTimeThatAMillisecondByMillisecondCountFinds() {
-        for (long seed = 0; seed < 300; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(300); seed++) {
             Draws draws = Draws.stream(seed, "free-over-time");
             long[] free = new long[60];
             java.util.Arrays.fill(free, draws.below(4) * WHOLE);

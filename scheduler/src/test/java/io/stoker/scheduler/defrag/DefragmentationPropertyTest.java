@@ -18,6 +18,8 @@ import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.reservation.Claims;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,6 +37,7 @@ class DefragmentationPropertyTest {
     private final Map<Long, Long> movedAt = new LinkedHashMap<>();
     private int moves;
 
+    @Seeded
     @ParameterizedTest
     @CsvSource({
         "fifo, off, none, best-fit",
@@ -53,7 +56,7 @@ class DefragmentationPropertyTest {
                         .withBackfill(backfill)
                         .withPlace(place)
                         .withDefragment("on");
-        for (int seed = 0; seed < HISTORIES; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(HISTORIES); seed++) {
             movedAt.clear();
             Draws draws = Draws.stream(seed, "defragment/" + order + preemption + backfill);
             var world = new PreemptionWorld(policy, 3 + draws.below(5), 8);
@@ -71,7 +74,9 @@ class DefragmentationPropertyTest {
                 comesToRest(world, where);
             }
         }
-        assertThat(moves).as("the test must be able to fail").isGreaterThan(10);
+        if (Seeds.areFixed()) {
+            assertThat(moves).as("the test must be able to fail").isGreaterThan(10);
+        }
     }
 
     /// Mostly small jobs that save their work, and some that want much on one node.

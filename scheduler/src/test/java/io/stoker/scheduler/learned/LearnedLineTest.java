@@ -21,6 +21,8 @@ import io.stoker.scheduler.order.Orders;
 import io.stoker.scheduler.running.Tenants;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.scheduler.state.SchedulerState;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -131,9 +133,10 @@ class LearnedLineTest {
         assertThat(start(LEARNED)).containsExactly(first);
     }
 
+    @Seeded
     @Test
     void rulesHoldUnderArbitraryWeights() {
-        for (long seed = 0; seed < 90; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(90); seed++) {
             Draws draws = Draws.stream(seed, "learned");
             double[] weights = new double[Weights.NETWORK.size()];
             Arrays.setAll(weights, _ -> 100 * draws.normal());

@@ -13,6 +13,8 @@ import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.state.Policies;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -158,9 +160,10 @@ class OrdersTest {
         assertThat(Policies.placement("fit")).isEmpty();
     }
 
+    @Seeded
     @Test
     void keepsTheNaiveOrderThroughAddsRemovesAndChangesOfPolicy() {
-        for (long seed = 0; seed < 20; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(20); seed++) {
             Draws draws = Draws.stream(seed, "order");
             PendingQueue queue = new PendingQueue(named("fifo"));
             List<PendingJob> model = new ArrayList<>();

@@ -21,6 +21,8 @@ import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.running.RunningJobs;
 import io.stoker.scheduler.score.Placement;
 import io.stoker.scheduler.state.Policies;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// without them; and none of them is one too many.
 class EvictionSearchPropertyTest {
 
-    private static final int TRIALS = Boolean.getBoolean("stoker.nightly") ? 2_000 : 200;
+    private static final int TRIALS = 200;
     private static final int NODES = 8;
     private static final long NOW = 10_000_000;
     private static final Placement BEST_FIT = Policies.placement("best-fit").orElseThrow();
@@ -53,10 +55,11 @@ class EvictionSearchPropertyTest {
         POWER
     }
 
-    private final Draws draws = Draws.stream(1, "evictions of all kinds");
+    private final Draws draws = Draws.stream(Seeds.of(1), "evictions of all kinds");
     private FreeIndex free = new FreeIndex();
     private RunningJobs running = new RunningJobs();
 
+    @Seeded
     @ParameterizedTest
     @EnumSource
     void findsSomebodyToStopWhereverThatHelps(Wish wish) {
@@ -91,8 +94,10 @@ class EvictionSearchPropertyTest {
                 assertThat(lands(wanted, others)).as(where + ": one too many").isFalse();
             }
         }
-        assertThat(found).as("searches that found a place").isGreaterThan(TRIALS / 10);
-        assertThat(stopped).as("searches that stopped somebody").isGreaterThan(TRIALS / 20);
+        if (Seeds.areFixed()) {
+            assertThat(found).as("searches that found a place").isGreaterThan(TRIALS / 10);
+            assertThat(stopped).as("searches that stopped somebody").isGreaterThan(TRIALS / 20);
+        }
     }
 
     private EvictionSearch.Result search(PendingJob wanted) {

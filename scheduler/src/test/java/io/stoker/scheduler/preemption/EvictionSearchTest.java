@@ -18,6 +18,8 @@ import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.running.RunningJobs;
 import io.stoker.scheduler.score.Placement;
 import io.stoker.scheduler.state.Policies;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -164,10 +166,11 @@ final class EvictionSearchTest {
 
     /// On random clusters: the gang lands whole where its victims were or nobody is, no victim is
     /// one too many, none has the waiting job's priority, and the search leaves no trace.
+    @Seeded
     @Test
     void noVictimIsOneTooMany() {
         int found = 0;
-        for (int seed = 0; seed < 300; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(300); seed++) {
             Draws draws = Draws.stream(seed, "evictions");
             running.byExpectedEnd().stream().toList().forEach(this::forget);
             FreeIndex free = Clusters.eights(4);
@@ -182,23 +185,27 @@ final class EvictionSearchTest {
             PendingJob wanted = wanted(1 + draws.below(3), 1 + draws.below(8), draws.below(9));
             long before = free.allocatedSum();
             EvictionSearch.Result outcome = find(free, wanted, STEPS);
-            assertThat(free.allocatedSum()).isEqualTo(before);
+            assertThat(free.allocatedSum()).as("seed %d", seed).isEqualTo(before);
             if (outcome instanceof EvictionSearch.Result.Found result) {
                 found++;
-                assertThat(result.place()).hasSize(wanted.spec().workers());
+                assertThat(result.place()).as("seed %d", seed).hasSize(wanted.spec().workers());
                 for (RunningGang victim : result.victims()) {
-                    assertThat(victim.job().priority()).isLessThan(wanted.priority());
+                    assertThat(victim.job().priority())
+                            .as("seed %d", seed)
+                            .isLessThan(wanted.priority());
                     List<RunningGang> others =
                             result.victims().stream().filter(each -> each != victim).toList();
-                    assertThat(lands(free, wanted, others)).isFalse();
+                    assertThat(lands(free, wanted, others)).as("seed %d", seed).isFalse();
                 }
                 result.victims().forEach(each -> each.held().forEach(free::release));
                 result.place().forEach(free::allocate);
             } else {
-                assertThat(landsIfAllYield(free, wanted)).isFalse();
+                assertThat(landsIfAllYield(free, wanted)).as("seed %d", seed).isFalse();
             }
         }
-        assertThat(found).isGreaterThan(100);
+        if (Seeds.areFixed()) {
+            assertThat(found).isGreaterThan(100);
+        }
     }
 
     private void forget(RunningGang gang) {

@@ -26,6 +26,8 @@ import io.stoker.scheduler.running.HolderTable;
 import io.stoker.scheduler.running.RunningJobs;
 import io.stoker.scheduler.score.Placement;
 import io.stoker.scheduler.state.Policies;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -47,12 +49,13 @@ class OfferBoundsPropertyTest {
     /// A point of priority is worth 36 s of waiting, so ageing protects some gangs.
     private static final Order ORDER = new Orders.Priority(100);
 
-    private final Draws draws = Draws.stream(1, "offer bounds");
+    private final Draws draws = Draws.stream(Seeds.of(1), "offer bounds");
     private final FreeIndex free = new FreeIndex();
     private final RunningJobs running = new RunningJobs();
     private long now = 10_000_000;
     private long lastId;
 
+    @Seeded
     @ParameterizedTest
     @CsvSource({"false", "true"})
     void findsWhatAScanFinds(boolean byOrder) {
@@ -80,7 +83,11 @@ class OfferBoundsPropertyTest {
             }
             free.rollback(mark);
         }
-        assertThat(found).as("searches that found victims").isBetween(ROUNDS / 2, 5 * ROUNDS / 2);
+        if (Seeds.areFixed()) {
+            assertThat(found)
+                    .as("searches that found victims")
+                    .isBetween(ROUNDS / 2, 5 * ROUNDS / 2);
+        }
     }
 
     private List<DomainOffers> compare(Challenger challenger, JobSpec spec, int round) {

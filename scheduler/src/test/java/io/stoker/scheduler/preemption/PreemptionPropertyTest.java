@@ -9,6 +9,8 @@ import io.stoker.model.PolicySpec;
 import io.stoker.scheduler.PreemptionChecks;
 import io.stoker.scheduler.PreemptionWorld;
 import io.stoker.scheduler.job.RunningGang;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +25,7 @@ class PreemptionPropertyTest {
     private int evictions;
 
     /// Each plan keeps the rules, and planning again on its result stops nobody.
+    @Seeded
     @ParameterizedTest
     @CsvSource({
         "deadline, priority",
@@ -40,7 +43,7 @@ class PreemptionPropertyTest {
     void stopsOnlyWhomItMayAndComesToRest(String order, String preemption) {
         PolicySpec policy = PolicySpec.PLAIN.withOrder(order).withPreemption(preemption);
         evictions = 0;
-        for (int seed = 0; seed < HISTORIES; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(HISTORIES); seed++) {
             Draws draws = Draws.stream(seed, "preemption/" + order);
             var world = new PreemptionWorld(policy, 3 + draws.below(4), 8);
             for (int step = 0; step < STEPS; step++) {
@@ -63,7 +66,9 @@ class PreemptionPropertyTest {
                         .doesNotHaveDuplicates();
             }
         }
-        assertThat(evictions).as("the test must be able to fail").isGreaterThan(100);
+        if (Seeds.areFixed()) {
+            assertThat(evictions).as("the test must be able to fail").isGreaterThan(100);
+        }
     }
 
     /// Whoever may be stopped for a job may also be stopped for every job that goes before it. Not

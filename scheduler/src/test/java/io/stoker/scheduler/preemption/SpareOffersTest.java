@@ -10,6 +10,8 @@ import io.stoker.scheduler.CyclePlan;
 import io.stoker.scheduler.Planner;
 import io.stoker.scheduler.PreemptionWorld;
 import io.stoker.scheduler.job.RunningGang;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +24,7 @@ class SpareOffersTest {
     private final PreemptionWorld world =
             new PreemptionWorld(
                     PolicySpec.PLAIN.withOrder("priority").withPreemption("priority"), NODES, 8);
-    private final Draws draws = Draws.stream(7, "spare offers");
+    private final Draws draws = Draws.stream(Seeds.of(7), "spare offers");
 
     /// Jobs of one GPU each, which have all run for different times.
     private void fill() {
@@ -40,6 +42,7 @@ class SpareOffersTest {
         return Planner.plan(world.state, world.policy, _ -> false, world.now, 1_000);
     }
 
+    @Seeded
     @Test
     void theyStopThoseThatOneAfterTheOtherWouldStop() {
         fill();

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Draws;
 import io.stoker.model.WorkerRequest;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -51,9 +53,10 @@ class SortedBlocksTest {
         }
     }
 
+    @Seeded
     @Test
     void itAgreesWithAPlainSortedList() {
-        Draws draws = Draws.stream(1, "blocks");
+        Draws draws = Draws.stream(Seeds.of(1), "blocks");
         SortedBlocks<Item> blocks = new SortedBlocks<>();
         List<Item> plain = new ArrayList<>();
         for (int step = 0; step < 6_000; step++) {

@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.model.Draws;
 import io.stoker.model.QueueSpec;
 import io.stoker.scheduler.running.QuotaLayout;
+import io.stoker.testing.SeededRange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Quotas with limits on borrowing and lending.
 class QuotaTreeTest {
@@ -89,8 +88,7 @@ class QuotaTreeTest {
     /// Over random trees and starts: a start within the own quota is always allowed, no node comes
     /// to hold more than its quota and what it may borrow, and what is borrowed is never more than
     /// what is idle.
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5})
+    @SeededRange(last = 5)
     void quotasHold(long seed) {
         Draws draws = Draws.stream(seed, "quotas");
         for (int round = 0; round < 300; round++) {

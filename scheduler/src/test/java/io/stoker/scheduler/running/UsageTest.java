@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.stoker.model.Draws;
 import io.stoker.model.QueueSpec;
+import io.stoker.testing.SeededRange;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Decayed usage and what is spent of a budget.
 class UsageTest {
@@ -41,8 +40,7 @@ class UsageTest {
     }
 
     /// However often it is brought up to date, it says what the formula says.
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4})
+    @SeededRange(last = 4)
     void manyStepsEndWhereOneDoes(long seed) {
         Draws draws = Draws.stream(seed, "usage");
         Usage often = new Usage();

@@ -10,10 +10,10 @@ import io.stoker.scheduler.Clusters;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.NodePool;
 import io.stoker.scheduler.state.Policies;
+import io.stoker.testing.SeededRange;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// A board that follows changes against one that was just made, over seeded histories with
 /// transactions, closed nodes, faults and new nodes.
@@ -76,8 +76,7 @@ class BoardPropertyTest {
                 .toList();
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @SeededRange(last = 6)
     void answersAsABoardThatWasJustMade(long seed) {
         Draws draws = Draws.stream(seed, "board");
         List<WorkerRequest> requests = new ArrayList<>();
@@ -115,7 +114,9 @@ class BoardPropertyTest {
                 }
             }
         }
-        assertThat(found).isGreaterThan(100);
+        if (Seeds.areFixed()) {
+            assertThat(found).isGreaterThan(100);
+        }
     }
 
     private static int highest(Board board, int[] nodes) {

@@ -21,6 +21,8 @@ import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
 import io.stoker.model.AccessRole;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -190,10 +192,11 @@ class IssuerTokensTest {
         assertThat(fetched).isEqualTo(2);
     }
 
+    @Seeded
     @Test
     void noDamagedTokenLetsAnybodyIn() throws JOSEException {
         String honest = signed(claims());
-        var random = new SplittableRandom(1);
+        var random = new SplittableRandom(Seeds.of(1));
         for (int i = 0; i < 1_000; i++) {
             String[] parts = honest.split("\\.");
             int part = random.nextInt(parts.length);

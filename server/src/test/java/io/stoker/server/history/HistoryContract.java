@@ -13,6 +13,8 @@ import io.stoker.model.cost.Cost;
 import io.stoker.model.cost.Curve;
 import io.stoker.protocol.SnapshotCodec;
 import io.stoker.server.history.UsageQuery.Group;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -76,9 +78,10 @@ abstract class HistoryContract {
         assertThat(stored(replica)).isEqualTo(jobs);
     }
 
+    @Seeded
     @Test
     void everythingIsWrittenOnceThroughKillsAndReplays() throws SQLException {
-        SplittableRandom random = new SplittableRandom(1);
+        SplittableRandom random = new SplittableRandom(Seeds.of(1));
         StateImage snapshot = new ClusterState().image();
         for (int kill = 1; kill <= 20; kill++) {
             Replica replica = new Replica(config("a"), snapshot);

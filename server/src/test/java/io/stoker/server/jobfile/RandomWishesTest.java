@@ -9,18 +9,21 @@ import io.stoker.model.Level;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
 import io.stoker.protocol.MalformedException;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import org.junit.jupiter.api.Test;
 
 /// Whatever users and operators may ask for, the brain neither throws nor spins, keeps its
 /// invariants, and comes back from a snapshot as it was.
 class RandomWishesTest {
-    private static final int SEEDS = Boolean.getBoolean("stoker.nightly") ? 30_000 : 80;
+    private static final int SEEDS = 80;
     private static final int STEPS = 90;
 
+    @Seeded
     @Test
     void noMixOfJobFilesAndCommandsStopsTheBrain() {
         int workers = 0;
-        for (int seed = 1; seed <= SEEDS; seed++) {
+        for (long seed = Seeds.of(1); seed <= Seeds.of(SEEDS); seed++) {
             SmallCluster cluster = new SmallCluster();
             Draws draws = Draws.stream(seed, "wishes");
             assertThatCode(() -> run(cluster, draws))
@@ -28,7 +31,9 @@ class RandomWishesTest {
                     .doesNotThrowAnyException();
             workers += cluster.workersStarted();
         }
-        assertThat(workers).isGreaterThan(10 * SEEDS);
+        if (Seeds.areFixed()) {
+            assertThat(workers).isGreaterThan(10 * SEEDS);
+        }
     }
 
     private static void run(SmallCluster cluster, Draws draws) throws MalformedException {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.model.Draws;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -40,9 +42,10 @@ class EventQueueTest {
         }
     }
 
+    @Seeded
     @Test
     void agreesWithAStableSortOverRandomAddsAndTakes() {
-        Draws draws = Draws.stream(11, "queue");
+        Draws draws = Draws.stream(Seeds.of(11), "queue");
         EventQueue queue = new EventQueue(1);
         List<Entry> model = new ArrayList<>();
         for (int i = 0; i < 20_000; i++) {

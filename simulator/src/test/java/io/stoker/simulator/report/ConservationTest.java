@@ -12,17 +12,16 @@ import io.stoker.simulator.shell.SimulatedCluster;
 import io.stoker.simulator.shell.World;
 import io.stoker.simulator.workload.JobSizes;
 import io.stoker.simulator.workload.PoissonArrivals;
+import io.stoker.testing.SeededRange;
+import io.stoker.testing.Seeds;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two ledgers that share no code but the events: what was held, integrated as it changed, and what
 /// became of it, worker by worker.
 class ConservationTest {
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @SeededRange(last = 3)
     void whatBecameOfGpuTimeIsWhatWasHeldToTheLastMillisecond(long seed) {
         List<NodeSpec> nodes =
                 IntStream.range(0, 8)
@@ -58,8 +57,10 @@ class ConservationTest {
         Measures measures = tally.measures(cluster.endAt(), 0, false);
         detail.detail(cluster.endAt(), measures);
 
-        assertThat(measures.nodeLosses()).isPositive();
-        assertThat(measures.preemptions()).isPositive();
+        if (Seeds.areFixed()) {
+            assertThat(measures.nodeLosses()).isPositive();
+            assertThat(measures.preemptions()).isPositive();
+        }
         assertThat((double) detail.heldArea()).isEqualTo(tally.areas().held());
     }
 }

@@ -23,6 +23,8 @@ import io.stoker.simulator.shell.Scenario;
 import io.stoker.simulator.shell.SimulatedCluster;
 import io.stoker.simulator.workload.PlainArrivals;
 import io.stoker.simulator.workload.PlainRow;
+import io.stoker.testing.SeededRange;
+import io.stoker.testing.Seeds;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +34,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Whole runs of jobs with `retries.scope: worker`. Undisturbed, [#JOB] ends after 1,010 s.
 class ReplacementRunsTest {
@@ -214,9 +215,8 @@ class ReplacementRunsTest {
         assertCompletes(after, 1, seconds);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4})
-    void underManyFaultsEveryJobCompletesAndAllGpuTimeIsBooked(int seed) {
+    @SeededRange(last = 4)
+    void underManyFaultsEveryJobCompletesAndAllGpuTimeIsBooked(long seed) {
         Run run =
                 new Run(
                         MIX,
@@ -227,7 +227,8 @@ class ReplacementRunsTest {
                         "checkpoint=10m",
                         "restart=1m",
                         "stop=3s",
-                        "saving={size: 80, tier: %s}".formatted(seed > 2 ? "local" : "peer"),
+                        "saving={size: 80, tier: %s}"
+                                .formatted((seed - 1) % 4 >= 2 ? "local" : "peer"),
                         "failures={profile: llama3, rate: 5000, slow: 500, maintenance: 0, repair: 10m}",
                         "retries={scope: worker, group: %d}".formatted(1 + seed % 2),
                         "replacement.stall=15s");
@@ -235,7 +236,9 @@ class ReplacementRunsTest {
         run.detail.detail(run.cluster.endAt(), measures);
 
         assertThat(measures.jobsCompleted()).isEqualTo(40);
-        assertThat(measures.replacements().orElseThrow()).isPositive();
+        if (Seeds.areFixed()) {
+            assertThat(measures.replacements().orElseThrow()).isPositive();
+        }
         assertThat((double) run.detail.heldArea()).isEqualTo(run.tally.areas().held());
     }
 

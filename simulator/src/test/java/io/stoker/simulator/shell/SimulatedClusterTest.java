@@ -17,6 +17,8 @@ import io.stoker.simulator.workload.ArrivalSource;
 import io.stoker.simulator.workload.PlainArrivals;
 import io.stoker.simulator.workload.PlainRow;
 import io.stoker.simulator.workload.PoissonArrivals;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import org.assertj.core.data.Offset;
@@ -222,6 +224,7 @@ class SimulatedClusterTest {
         return cluster;
     }
 
+    @Seeded
     @Test
     void comesToTheSameStateWithoutTheHeartbeatsOfHealthyNodes() {
         // A failure a node and 3 minutes, some of which leave the node up or cut it off.
@@ -230,14 +233,16 @@ class SimulatedClusterTest {
                         ComponentFailures.META100K
                                 .withRates(500_000, 50_000, 50_000, 0)
                                 .withRepairMillis(20_000));
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = Seeds.of(1); seed <= Seeds.of(20); seed++) {
             FleetModel fleet = seed % 2 == 0 ? FleetModel.OCTET : components;
             SimulatedCluster every = troubled(fleet, true, seed);
             SimulatedCluster none = troubled(fleet, false, seed);
 
-            assertThat(none.state().digest()).isEqualTo(every.state().digest());
-            assertThat(none.journalEntries()).isEqualTo(every.journalEntries());
-            assertThat(none.steps()).isLessThan(every.steps() * 3 / 4);
+            assertThat(none.state().digest()).as("seed %d", seed).isEqualTo(every.state().digest());
+            assertThat(none.journalEntries()).as("seed %d", seed).isEqualTo(every.journalEntries());
+            if (Seeds.areFixed()) {
+                assertThat(none.steps()).as("seed %d", seed).isLessThan(every.steps() * 3 / 4);
+            }
         }
     }
 

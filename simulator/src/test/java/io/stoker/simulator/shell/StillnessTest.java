@@ -10,6 +10,8 @@ import io.stoker.simulator.fleet.FleetModel;
 import io.stoker.simulator.report.RunTally;
 import io.stoker.simulator.workload.PlainArrivals;
 import io.stoker.simulator.workload.PlainRow;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -99,9 +101,10 @@ class StillnessTest {
         return cluster;
     }
 
+    @Seeded
     @Test
     void plansTheSameWithAndWithoutATickThatPlansInAnyCase() {
-        for (long seed = 1; seed <= 24; seed++) {
+        for (long seed = Seeds.of(1); seed <= Seeds.of(24); seed++) {
             SimulatedCluster with = run(seed, BrainConfig.DEFAULT);
             SimulatedCluster without = run(seed, BrainConfig.DEFAULT.planningWhenAsked());
 
@@ -110,7 +113,7 @@ class StillnessTest {
                     .as("seed %d, %s", seed, policy)
                     .isEqualTo(with.state().digest());
             assertThat(without.endAt()).as("seed %d, %s", seed, policy).isEqualTo(with.endAt());
-            assertThat(without.steps()).isLessThanOrEqualTo(with.steps());
+            assertThat(without.steps()).as("seed %d", seed).isLessThanOrEqualTo(with.steps());
         }
     }
 

@@ -2,6 +2,8 @@ package io.stoker.spec.document;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
@@ -18,7 +20,7 @@ class SpellingsTest {
     private static final long NOW = Instant.parse("2026-03-10T20:00:00Z").toEpochMilli();
     private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
 
-    private final SplittableRandom random = new SplittableRandom(19);
+    private final SplittableRandom random = new SplittableRandom(Seeds.of(19));
 
     private String any(String... choices) {
         return choices[random.nextInt(choices.length)];
@@ -28,6 +30,7 @@ class SpellingsTest {
         return any(text, text.toUpperCase(Locale.ROOT), text.toLowerCase(Locale.ROOT));
     }
 
+    @Seeded
     @Test
     void durations() {
         for (int i = 0; i < ROUNDS; i++) {
@@ -64,6 +67,7 @@ class SpellingsTest {
         assertThat(Quantities.durationMillis(text)).isEmpty();
     }
 
+    @Seeded
     @Test
     void sizesAndRates() {
         for (int i = 0; i < ROUNDS; i++) {

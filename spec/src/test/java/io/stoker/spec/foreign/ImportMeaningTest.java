@@ -13,6 +13,8 @@ import io.stoker.spec.jobfile.JobFile;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.TreeJson;
 import io.stoker.spec.json.YamlWriter;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -385,9 +387,10 @@ class ImportMeaningTest {
                 .hasMessageContaining(message);
     }
 
+    @Seeded
     @Test
     void damagedFilesGetMessagesOrWellFormedJobFiles() throws MalformedException {
-        SplittableRandom random = new SplittableRandom(19);
+        SplittableRandom random = new SplittableRandom(Seeds.of(19));
         List<String> files =
                 List.of(SKYPILOT, JOB, PYTORCH, JOB_SET, VOLCANO, COORDINATED, TRAIN_JOB);
         int imported = 0;
@@ -405,6 +408,8 @@ class ImportMeaningTest {
                 assertThat(refused.getMessage()).as(text).containsAnyOf("expected", "line");
             }
         }
-        assertThat(imported).isBetween(500, 3_500);
+        if (Seeds.areFixed()) {
+            assertThat(imported).isBetween(500, 3_500);
+        }
     }
 }

@@ -3,6 +3,8 @@ package io.stoker.spec.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -19,9 +21,10 @@ class TextInputTest {
         return text.toString();
     }
 
+    @Seeded
     @Test
     void everyUnicodeEncodingReadsTheSame() throws IOException {
-        var random = new Random(1);
+        var random = new Random(Seeds.of(1));
         for (int i = 0; i < 30; i++) {
             String text = drawn(random, "ab \né€語😀");
             for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
@@ -31,9 +34,10 @@ class TextInputTest {
         }
     }
 
+    @Seeded
     @Test
     void windowsTextReadsAsItWasTyped() throws IOException {
-        var random = new Random(2);
+        var random = new Random(Seeds.of(2));
         for (int i = 0; i < 30; i++) {
             String text = drawn(random, "ab \néüÖ") + " 5 € é";
             assertThat(TextInput.decode(text.getBytes(Charset.forName("windows-1252"))))
@@ -47,9 +51,10 @@ class TextInputTest {
                 .isInstanceOf(CharacterCodingException.class);
     }
 
+    @Seeded
     @Test
     void aGuardedCellIsNoFormulaAndReadsBack() {
-        var random = new Random(3);
+        var random = new Random(Seeds.of(3));
         for (int i = 0; i < 5_000; i++) {
             var text = new StringBuilder();
             random.ints(random.nextInt(6), 0, 9)

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
@@ -25,7 +27,7 @@ class DirectFileTest {
         return FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
     }
 
-    private static void assertEachForceLeavesAllBytes(Path file, Disk.NewFile out, int seed)
+    private static void assertEachForceLeavesAllBytes(Path file, Disk.NewFile out, long seed)
             throws IOException {
         Random random = new Random(seed);
         byte[] bytes = new byte[3 * BLOCK + (seed % 2 == 0 ? 0 : random.nextInt(BLOCK))];
@@ -48,9 +50,10 @@ class DirectFileTest {
         }
     }
 
+    @Seeded
     @Test
     void aForceLeavesExactlyTheBytesWrittenSoFar() throws IOException {
-        for (int seed = 0; seed < 6; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(6); seed++) {
             Path file = directory.resolve("file-" + seed);
             assertEachForceLeavesAllBytes(file, DirectFile.create(file), seed);
         }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stoker.protocol.files.ArchiveWriter;
 import io.stoker.protocol.files.FileRights;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -49,6 +51,7 @@ class GitIgnoreTest {
         }
     }
 
+    @Seeded
     @Test
     void agreesWithGit() throws IOException {
         assumeTrue(Files.exists(Path.of("/usr/bin/git")), "there is no git");
@@ -61,7 +64,7 @@ class GitIgnoreTest {
                 Files.writeString(inner.resolve(name), "");
             }
         }
-        for (int seed = 0; seed < 150; seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(150); seed++) {
             Random random = new Random(seed);
             List<String> all = new ArrayList<>();
             for (String file :
@@ -84,7 +87,7 @@ class GitIgnoreTest {
                             _ -> {})
                     .write(root, "");
             assertThat(files)
-                    .as("%s", all)
+                    .as("seed %d: %s", seed, all)
                     .containsExactlyInAnyOrderElementsOf(
                             git(root, "ls-files", "-o", "--exclude-standard").lines().toList());
         }

@@ -7,6 +7,7 @@ import io.stoker.simulator.edge.trace.FaultTrace;
 import io.stoker.simulator.edge.trace.PublishedTraces;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.report.Measures;
+import io.stoker.testing.Large;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -14,14 +15,13 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Published runs that the simulator must reproduce, and the closed forms behind them.
 ///
 /// What counts is the mean time between interruptions, so small gangs whose nodes fail as much more
-/// often stand for large ones; the tests at full size run with `-Dstoker.nightly=true`.
+/// often stand for large ones; the tests at full size are [Large].
 class AnchorsTest {
 
     private static final Path EXAMPLES = Path.of("..", "examples", "experiments");
@@ -144,11 +144,8 @@ class AnchorsTest {
         assertThat(replay.nodeDownRatio().orElseThrow()).isCloseTo(0.0232, within(0.0001));
     }
 
+    @Large
     @Test
-    @EnabledIfSystemProperty(
-            named = "stoker.nightly",
-            matches = "true",
-            disabledReason = "needs ./verify --nightly")
     void llama3AtFullSize() {
         Measures run = run("anchor-llama3", 1);
 
@@ -156,11 +153,8 @@ class AnchorsTest {
         assertThat(goodput(run)).isCloseTo(0.908, within(0.015));
     }
 
+    @Large
     @Test
-    @EnabledIfSystemProperty(
-            named = "stoker.nightly",
-            matches = "true",
-            disabledReason = "needs ./verify --nightly")
     void oneGangOfAHundredThousandGpusAtFullSize() {
         Measures run =
                 run(

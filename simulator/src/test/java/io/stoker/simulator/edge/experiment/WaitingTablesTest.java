@@ -9,16 +9,16 @@ import io.stoker.simulator.edge.trace.SwfTrace;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.report.JobRow;
 import io.stoker.simulator.report.Measures;
+import io.stoker.testing.Large;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The brain against a replica's tables of jobs that wait without preemption, GPUs as a plain
-/// count. The largest inputs run with `-Dstoker.nightly=true` only.
+/// count.
 class WaitingTablesTest {
 
     private static final Path EXAMPLES = Path.of("..", "examples", "experiments");
@@ -31,21 +31,12 @@ class WaitingTablesTest {
     @ParameterizedTest(name = "{0} {2}")
     @CsvSource({
         "itp-cluster02,  128, fcfs,  151068.665,  174038.211,    43.8835,  5241748",
-        "itp-cluster02,  128, easy,   32903.266,   55872.813,     7.7236,  5236338",
         "itp-cluster03,  192, easy,  117593.873,  139741.988,    25.1423,  4706884",
-        "itp-cluster07,  320, easy,    8174.633,   34055.412,     2.9241,  5176743",
-        "swf-lublin_256, 256, easy,   97155.995,  102018.761,   590.0538,  8730698",
         "itp-cluster02,  128, conservative,   38284.138,   61253.684,     9.4398,  5236338",
         "itp-cluster03,  192, conservative,  116670.062,  138818.178,    24.3916,  4705989",
-        "itp-cluster07,  320, conservative,    8620.719,   34501.498,     3.0013,  5176743",
-        "swf-lublin_256, 256, conservative,  131567.509,  136430.276,   489.2013,  8729497",
         "itp-cluster02,  128, sjf,    12655.148,   35624.695,     2.2028,  5310315",
         "itp-cluster03,  192, fcfs,  125727.003,  147875.119,    27.1640,  4712576",
         "itp-cluster03,  192, sjf,    26937.515,   49085.631,     4.0916,  4942805",
-        "itp-cluster07,  320, fcfs,    9126.749,   35007.527,     3.1751,  5176743",
-        "itp-cluster07,  320, sjf,     3817.096,   29697.875,     1.5170,  5176743",
-        "swf-lublin_256, 256, fcfs, 2388443.760, 2393306.527, 66502.4755, 12482549",
-        "swf-lublin_256, 256, sjf,    47503.316,   52366.082,    31.1919,  9694517",
     })
     void agreesWithTheTable(
             String trace,
@@ -55,12 +46,6 @@ class WaitingTablesTest {
             double completion,
             double slowdown,
             double makespan) {
-        boolean large =
-                trace.equals("itp-cluster07")
-                        || trace.equals("swf-lublin_256")
-                        || trace.equals("itp-cluster02") && policy.equals("easy");
-        Assumptions.assumeTrue(
-                !large || Boolean.getBoolean("stoker.nightly"), "needs ./verify --nightly");
         PublishedTraces.assumePresent(
                 TRACES, SwfTrace.names(trace) ? SwfTrace.file(trace) : ItpTrace.file(trace));
 
@@ -72,6 +57,30 @@ class WaitingTablesTest {
                 .isCloseTo(completion, near(completion));
         assertThat(slowdown(measures)).isCloseTo(slowdown, within(0.00005 + slowdown * RELATIVE));
         assertThat(measures.makespanSeconds().orElseThrow()).isEqualTo(makespan);
+    }
+
+    @Large
+    @ParameterizedTest(name = "{0} {2}")
+    @CsvSource({
+        "itp-cluster02,  128, easy,   32903.266,   55872.813,     7.7236,  5236338",
+        "itp-cluster07,  320, easy,    8174.633,   34055.412,     2.9241,  5176743",
+        "swf-lublin_256, 256, easy,   97155.995,  102018.761,   590.0538,  8730698",
+        "itp-cluster07,  320, conservative,    8620.719,   34501.498,     3.0013,  5176743",
+        "swf-lublin_256, 256, conservative,  131567.509,  136430.276,   489.2013,  8729497",
+        "itp-cluster07,  320, fcfs,    9126.749,   35007.527,     3.1751,  5176743",
+        "itp-cluster07,  320, sjf,     3817.096,   29697.875,     1.5170,  5176743",
+        "swf-lublin_256, 256, fcfs, 2388443.760, 2393306.527, 66502.4755, 12482549",
+        "swf-lublin_256, 256, sjf,    47503.316,   52366.082,    31.1919,  9694517",
+    })
+    void agreesWithTheTableOnLargeInputs(
+            String trace,
+            String gpus,
+            String policy,
+            double wait,
+            double completion,
+            double slowdown,
+            double makespan) {
+        agreesWithTheTable(trace, gpus, policy, wait, completion, slowdown, makespan);
     }
 
     private static Measures run(String trace, String gpus, String policy) {

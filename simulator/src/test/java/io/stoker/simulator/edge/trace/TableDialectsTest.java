@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.simulator.edge.table.Cells;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -57,11 +59,12 @@ class TableDialectsTest {
         return text.toString();
     }
 
+    @Seeded
     @Test
     void everyWayToSaveATableReadsTheSame() throws IOException {
         var clean = PlainTrace.read(file(String.join("\n", PLAIN))).rows();
         assertThat(clean).hasSize(2);
-        var random = new Random(1);
+        var random = new Random(Seeds.of(1));
         for (int i = 0; i < 200; i++) {
             String text = saved(random);
             Path file =
@@ -74,9 +77,10 @@ class TableDialectsTest {
         }
     }
 
+    @Seeded
     @Test
     void aDamagedTableIsReadOrRefusedWithAMessage() throws IOException {
-        var random = new Random(2);
+        var random = new Random(Seeds.of(2));
         int refused = 0;
         for (int i = 0; i < 500; i++) {
             byte[] bytes = (i % 2 == 0 ? saved(random) : SACCT).getBytes(StandardCharsets.UTF_8);
@@ -89,7 +93,9 @@ class TableDialectsTest {
                 refused++;
             }
         }
-        assertThat(refused).isBetween(1, 499);
+        if (Seeds.areFixed()) {
+            assertThat(refused).isBetween(1, 499);
+        }
     }
 
     @Test
