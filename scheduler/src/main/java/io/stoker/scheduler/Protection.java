@@ -5,10 +5,12 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerRequest;
+import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.Target;
 import io.stoker.scheduler.queue.Demand;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Reasons;
+import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.rule.Exclusions;
 import io.stoker.scheduler.rule.Run;
 import java.util.BitSet;
@@ -21,7 +23,8 @@ import java.util.TreeMap;
 
 /// Protects one job of a realm from starvation: the first refused job that would start if no other
 /// job ran. Under `strict` nothing passes it. Otherwise, once it has waited `reserveAfter`, later
-/// jobs stay off the nodes that it could use. One instance serves one realm in one cycle.
+/// jobs stay off the nodes that it could use, and leave it power in their budgets. One instance
+/// serves one realm in one cycle.
 final class Protection {
     /// How the protection affects later jobs of one demand.
     private enum Effect {
@@ -36,6 +39,8 @@ final class Protection {
     private final Set<Demand> applied = new LinkedHashSet<>();
     private final Map<Integer, Long> keptGpus = new TreeMap<>();
     private BitSet keptNodes = new BitSet(0);
+    private BitSet poweredNodes = new BitSet(0);
+    private BitSet sharingPower = new BitSet(0);
     private Optional<QueuedJob> head = Optional.empty();
     private boolean decided;
 
@@ -89,6 +94,10 @@ final class Protection {
                     }
                 });
         boolean all = keptNodes.cardinality() == cycle.free.openNodes(realm);
+        if (cycle.free.power().active()) {
+            poweredNodes = usable;
+            sharingPower = cycle.free.power().sharing(usable);
+        }
         Target target = job.shape().demand().target(cycle.free);
         Set<Demand.Key> behind = new LinkedHashSet<>();
         for (Demand demand : cycle.queue.demands(realm)) {
@@ -107,7 +116,7 @@ final class Protection {
         GpuRequest gpus = demand.key().gpus();
         BitSet own = cycle.free.idle().nodesFor(realm, new WorkerRequest(gpus, 0, 0));
         if (!own.intersects(usable)) {
-            return Effect.NONE;
+            return own.intersects(sharingPower) ? Effect.SOME_NODES : Effect.NONE;
         }
         own.andNot(keptNodes);
         Target target = demand.target(cycle.free);
@@ -145,6 +154,9 @@ final class Protection {
         }
         Target target = demand.target(cycle.free);
 
+        if (applied.isEmpty() && !sharingPower.isEmpty()) {
+            cycle.free.power().keep(poweredNodes, milliwatts(head.orElseThrow()));
+        }
         if (applied.add(demand)) {
             BitSet hidden = cycle.view.kept().nodesOf("");
             if (takesHeld() || !target.wholeGpus()) {
@@ -162,15 +174,37 @@ final class Protection {
         return !takesHeld() && target.fitting() == 0;
     }
 
+    /// {@return the most that the smallest start of a job adds on the nodes that it could use}
+    private long milliwatts(QueuedJob job) {
+        Shape.Key gang = cycle.sizes.leastOf(job.shape().key());
+        return gang.roles().isEmpty()
+                ? gang.workers() * milliwatts(gang.worker())
+                : gang.roles().stream()
+                        .mapToLong(role -> role.workers() * milliwatts(role.worker()))
+                        .sum();
+    }
+
+    private long milliwatts(WorkerRequest worker) {
+        FreeIndex idle = cycle.free.idle().free();
+        return worker.gpus().count()
+                * poweredNodes.stream()
+                        .mapToLong(node -> idle.milliwattsOf(node, Long.lowestOneBit(idle.table().usable(node)), worker))
+                        .max()
+                        .orElse(0);
+    }
+
     /// {@return whether a job may get room that others hold}
     private boolean takesHeld() {
         return cycle.preemption.isPresent() || cycle.policy.elastic();
     }
 
-    /// Shows the kept nodes again, after the last job had its turn.
+    /// Gives the kept nodes and power back, after the last job had its turn.
     void end() {
         if (!applied.isEmpty()) {
             cycle.view.keep(Exclusions.NONE);
+            if (!sharingPower.isEmpty()) {
+                cycle.free.power().keep(poweredNodes, 0);
+            }
         }
     }
 }

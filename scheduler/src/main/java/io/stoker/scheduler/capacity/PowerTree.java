@@ -7,6 +7,7 @@ import io.stoker.model.PowerBudget;
 import io.stoker.model.Realm;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,7 @@ public final class PowerTree {
         private final List<Integer> members = new ArrayList<>();
         private long drawn;
         private long reserved;
+        private long kept;
 
         private Account(PowerBudget budget) {
             this.budget = budget;
@@ -38,8 +40,12 @@ public final class PowerTree {
             return drawn;
         }
 
+        private boolean counts(BitSet nodes) {
+            return members.stream().anyMatch(nodes::get);
+        }
+
         long room() {
-            return limitMilliwatts - drawn - reserved;
+            return limitMilliwatts - drawn - reserved - kept;
         }
 
         /// {@return why a worker waits that would add so many thousandths of a watt}
@@ -48,7 +54,7 @@ public final class PowerTree {
                     budget.level(),
                     budget.domain(),
                     budget.watts(),
-                    Math.ceilDiv(drawn + reserved, 1_000),
+                    Math.ceilDiv(drawn + reserved + kept, 1_000),
                     Math.ceilDiv(adds, 1_000));
         }
 
@@ -115,6 +121,26 @@ public final class PowerTree {
         for (int i = 0; i < accounts.size(); i++) {
             accounts.get(i).reserved = i < milliwatts.length ? milliwatts[i] : 0;
         }
+    }
+
+    /// Keeps power for a protected job in each budget of these nodes, and in no other.
+    public void keep(BitSet nodes, long milliwatts) {
+        make();
+        for (Account account : accounts) {
+            account.kept = account.counts(nodes) ? milliwatts : 0;
+        }
+    }
+
+    /// {@return the nodes that are under one budget with any of these}
+    public BitSet sharing(BitSet nodes) {
+        make();
+        BitSet sharing = new BitSet();
+        for (Account account : accounts) {
+            if (account.counts(nodes)) {
+                account.members.forEach(sharing::set);
+            }
+        }
+        return sharing;
     }
 
     void joined(int node, NodeSpec spec) {
