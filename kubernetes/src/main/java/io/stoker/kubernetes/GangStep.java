@@ -180,7 +180,15 @@ final class GangStep {
         return cache.now >= Math.max(gang.pausedUntil, gang.layoutUntil)
                 && (gang.problem != null
                         ? gang.problem.nodesHelp
-                        : gang.conflicts > 0 || lacksRoom(gang));
+                        : gang.conflicts > 0 || lacksRoom(gang) || spreadsUnchecked(members));
+    }
+
+    /// kube-scheduler checks the spread of such a pod only when the others are bound for good.
+    private static boolean spreadsUnchecked(List<Tracked> members) {
+        return members.stream()
+                .anyMatch(one ->
+                        !one.needs().filters().spreads().isEmpty()
+                                && MemberRules.follows(one, members));
     }
 
     private boolean lacksRoom(Gang gang) {

@@ -147,7 +147,10 @@ final class Places {
             scheduler.answer(
                     one, Extender.Answer.error("waiting for the devices of node " + slot.node()));
         } else {
-            if (!othersAccepted(gang, one)) {
+            if (othersAccepted(gang, one)) {
+                // This offer holds only beside their places, so it must not narrow the next plan.
+                scheduler.answer(one, Extender.Answer.error("the pod is placed again"));
+            } else {
                 nodes.offered(state, gang, one, offered);
             }
             giveUp(

@@ -24,18 +24,27 @@ public final class GangLayout {
     private record Choice(Member member, Host host) {}
 
     private final List<Member> members;
+    private final boolean even;
     private final Draws draws;
     private final List<Choice> chosen = new ArrayList<>();
     private int steps;
 
-    private GangLayout(List<Member> members, long seed) {
+    private GangLayout(List<Member> members, long seed, boolean even) {
         this.members = members;
+        this.even = even;
         draws = Draws.stream(seed, "layout");
     }
 
     /// {@return each pod's node by its UID; empty if the search found no layout}
     public static Map<String, String> search(List<Member> members, long seed) {
-        var layout = new GangLayout(members, seed);
+        // A spread constraint's `maxSkew` is not known here, and an even spread meets any.
+        boolean spreads = members.stream().anyMatch(one -> !filters(one).spreads().isEmpty());
+        Map<String, String> evenly = spreads ? search(members, seed, true) : Map.of();
+        return evenly.isEmpty() ? search(members, seed, false) : evenly;
+    }
+
+    private static Map<String, String> search(List<Member> members, long seed, boolean even) {
+        var layout = new GangLayout(members, seed, even);
         Map<String, String> nodes = new LinkedHashMap<>();
         if (members.stream().noneMatch(one -> one.hosts().isEmpty())
                 && IntStream.range(0, MAX_ROUNDS).anyMatch(_ -> layout.placeAll())) {
@@ -63,16 +72,18 @@ public final class GangLayout {
         int first = draws.below(hosts.size());
         Host best = null;
         long lowest = Long.MAX_VALUE;
+        long emptiest = Long.MAX_VALUE;
         for (int i = 0; i < hosts.size() && lowest > 0 && steps++ < MAX_STEPS; i++) {
             Host host = hosts.get((first + i) % hosts.size());
             long crowding =
                     filters(one).spreads().stream().mapToLong(term -> near(term, host)).sum();
+            emptiest = Math.min(emptiest, crowding);
             if (crowding < lowest && passes(one, host)) {
                 best = host;
                 lowest = crowding;
             }
         }
-        return best != null && chosen.add(new Choice(one, best));
+        return best != null && (!even || lowest == emptiest) && chosen.add(new Choice(one, best));
     }
 
     private boolean passes(Member one, Host host) {
