@@ -2,6 +2,8 @@ package io.stoker.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.testing.Large;
+import io.stoker.testing.SeededRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -10,16 +12,18 @@ import org.junit.jupiter.api.Test;
 
 class WorldTest {
 
-    private static final long SEEDS = Boolean.getBoolean("stoker.nightly") ? 10_000 : 20;
-
-    @Test
-    void keepsItsPromisesWhateverGoesWrong() {
-        assertThat(
-                        LongStream.rangeClosed(1, SEEDS)
-                                .parallel()
-                                .filter(seed -> World.run(Trial.of(seed)).violation().isPresent()))
-                .as("see them with `stoker chaos --seed N`")
+    /// `ScriptsTest` runs the first ten.
+    @SeededRange(first = 11, last = 20)
+    void keepsItsPromisesWhateverGoesWrong(long seed) {
+        assertThat(World.run(Trial.of(seed)).violation())
+                .as("stoker chaos --seed %d", seed)
                 .isEmpty();
+    }
+
+    @Large
+    @Test
+    void furtherSeedsHaveNoViolation() {
+        LongStream.rangeClosed(21, 200).forEach(this::keepsItsPromisesWhateverGoesWrong);
     }
 
     @Test

@@ -3,15 +3,19 @@ package io.stoker.chaos.edge;
 import io.stoker.chaos.SeedRunner;
 import io.stoker.chaos.TrialRunner;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 
-/// Plants one bug after the other, and counts the trials until one of them sees it.
+/// Runs trials with one planted bug after the other, until one of them sees it: first the bug's
+/// stored seed, then the seeds from 1.
 public final class BugBank {
 
     /// Every planted bug is to be found within so many trials. About one trial in a hundred shows
@@ -28,6 +32,11 @@ public final class BugBank {
         public boolean found() {
             return !violation.isEmpty();
         }
+
+        /// {@return the seed of the last trial}
+        public long seed() {
+            return seedOf(bug, seeds);
+        }
     }
 
     private BugBank() {}
@@ -37,13 +46,20 @@ public final class BugBank {
     /// @param mostSeeds trials after which a bug counts as not found
     public static List<Found> run(
             List<PlantedBug> bugs, int mostSeeds, int threads, BooleanSupplier endsNow) {
+        Map<String, List<Edit>> edits = new LinkedHashMap<>();
+        bugs.forEach(bug -> edits.put(bug.name(), bug.edits()));
+        var loader = new MutantLoader(BugBank.class.getClassLoader(), edits);
+        loader.prepare();
+        // Without its bug, the trial of a seed is the same for all bugs.
+        Map<String, String> withoutBug = new ConcurrentHashMap<>();
         List<Found> found = new ArrayList<>();
         try (ExecutorService workers =
                 Executors.newFixedThreadPool(
                         threads, Thread.ofPlatform().daemon().name("bug-", 0).factory())) {
             List<Future<Found>> searches = new ArrayList<>();
             for (PlantedBug bug : bugs) {
-                searches.add(workers.submit(() -> search(bug, mostSeeds, endsNow)));
+                searches.add(
+                        workers.submit(() -> search(bug, loader, withoutBug, mostSeeds, endsNow)));
             }
             for (Future<Found> search : searches) {
                 found.add(search.get());
@@ -51,14 +67,21 @@ public final class BugBank {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException broken) {
-            throw new IllegalStateException("a bug could not be planted", broken.getCause());
+            throw new IllegalStateException("a trial could not be run", broken.getCause());
         }
         return found;
     }
 
-    private static Found search(PlantedBug bug, int mostSeeds, BooleanSupplier endsNow) {
-        var loader = new MutantLoader(BugBank.class.getClassLoader(), bug.edits());
-        loader.prepare();
+    private static long seedOf(PlantedBug bug, int trial) {
+        return trial == 1 ? bug.seed() : trial - 1;
+    }
+
+    private static Found search(
+            PlantedBug bug,
+            MutantLoader loader,
+            Map<String, String> withoutBug,
+            int mostSeeds,
+            BooleanSupplier endsNow) {
         String name = (bug.check().isEmpty() ? TrialRunner.class : Scripts.class).getName();
         SeedRunner runner =
                 ServiceLoader.load(SeedRunner.class, loader).stream()
@@ -69,9 +92,14 @@ public final class BugBank {
         int seeds = 0;
         String violation = "";
         while (seeds < mostSeeds && violation.isEmpty() && !endsNow.getAsBoolean()) {
-            seeds++;
-            String reported = runner.run(seeds);
-            violation = reported.startsWith(bug.check()) ? reported : "";
+            long seed = seedOf(bug, ++seeds);
+            String reported = ActiveBug.during(bug, () -> runner.run(seed));
+            // A seed that fails anyway says nothing about the bug.
+            if (!reported.isEmpty()
+                    && reported.startsWith(bug.check())
+                    && withoutBug.computeIfAbsent(name + seed, _ -> runner.run(seed)).isEmpty()) {
+                violation = reported;
+            }
         }
         return new Found(bug, seeds, violation);
     }

@@ -11,8 +11,11 @@ import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.OperatorInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDesc;
+import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /// A change of the code of one method, as a careless hand might make it.
 ///
@@ -56,38 +59,52 @@ record Edit(String type, String method, Change change) {
         return name.equals(method) || name.startsWith("lambda$" + method + "$");
     }
 
-    /// Writes one instruction, changed if it is concerned.
+    /// Writes one instruction and, if it is concerned, what the bug makes of it.
     ///
     /// @return whether it was
-    boolean write(CodeBuilder out, CodeElement element) {
+    private boolean write(CodeBuilder out, CodeElement element, String bug) {
+        if (change instanceof Skips skips && !operands(element, skips.member()).isEmpty()) {
+            isActive(out, bug)
+                    .ifThenElse(
+                            skipped ->
+                                    operands(element, skips.member())
+                                            .reversed()
+                                            .forEach(type -> pop(skipped, type)),
+                            kept -> kept.with(element));
+            return true;
+        }
+        out.with(element);
+        Optional<Consumer<CodeBuilder>> after = after(element);
+        after.ifPresent(code -> isActive(out, bug).ifThen(code::accept));
+        return after.isPresent();
+    }
+
+    private static CodeBuilder isActive(CodeBuilder out, String bug) {
+        return out.loadConstant(bug)
+                .invokestatic(
+                        ClassDesc.of(ActiveBug.class.getName()),
+                        "is",
+                        MethodTypeDesc.of(ConstantDescs.CD_boolean, ConstantDescs.CD_String));
+    }
+
+    /// {@return the code that changes the result of an instruction; empty if it is not concerned}
+    private Optional<Consumer<CodeBuilder>> after(CodeElement element) {
         return switch (change) {
-            case Gives gives when type(element, gives.member()).length > 0 -> {
-                out.with(element);
-                give(out, type(element, gives.member())[0], gives.instead());
-                yield true;
-            }
-            case OneMore more when type(element, more.member()).length > 0 -> {
-                out.with(element);
-                out.loadConstant(1L).ladd();
-                yield true;
-            }
-            case Skips skips -> skip(out, element, skips.member());
+            case Gives gives when type(element, gives.member()).length > 0 ->
+                    Optional.of(
+                            out -> give(out, type(element, gives.member())[0], gives.instead()));
+            case OneMore more when type(element, more.member()).length > 0 ->
+                    Optional.of(out -> out.loadConstant(1L).ladd());
             case Number number
                     when element instanceof ConstantInstruction constant
-                            && constant.constantValue().equals(number.before()) -> {
-                out.loadConstant(number.after());
-                yield true;
-            }
+                            && constant.constantValue().equals(number.before()) ->
+                    Optional.of(out ->
+                            give(out, constant.typeKind().upperBound(), List.of(number.after())));
             case AllEqual()
                     when element instanceof OperatorInstruction operator
-                            && operator.opcode() == Opcode.LCMP -> {
-                out.with(element).pop().iconst_0();
-                yield true;
-            }
-            case Gives _, OneMore _, Number _, AllEqual _ -> {
-                out.with(element);
-                yield false;
-            }
+                            && operator.opcode() == Opcode.LCMP ->
+                    Optional.of(out -> out.pop().iconst_0());
+            case Gives _, OneMore _, Number _, AllEqual _, Skips _ -> Optional.empty();
         };
     }
 
@@ -113,25 +130,20 @@ record Edit(String type, String method, Change change) {
         }
     }
 
-    private static boolean skip(CodeBuilder out, CodeElement element, String member) {
-        if (element instanceof InvokeInstruction call && call.name().equalsString(member)) {
-            for (ClassDesc parameter : call.typeSymbol().parameterList().reversed()) {
-                pop(out, parameter);
-            }
-            if (call.opcode() != Opcode.INVOKESTATIC) {
-                out.pop();
-            }
-            return true;
-        }
-        if (element instanceof FieldInstruction field
-                && field.opcode() == Opcode.PUTFIELD
-                && field.name().equalsString(member)) {
-            pop(out, field.typeSymbol());
-            out.pop();
-            return true;
-        }
-        out.with(element);
-        return false;
+    /// {@return what a call of `member`, or an assignment to it, takes from the stack}
+    private static List<ClassDesc> operands(CodeElement element, String member) {
+        return switch (element) {
+            case InvokeInstruction call when call.name().equalsString(member) ->
+                    call.opcode() == Opcode.INVOKESTATIC
+                            ? call.typeSymbol().parameterList()
+                            : call.typeSymbol()
+                                    .insertParameterTypes(0, ConstantDescs.CD_Object)
+                                    .parameterList();
+            case FieldInstruction field
+                    when field.opcode() == Opcode.PUTFIELD && field.name().equalsString(member) ->
+                    List.of(ConstantDescs.CD_Object, field.typeSymbol());
+            default -> List.of();
+        };
     }
 
     private static void pop(CodeBuilder out, ClassDesc type) {
@@ -142,17 +154,17 @@ record Edit(String type, String method, Change change) {
         }
     }
 
-    /// {@return the class file with this change}
+    /// {@return the class file with this change, which acts while `bug` is the [ActiveBug]}
     ///
     /// @throws IllegalStateException when there is nothing to change: the code has moved on
-    byte[] apply(byte[] original, ClassFile files) {
+    byte[] apply(byte[] original, ClassFile files, String bug) {
         boolean[] changed = {false};
         byte[] after =
                 files.transformClass(
                         files.parse(original),
                         java.lang.classfile.ClassTransform.transformingMethodBodies(
                                 one -> concerns(one.methodName().stringValue()),
-                                (out, element) -> changed[0] |= write(out, element)));
+                                (out, element) -> changed[0] |= write(out, element, bug)));
         if (!changed[0]) {
             throw new IllegalStateException(
                     "%s.%s has nothing to plant a bug in: expected %s"

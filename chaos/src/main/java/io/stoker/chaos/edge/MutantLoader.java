@@ -6,20 +6,29 @@ import java.io.InputStream;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassHierarchyResolver;
 import java.util.List;
+import java.util.Map;
 
-/// Loads the brain, the agent's core and the world around them once more, with a bug planted while
+/// Loads the brain, the agent's core and the world around them once more, with bugs planted while
 /// the classes are read. Nothing of it is reachable from the code that runs a cluster.
+///
+/// One copy holds all bugs, of which only the [ActiveBug] acts: loading and compiling a copy costs
+/// many times as much as a trial.
 final class MutantLoader extends ClassLoader {
 
     private static final String ROOT = "io.stoker.";
-    private static final String SCHEDULER = "scheduler.";
     private static final List<String> OWN =
-            List.of(ROOT + "control.", ROOT + "agent.core.", ROOT + "simulator.", ROOT + "chaos.");
+            List.of(
+                    ROOT + "scheduler.",
+                    ROOT + "control.",
+                    ROOT + "agent.core.",
+                    ROOT + "simulator.",
+                    ROOT + "chaos.");
 
-    private final List<Edit> edits;
+    private final Map<String, List<Edit>> edits;
     private final ClassFile files;
 
-    MutantLoader(ClassLoader original, List<Edit> edits) {
+    /// @param edits by the name of their bug
+    MutantLoader(ClassLoader original, Map<String, List<Edit>> edits) {
         super("mutant", original);
         this.edits = edits;
         this.files =
@@ -31,7 +40,7 @@ final class MutantLoader extends ClassLoader {
     /// Reads the classes that are changed, so that a change that does not fit is told at once and
     /// never taken for what a trial found.
     void prepare() {
-        for (Edit edit : edits) {
+        for (Edit edit : edits.values().stream().flatMap(List::stream).toList()) {
             if (!own(ROOT + edit.type())) {
                 throw new IllegalStateException(
                         "no bug can be planted in the shared class " + edit.type());
@@ -46,13 +55,10 @@ final class MutantLoader extends ClassLoader {
         }
     }
 
-    private boolean own(String name) {
-        // Shared where it can be: each copy is compiled anew.
-        if (name.startsWith(ROOT + SCHEDULER)) {
-            return edits.stream().anyMatch(edit -> edit.type().startsWith(SCHEDULER));
-        }
+    private static boolean own(String name) {
         return OWN.stream().anyMatch(name::startsWith)
-                && !name.startsWith(SeedRunner.class.getName());
+                && !name.equals(SeedRunner.class.getName())
+                && !name.equals(ActiveBug.class.getName());
     }
 
     @Override
@@ -73,9 +79,11 @@ final class MutantLoader extends ClassLoader {
                 throw new ClassNotFoundException(name);
             }
             byte[] bytes = in.readAllBytes();
-            for (Edit edit : edits) {
-                if (name.equals(ROOT + edit.type())) {
-                    bytes = edit.apply(bytes, files);
+            for (var bug : edits.entrySet()) {
+                for (Edit edit : bug.getValue()) {
+                    if (name.equals(ROOT + edit.type())) {
+                        bytes = edit.apply(bytes, files, bug.getKey());
+                    }
                 }
             }
             return defineClass(name, bytes, 0, bytes.length);

@@ -8,259 +8,332 @@ import java.util.List;
 
 /// Bugs that the trials must find, each a slip that has been made somewhere. A harness that does
 /// not find them proves nothing about the code without them.
+///
+/// Each begins with a seed whose trial finds it. `BugBankTest` prints another when that one misses.
 public enum PlantedBug {
     KEY_FORGOTTEN(
+            1,
             "an idempotency key is not remembered",
             skips("control.decide.JobDecisions", "accept", "remember")),
     KEYS_LOST_IN_SNAPSHOT(
+            1,
             "a snapshot comes back without idempotency keys",
             givesNothing("control.state.StateRestorer", "restore", "keys")),
     OLD_REPORT_COUNTS(
+            1,
             "a report of an old attempt counts for the new one",
             new Edit("control.state.Job", "attemptOf", new Edit.AllEqual())),
     EXIT_COUNTS_TWICE(
+            1,
             "a repeated report of an exit counts again",
             gives("control.decide.AttemptDecisions", "exited", "exited", 0)),
     RETRY_DROPPED(
+            1,
             "a job that failed is not tried again",
             skips("control.decide.AttemptDecisions", "memberExited", "after")),
     ENDED_JOB_CANCELLED(
+            1,
             "a job that has ended can be cancelled",
             gives("control.decide.JobDecisions", "cancel", "terminal", 0)),
     STARTS_BEFORE_OLD_WORKERS_ARE_GONE(
+            1,
             "the next attempt starts before the old workers are gone",
             gives("control.state.Job", "eligible", "draining", 0)),
     FREED_TOO_EARLY(
+            1,
             "GPUs are free while their workers are still being stopped",
             gives("control.decide.JobEnds", "endAttempt", "exited", 1)),
     LOST_NODE_KEEPS_WORKERS(
+            1,
             "a lost node goes on holding its workers",
             skips("control.decide.NodeDecisions", "lose", "loseWorkers")),
     EPOCH_REUSED(
+            1,
             "epochs begin anew after a snapshot",
             gives("control.state.StateRestorer", "restore", "nextEpoch", 1L)),
     OWN_FILES_SET_ASIDE(
+            1,
             "a node is told to set aside the files of its own cluster",
             gives("control.replica.Lineage", "fork", "nextEpoch", 1L)),
     FULL_DISK_WITHIN_LIMIT(
+            11,
             "a node with a full disk stays in service once automation has drained its share",
             gives("control.repair.Quarantine", "exempt", "startsWith", 0)),
     LEASE_CUT_SHORT(
+            8,
             "a node is given up before its lease is over",
             gives("control.loop.LeaseLoop", "wake", "leaseMillis", 4_000L)),
     NO_LEASE_AT_FAILOVER(
-            "a new leader grants no lease", skips("control.loop.LeaseLoop", "lead", "heard")),
+            8, "a new leader grants no lease", skips("control.loop.LeaseLoop", "lead", "heard")),
     PAUSES_FORGOTTEN_AT_FAILOVER(
+            2,
             "a new leader forgets which jobs pause",
             skips("control.loop.TimerLoop", "lead", "takeUp")),
     REGISTRATION_OVERTAKEN(
+            1,
             "an old registration undoes a newer one",
             gives("control.decide.NodeDecisions", "register", "overtakenBy", 0)),
     CHARGED_TOO_LITTLE(
+            1,
             "a millisecond of each allocation is not accounted",
             new Edit("control.state.Ledger", "timeOf", new Edit.OneMore("placedAt"))),
     CLOCK_STEP_CHARGED(
+            1,
             "a step of the clock counts as run time",
             skips("control.state.ClockStep", "apply", "shift")),
     LATE_ORDER_OBEYED(
+            1,
             "an agent obeys an order that it reads after its lease",
             gives("agent.core.Workers", "start", "ordersUntil", Long.MAX_VALUE),
             gives("chaos.NodeAgent", "launch", "leaseEndsAt", Long.MAX_VALUE)),
     LEASE_IGNORED(
+            4,
             "an agent lets workers run on after its lease",
             skips("agent.core.Workers", "watchLease", "ask")),
     LEASE_TOO_LONG(
+            3,
             "an agent thinks that its lease is three times as long",
             new Edit("agent.core.Lease", "termAt", new Edit.Number(80L, 300L)),
             new Edit("agent.core.Lease", "usable", new Edit.Number(95L, 300L))),
     REPORT_NOT_REPEATED(
+            1,
             "an agent says once only what became of a worker",
             givesNothing("agent.core.AgentCore", "converse", "resend"),
             givesNothing("agent.core.AgentCore", "registered", "resend")),
     START_NOT_WRITTEN_DOWN(
+            1,
             "an agent does not write down which workers it started",
             skips("chaos.NodeAgent", "remember", "start")),
     ACKNOWLEDGED_BEFORE_COMMIT(
+            1,
             "an entry counts as committed before a majority has it",
             new Edit("chaos.journal.Member", "ofMajority", new Edit.Number(2, 1))),
     LEADER_WITHOUT_ALL_ENTRIES(
+            1,
             "a controller that lacks entries may lead",
             gives("chaos.journal.Member", "stand", "hasMoreThan", 0)),
     LAST_SNAPSHOT_ENTRY_LOST(
+            1,
             "a snapshot lacks the last entry that it stands for",
             new Edit("chaos.journal.Member", "snapshot", new Edit.OneMore("handedOver"))),
     REPLACED_LEADER_RENEWS_LEASES(
+            1,
             "a leader that was replaced without knowing it renews leases",
             gives("chaos.journal.Member", "confirmLeading", "size", 1)),
     OLD_LEADER_OBEYED(
+            2,
             "an agent obeys a leader of an older term",
             gives("agent.core.AgentCore", "heard", "lets", 1)),
     ZOMBIE_SAVES(
+            9,
             "a checkpoint from after the lease counts",
             gives("agent.core.Workers", "said", "agoMillis", 1_000_000L)),
     PART_COUNTS_AS_WHOLE(
+            1,
             "a part of a checkpoint counts as all of it",
             gives("control.decide.CheckpointDecisions", "report", "completes", 1),
             gives("control.state.CheckpointEvolver", "reported", "complete", 0)),
     CHECKPOINT_FORGOTTEN(
+            1,
             "the next attempt is not told of its checkpoint",
             givesNothing("control.loop.Muster", "recovery", "newest")),
     QUOTA_IGNORED(
+            1,
             "a queue borrows more than it may",
             gives("scheduler.running.QuotaLayout", "define", "borrowGpuMilli", -1L)),
     LIMIT_IGNORED(
+            4,
             "a queue holds more than its limit",
             gives("scheduler.rule.JobLimitRule", "refuses", "over", 0)),
     ELASTIC_GANG_PASSES_LIMIT(
+            1,
             "a gang that stops others starts larger than its queue allows",
             givesNothing("scheduler.preemption.Preemption", "makeRoom", "refuses"),
             givesNothing("control.decide.PlanLimits", "refusals", "refusesWithout")),
     PRIORITY_IGNORED(
+            1,
             "a job is stopped for one of a lower priority",
             gives("scheduler.order.Orders$Priority", "major", "priority", 0),
             gives("scheduler.preemption.Rivalry", "of", "knowsPriorities", 0)),
     GRACE_TOO_LONG(
+            1,
             "a worker that is stopped runs on after its grace",
             gives("agent.core.Workers", "stop", "graceMillis", 10_000L)),
     DRAIN_IGNORED(
-            "a drained node gets new work", gives("control.state.Node", "open", "drained", 0)),
+            1, "a drained node gets new work", gives("control.state.Node", "open", "drained", 0)),
     QUARANTINE_IGNORED(
+            2,
             "a GPU that failed gets new work",
             skips("control.state.Evolver", "nodeChanged", "setFaulty")),
     QUARANTINE_WITHOUT_LIMIT(
+            21,
             "automation takes any number of nodes out of service",
             gives("control.decide.NodeDecisions", "fault", "mayQuarantine", 1)),
     WITNESSES_NOT_ASKED(
+            4,
             "a leader gives a node up without its witnesses' denials",
             gives("control.loop.WitnessQueries", "answered", "denialsNeeded", 0)),
     ONE_DENIAL_SUFFICES(
+            5,
             "a leader believes a minority of witnesses",
             gives("control.loop.WitnessQueries", "answered", "denialsNeeded", 1)),
     ONE_GRANT_SUFFICES(
+            12,
             "a node believes a minority of witnesses",
             gives("agent.core.WitnessRequests", "extendedUntil", "grantsNeeded", 1)),
     GRANTS_FORGOTTEN(
+            10,
             "a witness forgets its long extensions when its agent restarts",
             givesNothing("agent.core.Witnesses", "store", "longGrants")),
     NO_EXTENSIONS(
+            1,
             "a node does not ask its witnesses during an outage",
             skips("agent.core.Witnesses", "passTime", "ask")),
     NEW_LIMIT_NOT_RESENT(
+            10,
             "a node that reconnects keeps a job's old time limit",
             skips("control.loop.DispatchLoop", "connected", "resendStopTime")),
     PLANNED_STOP_IGNORED(
+            20,
             "a leader does not wait for an agent that announced its stop",
             gives("control.loop.LeaseLoop", "wake", "stopMillis", 0L)),
     LONG_LEASE_KEPT(
+            14,
             "an agent that is back keeps the lease of its planned stop",
             skips("agent.core.AgentCore", "registered", "shorten"),
             skips("agent.core.Witnesses", "assign", "shorten")),
     LOST_AFTER_IGNORED(
+            1,
             "a job that outlives its node's lease is started elsewhere at once",
             gives("control.decide.LeaseDecisions", "lost", "millis", 0L)),
     RANK_GIVEN_AWAY_EARLY(
+            6,
             "a replacement starts while the worker that it replaces still runs",
             gives("control.decide.ReplacementDecisions", "replaceable", "isStoppingInGroupOf", 0)),
     RANK_NOT_KEPT(
+            3,
             "a replacement gets another rank than the worker that it replaces",
             gives("control.loop.Muster", "membership", "rank", 0),
             gives("control.state.Attempt", "byRank", "isEmpty", 1)),
     REMOVED_WORKER_SAVES(
+            9,
             "a checkpoint of a worker that was removed from its gang counts",
             gives("control.decide.CheckpointDecisions", "report", "left", 0)),
     OUTAGE_REMOVES_MEMBERS(
+            20,
             "a leader that hears no node removes the first that it suspects",
             gives("control.loop.LeaseLoop", "isHeard", "outlasted", 1)),
     PLANNER_SKIPS_A_RULE(
+            2,
             "the planner skips the limits that the commit checks",
             "plan-refused",
             givesNothing("scheduler.placement.StartSizes", "refuses", "refuses")),
     MEMBERS_IGNORED(
+            5,
             "a queue accepts a user who is not its member",
             "admission-ignored",
             gives("control.decide.QueueChecks", "notMember", "hasMember", 1)),
     WORKERS_SHARE_A_NODE(
+            2,
             "a gang with onePerNode is placed like any other",
             "workers-share-a-node",
             gives("scheduler.placement.Placer", "fill", "onePerNode", 0),
             gives("scheduler.placement.PlaceShape", "mismatch", "sharesNode", 0)),
     PROTECTION_TOO_WIDE(
+            5,
             "a job keeps all nodes, even if it could not start on the empty cluster",
             "waits-beside-idle-gpus",
             gives("scheduler.Protection", "qualifies", "isEmpty", 0),
             gives("scheduler.Protection", "protect", "strict", 1)),
     SELECTOR_NOT_PROTECTED(
+            272,
             "a job is not protected while nodes that it may not use have room",
             "starved",
             skips("scheduler.JobTrial", "leaveOut", "refused")),
     QUOTA_NOT_RECLAIMED(
+            39,
             "a borrower keeps what the quota's owner needs",
             "quota-not-returned",
             gives("scheduler.quota.ReclaimRule", "mayReclaim", "staysWithin", 0)),
     CLAIM_DROPPED(
+            2,
             "victims are stopped, and the place that they cleared is given up",
             "preempted-in-vain",
             gives("control.decide.ClaimDecisions", "broken", "mayWait", 0)),
     ORDER_REPEATED_AT_ONCE(
+            1,
             "an unanswered order is repeated without a pause",
             "retry-without-backoff",
             gives("control.loop.DispatchLoop", "wake", "repeatOrderMillis", 50L)),
     START_WITHOUT_DEADLINE(
+            2,
             "a start that hangs is ended only in a rollout",
             "start-never-ends",
             gives("control.service.ReplicaPlanner", "stopOverdue", "startExpired", 0)),
     UNREADY_REPLICA_KEPT(
+            2,
             "a replica that stays unready is not replaced",
             "unready-replica-stays",
             gives("control.service.ReplicaDeadlines", "unreadyFor", "lasted", 0)),
     TIME_LIMIT_NOT_FORESEEN(
+            2,
             "a replica gets its successor only after its time limit",
             "limit-without-successor",
             gives("control.service.ReplicaDeadlines", "expiring", "endsWithin", 0)),
     REPLICAS_WITHOUT_BACKOFF(
+            2,
             "a failed replica is always replaced at once",
             "retry-without-backoff",
             gives("control.service.ReplicaPlanner", "add", "retryAt", 0L)),
     ROUTE_NOT_KEPT(
+            2,
             "old replicas get the model names of the new revision",
             "model-name-lost",
             skips("control.decide.RevisionDecisions", "revised", "replaceAll")),
     EJECTION_IGNORED(
+            2,
             "a replica that gateways have ejected counts as ready",
             "ejected-replica-counts",
             skips("control.service.ReplicaObserver", "running", "markEjected")),
     SUBMITTER_TAKES_SERVICE(
+            2,
             "a service goes to whoever submits its file",
             "name-changes-owner",
             gives("control.decide.RevisionDecisions", "owner", "equals", 0)),
     NAME_NOT_HELD(
+            2,
             "another user can take a model name as soon as it is given up",
             "name-changes-owner",
             skips("control.state.ServiceTable", "evolve", "changed")),
     CANARY_NOT_JUDGED(
+            2,
             "a canary stays whatever its errors",
             "bad-canary-stays",
             gives("control.service.CanaryAnalysis", "judge", "isWorse", 0)),
     GROWTH_ENDS_WORKERS(
+            17,
             "a Kubernetes node that grows loses its workers",
             "resize-ends-workers",
             gives("control.decide.NodeDecisions", "register", "keepsWorkersAs", 0)),
     UNCHANGED_POOL_WRITTEN(
+            3,
             "a pool's status is journalled every minute, changed or not",
             "idle-cluster-writes",
             gives("control.pool.PoolStep", "commands", "equals", 0),
             new Edit("control.pool.PoolLoop", "observe", new Edit.Number(1_000L, 60_000L)),
             new Edit("control.pool.PoolLoop", "plan", new Edit.Number(2_000L, 60_000L)));
 
+    private final long seed;
     private final String text;
     private final String check;
     private final List<Edit> edits;
 
-    PlantedBug(String text, Edit... edits) {
-        this(text, "", edits);
+    PlantedBug(long seed, String text, Edit... edits) {
+        this(seed, text, "", edits);
     }
 
-    PlantedBug(String text, String check, Edit... edits) {
+    PlantedBug(long seed, String text, String check, Edit... edits) {
+        this.seed = seed;
         this.check = check;
         this.text = text;
         this.edits = List.of(edits);
@@ -275,6 +348,10 @@ public enum PlantedBug {
     /// fault trials}
     String check() {
         return check;
+    }
+
+    long seed() {
+        return seed;
     }
 
     List<Edit> edits() {

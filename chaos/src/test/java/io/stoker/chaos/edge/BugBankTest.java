@@ -4,43 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 class BugBankTest {
 
-    @ParameterizedTest
-    @EnumSource
-    void everyBugStillFitsIntoTheCode(PlantedBug bug) {
-        new MutantLoader(getClass().getClassLoader(), bug.edits()).prepare();
-    }
-
     @Test
-    void trialsFindWhatOneSeedGivesAway() {
-        List<PlantedBug> bugs =
-                List.of(PlantedBug.EXIT_COUNTS_TWICE, PlantedBug.ENDED_JOB_CANCELLED);
-
-        assertThat(BugBank.run(bugs, 1, 1, () -> false)).allMatch(BugBank.Found::found);
-    }
-
-    @Test
-    @EnabledIfSystemProperty(
-            named = "stoker.nightly",
-            matches = "true",
-            disabledReason = "needs ./verify --nightly")
     void trialsFindEveryBug() {
-        int threads = Runtime.getRuntime().availableProcessors();
+        List<BugBank.Found> bank =
+                BugBank.run(List.of(PlantedBug.values()), BugBank.MOST_SEEDS, 1, () -> false);
 
-        assertThat(
-                        BugBank.run(
-                                List.of(PlantedBug.values()),
-                                BugBank.MOST_SEEDS,
-                                threads,
-                                () -> false))
-                .hasSameSizeAs(PlantedBug.values())
-                .allMatch(BugBank.Found::found);
+        bank.stream()
+                .filter(one -> one.found() && one.seeds() > 1)
+                .forEach(one ->
+                        System.out.printf(
+                                "PlantedBug.%s: seed %d misses it now; store %d%n",
+                                one.bug(), one.bug().seed(), one.seed()));
+        assertThat(bank).hasSameSizeAs(PlantedBug.values()).allMatch(BugBank.Found::found);
     }
 
     @Test
@@ -48,7 +28,7 @@ class BugBankTest {
         var loader =
                 new MutantLoader(
                         getClass().getClassLoader(),
-                        List.of(Edit.skips("control.Brain", "step", "noSuchCall")));
+                        Map.of("NONE", List.of(Edit.skips("control.Brain", "step", "noSuchCall"))));
 
         assertThatThrownBy(loader::prepare)
                 .isInstanceOf(IllegalStateException.class)

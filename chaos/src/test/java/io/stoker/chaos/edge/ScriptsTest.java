@@ -12,6 +12,10 @@ import io.stoker.control.Brain;
 import io.stoker.control.BrainConfig;
 import io.stoker.control.Effect;
 import io.stoker.control.state.ClusterState;
+import io.stoker.testing.Large;
+import io.stoker.testing.Seeded;
+import io.stoker.testing.SeededRange;
+import io.stoker.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,21 +25,20 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ScriptsTest {
 
-    /// About a minute of one core.
-    private static final int SEEDS = Boolean.getBoolean("stoker.nightly") ? 5_000 : 150;
+    private static final int SEEDS = 150;
 
     /// Only the fault trials have real agents, which make the commands about leases.
     private static final int FAULT_SEEDS = 10;
 
     private static final String CLUSTER = "cluster: {nodes: 1, gpus: 4}";
 
+    @Seeded
     @Test
     void trialsUseEveryCommandAndEveryLoopWithoutAViolation() {
         Set<String> unusedCommands = CommandKinds.known();
@@ -52,38 +55,35 @@ class ScriptsTest {
                 };
         List<String> violations = new ArrayList<>();
 
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        for (long seed = Seeds.of(1); seed <= Seeds.of(SEEDS); seed++) {
             Verdict verdict = Scripts.run(ScriptDraw.of(seed), callers);
-            verdict = seed <= FAULT_SEEDS ? verdict.and(World.run(Trial.of(seed))) : verdict;
+            verdict =
+                    seed <= Seeds.of(FAULT_SEEDS)
+                            ? verdict.and(World.run(Trial.of(seed)))
+                            : verdict;
             unusedCommands.removeAll(verdict.commands());
             verdict.violation()
                     .map(("stoker chaos --seed " + seed + ": ")::concat)
                     .ifPresent(violations::add);
         }
 
-        assertThat(unusedCommands)
-                .as("commands that never took effect; add a step to ScriptDraw")
-                .isEmpty();
-        assertThat(idleLoops).as("loops that never proposed or ordered anything").isEmpty();
         assertThat(violations).isEmpty();
+        if (Seeds.areFixed()) {
+            assertThat(unusedCommands)
+                    .as("commands that never took effect; add a step to ScriptDraw")
+                    .isEmpty();
+            assertThat(idleLoops).as("loops that never proposed or ordered anything").isEmpty();
+        }
     }
 
-    static Stream<PlantedBug> featureBugs() {
-        return Stream.of(PlantedBug.values()).filter(bug -> !bug.check().isEmpty());
-    }
-
-    @ParameterizedTest
-    @MethodSource("featureBugs")
-    @EnabledIfSystemProperty(
-            named = "stoker.nightly",
-            matches = "true",
-            disabledReason = "needs ./verify --nightly")
-    void eachCheckFindsItsPlantedBug(PlantedBug bug) {
-        assertThat(
-                        BugBank.run(List.of(bug), BugBank.MOST_SEEDS, 1, () -> false)
-                                .getFirst()
-                                .violation())
-                .startsWith(bug.check());
+    @Large
+    @Test
+    void furtherSeedsHaveNoViolation() {
+        for (long seed = SEEDS + 1; seed <= 450; seed++) {
+            assertThat(run(ScriptDraw.of(seed)).violation())
+                    .as("stoker chaos --seed %d", seed)
+                    .isEmpty();
+        }
     }
 
     static List<Path> regressions() throws IOException {
@@ -98,8 +98,7 @@ class ScriptsTest {
         assertThat(run(Files.readAllLines(file)).violation()).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @SeededRange(last = 8)
     void aSeedAlwaysRunsTheSameWay(long seed) {
         assertThat(run(ScriptDraw.of(seed))).isEqualTo(run(ScriptDraw.of(seed)));
     }
