@@ -7,6 +7,7 @@ import io.stoker.model.GpuRequest;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.LostAfter;
 import io.stoker.model.NodeState;
 import io.stoker.model.Roster;
 import io.stoker.model.StateImage;
@@ -14,11 +15,12 @@ import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerRetries;
 import io.stoker.model.Workload;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
 /// Every tenth trial: long jobs go through the outages that must not touch them, and at the end one
-/// node loses power and must be found in time.
+/// node loses power and must be found in time. Then an agent freezes until its node is lost.
 final class OutageTrial {
 
     /// Maximum time from a node's death until its jobs are given away.
@@ -26,6 +28,7 @@ final class OutageTrial {
 
     private static final int EVERY = 10;
     private static final int OUTAGES = 6;
+    private static final int JOBS_PER_NODE = 3;
     private static final int MAX_NODES = 10;
     private static final int MAX_SPLIT_NODES = 8;
     private static final long CALM_MILLIS = 45_000;
@@ -51,17 +54,32 @@ final class OutageTrial {
                 JobSpec.named("job" + number)
                         .withWorkload(new Workload.Exec(List.of("train")))
                         .withTime(new TimeRules(FIRST_LIMIT_MILLIS, 0, 0, 24 * HOUR_MILLIS));
+        int round = number / size(seed, Draws.stream(seed, "outages")).nodes() - JOBS_PER_NODE;
+        if (round >= 0) {
+            // Of a node's four GPUs, three before the freeze and one during it.
+            GpuRequest gpus = GpuRequest.whole(round == 0 ? 3 : 1);
+            return LostAfter.with(job.withWorker(job.worker().withGpus(gpus)), DEAD_NODE_MILLIS);
+        }
         return hasGang(seed) && number == 0
                 ? WorkerRetries.DEFAULT.applyTo(
                         job.withWorkers(3).withWorker(job.worker().withGpus(GpuRequest.whole(3))))
                 : job;
     }
 
+    private record Size(int controllers, int nodes) {}
+
+    private static Size size(long seed, Draws draws) {
+        return new Size(
+                draws.happens(0.5) ? 1 : 3,
+                Math.max(1 + draws.below(MAX_NODES), hasGang(seed) ? 3 : 1));
+    }
+
     static Trial of(long seed) {
         Draws draws = Draws.stream(seed, "outages");
-        int controllers = draws.happens(0.5) ? 1 : 3;
-        int nodes = Math.max(1 + draws.below(MAX_NODES), hasGang(seed) ? 3 : 1);
-        int jobs = 3 * nodes;
+        Size size = size(seed, draws);
+        int controllers = size.controllers();
+        int nodes = size.nodes();
+        int jobs = JOBS_PER_NODE * nodes;
         List<Happening> steps = new ArrayList<>();
         for (int job = 0; job < jobs; job++) {
             steps.add(new Happening(job == 0 ? 9_000 : 10_000, Kind.SUBMIT, job, 0, 0));
@@ -81,7 +99,22 @@ final class OutageTrial {
         for (int job = 0; job < jobs; job++) {
             steps.add(new Happening(at + CALM_MILLIS, Kind.CANCEL, job, 0, 0));
         }
+        if (nodes > 1) {
+            freeze(steps, at + 2 * CALM_MILLIS, draws.below(nodes), nodes);
+        }
         return new Trial(seed, controllers, nodes, steps);
+    }
+
+    /// The agent freezes with a worker that outlives the lease, and with an unread order to start
+    /// another. Random faults meet either in only one trial of a hundred or fewer.
+    private static void freeze(List<Happening> steps, long at, int node, int nodes) {
+        // Between two heartbeats: an agent that first sees its timer gives the stream up unread.
+        long frozenAt = at + 5_400;
+        steps.addAll(Collections.nCopies(nodes, new Happening(at, Kind.SUBMIT, 0, 0, 0)));
+        steps.add(new Happening(frozenAt, Kind.AGENT_FROZEN, node, 0, CALM_MILLIS));
+        steps.addAll(Collections.nCopies(nodes, new Happening(frozenAt, Kind.SUBMIT, 0, 0, 0)));
+        // All faults end with the last step.
+        steps.add(new Happening(frozenAt + CALM_MILLIS, Kind.READ, 0, 0, 0));
     }
 
     /// {@return how long the outage lasts}

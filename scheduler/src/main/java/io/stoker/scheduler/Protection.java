@@ -188,7 +188,9 @@ final class Protection {
         FreeIndex idle = cycle.free.idle().free();
         return worker.gpus().count()
                 * poweredNodes.stream()
-                        .mapToLong(node -> idle.milliwattsOf(node, Long.lowestOneBit(idle.table().usable(node)), worker))
+                        .mapToLong(node ->
+                                idle.milliwattsOf(
+                                        node, Long.lowestOneBit(idle.table().usable(node)), worker))
                         .max()
                         .orElse(0);
     }

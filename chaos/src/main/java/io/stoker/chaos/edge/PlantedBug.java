@@ -82,7 +82,7 @@ public enum PlantedBug {
             "a step of the clock counts as run time",
             skips("control.state.ClockStep", "apply", "shift")),
     LATE_ORDER_OBEYED(
-            1,
+            10,
             "an agent obeys an order that it reads after its lease",
             gives("agent.core.Workers", "start", "ordersUntil", Long.MAX_VALUE),
             gives("chaos.NodeAgent", "launch", "leaseEndsAt", Long.MAX_VALUE)),
@@ -203,7 +203,7 @@ public enum PlantedBug {
             skips("agent.core.AgentCore", "registered", "shorten"),
             skips("agent.core.Witnesses", "assign", "shorten")),
     LOST_AFTER_IGNORED(
-            1,
+            10,
             "a job that outlives its node's lease is started elsewhere at once",
             gives("control.decide.LeaseDecisions", "lost", "millis", 0L)),
     RANK_GIVEN_AWAY_EARLY(

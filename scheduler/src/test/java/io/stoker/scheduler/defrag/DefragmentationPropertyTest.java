@@ -101,6 +101,10 @@ class DefragmentationPropertyTest {
             carryOut(world, where);
             world.now += Defragmentation.PAUSE_MILLIS;
         }
+        // Time alone can let a job preempt in the last of these cycles. It lands in a later one.
+        for (int cycle = 0; cycle < 5 && !world.state.claims().isEmpty(); cycle++) {
+            carryOut(world, where);
+        }
         assertThat(world.state.claims().isEmpty()).as(where + ": all have landed").isTrue();
         if (world.policy.preemption().equals("off")) {
             assertThat(world.state.pending().size())
