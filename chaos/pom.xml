@@ -5,7 +5,7 @@
   <artifactId>stoker-chaos</artifactId>
   <properties>
     <test.jit.level>4</test.jit.level>
-    <slow.tests>WorldTest,ScriptsTest</slow.tests>
+    <slow.tests>BugBankTest,WorldTest,ScriptsTest</slow.tests>
   </properties>
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-simulator</artifactId></dependency>

@@ -433,7 +433,8 @@ class AgentsPortIT {
         carryOut(at -> new Command.LoseNode(at, 0, "test"));
         Line home = new Line(node("n1"));
         TestWaits.await()
-                .until(() -> controller.views().job(1).orElseThrow().attempts().size() == 2);
+                .until(() ->
+                        controller.shell().views().job(1).orElseThrow().attempts().size() == 2);
         controller.shell().upToDate().get();
 
         home.tell(saved);
