@@ -212,7 +212,6 @@ final class Breakdowns {
 
     void schedule(int index) {
         SimulatedNode node = nodes.get(index);
-        node.failureSetAt = timers.now();
         long at = failures.nextAt(index, timers.now());
         if (at != FailureSource.NEVER) {
             timers.callAt(at, TimerCode.of(TimerCode.FAIL, node.life, index));

@@ -445,18 +445,18 @@ public final class SimulatedFleet implements Fleet {
     }
 
     /// The node goes down or falls silent: says when its last heartbeat was, had it sent any. One
-    /// that was due in this very millisecond had been sent if it was set before what struck it.
+    /// that is due in this very millisecond counts as sent, whichever timer comes first.
     private void unheard(SimulatedNode node) {
-        if (vouching.isEmpty() || !node.registered || node.spec.leaseMillis() == 0) {
+        if (!node.registered || node.spec.leaseMillis() == 0) {
             return;
         }
         long now = timers.now();
         long heardAt = now - (now - node.beatsFrom) % model.heartbeatMillis();
-        boolean struckFirst = node.failureSetAt <= now - model.heartbeatMillis();
-        if (heardAt == now && struckFirst && now > node.beatsFrom) {
-            heardAt -= model.heartbeatMillis();
+        if (vouching.isPresent()) {
+            vouching.get().silent(node.nodeId, heardAt);
+        } else if (heardAt == now) {
+            port.heartbeat(node.nodeId);
         }
-        vouching.get().silent(node.nodeId, heardAt);
     }
 
     private void beat(int index, int life) {

@@ -41,9 +41,6 @@ final class SimulatedNode {
     /// When the first heartbeat of this life was due; the others follow at even distances.
     long beatsFrom;
 
-    /// When the timer of its next failure was set.
-    long failureSetAt;
-
     /// Counts its lives: timers of an earlier life are stale.
     int life;
 

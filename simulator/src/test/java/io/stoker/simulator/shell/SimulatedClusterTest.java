@@ -17,7 +17,7 @@ import io.stoker.simulator.workload.ArrivalSource;
 import io.stoker.simulator.workload.PlainArrivals;
 import io.stoker.simulator.workload.PlainRow;
 import io.stoker.simulator.workload.PoissonArrivals;
-import io.stoker.testing.Seeded;
+import io.stoker.testing.SeededRange;
 import io.stoker.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -224,25 +224,28 @@ class SimulatedClusterTest {
         return cluster;
     }
 
-    @Seeded
+    /// With this seed a node is cut off in the millisecond of a heartbeat.
     @Test
-    void comesToTheSameStateWithoutTheHeartbeatsOfHealthyNodes() {
+    void aFaultAtTheTimeOfAHeartbeatIsNoticedAlikeWithoutHeartbeats() {
+        comesToTheSameStateWithoutTheHeartbeatsOfHealthyNodes(1_486_959_919);
+    }
+
+    @SeededRange(last = 20)
+    void comesToTheSameStateWithoutTheHeartbeatsOfHealthyNodes(long seed) {
         // A failure a node and 3 minutes, some of which leave the node up or cut it off.
         FleetModel components =
                 FleetModel.OCTET.withFailures(
                         ComponentFailures.META100K
                                 .withRates(500_000, 50_000, 50_000, 0)
                                 .withRepairMillis(20_000));
-        for (long seed = Seeds.of(1); seed <= Seeds.of(20); seed++) {
-            FleetModel fleet = seed % 2 == 0 ? FleetModel.OCTET : components;
-            SimulatedCluster every = troubled(fleet, true, seed);
-            SimulatedCluster none = troubled(fleet, false, seed);
+        FleetModel fleet = seed % 2 == 0 ? FleetModel.OCTET : components;
+        SimulatedCluster every = troubled(fleet, true, seed);
+        SimulatedCluster none = troubled(fleet, false, seed);
 
-            assertThat(none.state().digest()).as("seed %d", seed).isEqualTo(every.state().digest());
-            assertThat(none.journalEntries()).as("seed %d", seed).isEqualTo(every.journalEntries());
-            if (Seeds.areFixed()) {
-                assertThat(none.steps()).as("seed %d", seed).isLessThan(every.steps() * 3 / 4);
-            }
+        assertThat(none.state().digest()).as("seed %d", seed).isEqualTo(every.state().digest());
+        assertThat(none.journalEntries()).as("seed %d", seed).isEqualTo(every.journalEntries());
+        if (Seeds.areFixed()) {
+            assertThat(none.steps()).as("seed %d", seed).isLessThan(every.steps() * 3 / 4);
         }
     }
 
