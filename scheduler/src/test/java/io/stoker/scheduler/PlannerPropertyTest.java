@@ -23,6 +23,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A queue that remembers its refusals, over long seeded histories, against a planner that looks at
 /// every job and every node in every cycle.
@@ -150,6 +152,13 @@ class PlannerPropertyTest {
         running.put(gang.jobId(), gang.workers());
         waiting.remove(gang.jobId());
         queue.remove(gang.jobId());
+    }
+
+    /// With these seeds an overdue job wants more GPUs than a mixed node has of either type.
+    @ParameterizedTest
+    @ValueSource(longs = {1_402_186_079, 1_402_186_083})
+    void keepsNoNodesForAJobThatOnlyGpusOfTwoTypesTogetherWouldHold(long seed) {
+        startsExactlyWhatAPlannerWithoutMemoryStarts(seed);
     }
 
     @SeededRange(last = 6)

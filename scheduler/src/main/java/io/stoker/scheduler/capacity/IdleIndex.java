@@ -115,8 +115,7 @@ public final class IdleIndex {
             int node = members.nextSetBit(0);
             if (idle.realmOf(node) == realm
                     && idle.mostWorkersOn(node, worker) > 0
-                    && Long.bitCount(group.usableGpus() & target.gpusOn(node))
-                            >= worker.gpus().count()) {
+                    && target.holdsWorker(node, group.usableGpus())) {
                 found.or(members);
             }
         });

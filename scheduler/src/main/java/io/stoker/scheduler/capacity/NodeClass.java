@@ -374,7 +374,7 @@ public final class NodeClass {
         return workersByGpus(gpus, -1);
     }
 
-    private long workersByGpus(GpuRequest gpus, long within) {
+    long workersByGpus(GpuRequest gpus, long within) {
         if (gpus.count() == 0) {
             return Integer.MAX_VALUE;
         }

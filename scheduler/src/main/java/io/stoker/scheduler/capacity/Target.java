@@ -71,6 +71,18 @@ public final class Target {
         return own >= 0 && own < masks.length ? masks[own] : 0;
     }
 
+    /// {@return whether these GPUs of a node would hold one worker} A worker takes one of the
+    /// wanted types, so GPUs of several do not add up.
+    boolean holdsWorker(int node, long usableGpus) {
+        int own = owner.table().classOf[node];
+        for (NodeClass each : classes) {
+            if (each.number() == own) {
+                return each.workersByGpus(gpus, usableGpus) > 0;
+            }
+        }
+        return false;
+    }
+
     /// {@return whether a node that this may use is also one that `other` may use}
     public boolean meets(Target other) {
         for (NodeClass own : classes) {
