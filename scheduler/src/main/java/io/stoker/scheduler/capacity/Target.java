@@ -73,7 +73,7 @@ public final class Target {
 
     /// {@return whether these GPUs of a node would hold one worker} A worker takes one of the
     /// wanted types, so GPUs of several do not add up.
-    boolean holdsWorker(int node, long usableGpus) {
+    public boolean holdsWorker(int node, long usableGpus) {
         int own = owner.table().classOf[node];
         for (NodeClass each : classes) {
             if (each.number() == own) {

@@ -190,8 +190,7 @@ public final class Obstacles {
         if (rooms.on(node) > 0) {
             return "";
         }
-        long whole = free.table().usable(node) & target.gpusOn(node);
-        boolean enough = !gpus.fractional() && Long.bitCount(whole) >= gpus.count();
+        boolean enough = !gpus.fractional() && target.holdsWorker(node, free.table().usable(node));
         return enough ? "HostResources" : "Resources";
     }
 }
