@@ -1,7 +1,7 @@
 #!/bin/bash
 # A lab of three machines, installed from the archive by the commands of docs/operate/lab.md. Its users follow the
 # manual, each job runs as its submitter, and nobody reaches another's job, files or queue.
-# piece: all 300s shared
+# piece: all 430s shared
 # covers: docs/operate/lab.md deploy/config deploy/systemd */agent/account/* */agent/sandbox/* */server/access/*
 # needs: python3 python3
 # needs: runc runc

@@ -1,7 +1,7 @@
 #!/bin/bash
 # The Helm chart: its schema and rights, and its own pods under a real control plane and kubelet.
 # STOKER_ARCHIVE names an archive of `./stoker package` to use instead of packing one.
-# piece: all 300s shared
+# piece: all 500s shared
 # covers: deploy/helm deploy/Containerfile deploy/container
 # needs: python3 python3
 # needs: openssl openssl

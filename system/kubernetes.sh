@@ -1,8 +1,8 @@
 #!/bin/bash
 # Stoker as the scheduler of a real Kubernetes control plane, with fake GPU nodes and with one real kubelet.
 # usage: system/kubernetes.sh [contract|kills|direct|extender]...     all without a name
-# piece: direct 240s shared direct
-# piece: extender 300s shared extender
+# piece: direct 140s shared direct
+# piece: extender 260s shared extender
 # piece: kills 240s shared contract kills
 # covers: kubernetes */control/kubernetes/* deploy/helm
 # needs: python3 python3

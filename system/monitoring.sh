@@ -2,8 +2,8 @@
 # Alert rules under promtool, every dashboard's queries against the demo, and the compose file under podman.
 # usage: system/monitoring.sh [rules|demo|compose]...     all without a name
 # STOKER_ARCHIVE names an archive in target/dist to use instead of packing one.
-# piece: demo 240s shared rules demo
-# piece: compose 180s shared compose
+# piece: demo 60s shared rules demo
+# piece: compose 200s shared compose
 # covers: deploy/prometheus deploy/grafana deploy/compose.yaml deploy/Containerfile deploy/container docs/operate/alerts.md
 # covers: */server/metrics/* */dist/monitoring/*
 # needs: promtool prometheus

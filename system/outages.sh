@@ -1,7 +1,7 @@
 #!/bin/bash
 # Real processes with default settings: jobs keep their processes through outages of the controller and the agents.
 # OUTAGES (default 6) is their number, LONGEST (default 12) the seconds that the first one lasts.
-# piece: all 220s shared
+# piece: all 200s shared
 # covers: */agent/core/* */agent/witness/* */agent/process/* */server/agents/* */control/loop/*
 # needs: jq jq
 set -euo pipefail

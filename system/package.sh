@@ -2,8 +2,8 @@
 # Installs Stoker as users do, from the archive and from a clone, and restarts it under running jobs.
 # usage: system/package.sh [archive | clone]      both without an argument
 # STOKER_ARCHIVE names an archive of `./stoker package` to use instead of packing one.
-# piece: archive 150s shared archive
-# piece: clone 200s shared clone
+# piece: archive 120s shared archive
+# piece: clone 240s shared clone
 # covers: stoker deploy/*.sh deploy/config deploy/debian pom.xml examples/custom-executor
 # needs: zip zip
 # needs: git git

@@ -1,6 +1,6 @@
 #!/bin/bash
 # The history in a real PostgreSQL: the tests that SQLite passes too, and three controllers whose leader is killed.
-# piece: all 90s shared
+# piece: all 180s shared
 # covers: */server/history/* */server/api/history/* *.sql
 # needs: pg_ctlcluster postgresql
 set -uo pipefail

@@ -2,11 +2,11 @@
 # PyTorch 2.x, Lightning and submitit from conda-forge, unmodified, and worker replacement; on CPUs with virtual GPUs.
 # usage: system/pytorch.sh [CHECK...]     all checks without a name
 # STOKER_TORCH_ENV names an environment to use instead of installing one; STOKER_LAUNCHER another launcher.
-# piece: frameworks 240s shared lightning_default_launcher lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
-# piece: protocol 240s shared failover_protocol
-# piece: times 240s alone failover_times
-# piece: cases 300s alone failover_cases
-# piece: faults 300s alone failover_faults
+# piece: frameworks 160s shared lightning_default_launcher lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
+# piece: protocol 90s shared failover_protocol
+# piece: times 200s alone failover_times
+# piece: cases 180s alone failover_cases
+# piece: faults 340s alone failover_faults
 # covers: python */control/replace/* */agent/launch/* */agent/checkpoints/*
 # needs: jq jq
 set -euo pipefail

@@ -1,8 +1,8 @@
 #!/bin/bash
 # The JUnit tests with the tag `system`: torchrun, a browser, Prometheus, containers, and long runs of several processes.
 # usage: system/real-parts.sh [MODULE...]
-# piece: dist 300s shared dist
-# piece: others 180s shared agent server raft bench
+# piece: dist 330s shared dist
+# piece: others 240s shared agent server raft bench
 # covers: */dashboard/* */agent/container/* */agent/launch/* raft dist/src/test
 # needs: chromium chromium
 # needs: promtool prometheus

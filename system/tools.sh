@@ -4,8 +4,9 @@
 # usage: system/tools.sh [CHECK...]     all checks without a name; a name also selects those that begin with it
 # STOKER_TOOLS_ENVS names the folder of the conda environments, which every account must be able to read.
 # STOKER_LAUNCHER names a launcher to use instead of the archive.
-# piece: mpi 300s shared mpi container
-# piece: frameworks 240s shared ray jax accelerate dask
+# piece: mpi 300s shared mpirun mpi_pmix mpi_steps mpi_client mpi_faults mpi_hangs
+# piece: jobs 240s shared mpi_restart mpi_settings mpi_job mpi_whole container
+# piece: frameworks 90s shared ray jax accelerate dask
 # covers: */agent/mpi/* */agent/slurm/* */server/slurm/* */spec/sbatch/* */agent/launch/* deploy/slurm-commands.sh system/accounts
 # needs: python3 python3
 # needs: runc runc

@@ -172,15 +172,15 @@ def mpi_restart_and_other_user() -> None:
 @contextmanager
 def settings(*of_nodes: str) -> Iterator[None]:
     files = [TOP / f"{node}.disk/etc/stoker/agent.yaml" for node in NODES]
-    before = files[0].read_text()
+    before = {file: file.read_text() for file in files}
     for file, more in zip(files, of_nodes, strict=True):
-        file.write_text(f"{before}\n{more}\n")
+        file.write_text(f"{before[file]}\n{more}\n")
     restart_agents()
     try:
         yield
     finally:
         for file in files:
-            file.write_text(before)
+            file.write_text(before[file])
         restart_agents()
 
 
