@@ -179,9 +179,9 @@ class SimulatedFleetTest {
         SimulatedFleet fleet = fleet(FleetModel.IDEAL, LEASE);
         fleet.carryOut(start(7, 0b1, Workload.sleep(5_000)));
         world.runUntil(fleet, 3_000);
-        int before = world.heartbeats;
 
         fleet.inject(0, -1, FaultKind.NODE_DOWN, 20_000);
+        int before = world.heartbeats;
         world.runUntil(fleet, 22_000);
 
         assertThat(fleet.liveWorkers()).isZero();
