@@ -199,6 +199,16 @@ class NodeSizingTest {
                 .containsExactly(new TooFewNodes(2, 1));
     }
 
+    @Test
+    void refusesSegmentsThatFitOnlyOneAtATime() {
+        nodes("3 1");
+        JobSpec job = job(4, 1).withTopology(TopologyRules.NONE.withSegments(2, Level.NODE));
+
+        assertThat(t.refusal(new Command.SubmitJob(t.now, job, Optional.empty())).message())
+                .contains("4 asked for", "in segments of 2, each in one node");
+        start(job(2, 1).withTopology(job.topology()));
+    }
+
     @Seeded
     @Test
     void everyPlacementStartsAGangExactlyWhenEnoughNodesHaveRoom() {

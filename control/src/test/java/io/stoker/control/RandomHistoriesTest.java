@@ -98,6 +98,11 @@ class RandomHistoriesTest {
         assertThat(RandomLife.live(seed + 100, 300).state().digest()).isNotEqualTo(here);
     }
 
+    @Test
+    void endsTheOtherJobsBesideAGangWhoseSegmentsNeverFit() {
+        endsEveryJobOnceFaultsStop(973188841);
+    }
+
     @SeededRange(first = 21, last = 24)
     void endsEveryJobOnceFaultsStop(long seed) {
         Theatre theatre = RandomLife.live(seed, 400);
@@ -178,7 +183,10 @@ class RandomHistoriesTest {
 
     private static boolean neverFits(Theatre theatre, JobImage job) {
         int most = theatre.state().free().mostWorkers(job.spec().realm(), job.spec().worker());
+        // These histories run at the first feature level, which accepts such segments.
         return most < job.spec().workers()
+                || job.spec().topology().segmentWorkers() > 0
+                        && !theatre.state().empty().hasRoomFor(job.spec())
                 || GangSizes.tooLarge(theatre.state(), job.id(), job.spec()) != null;
     }
 

@@ -1,6 +1,7 @@
 package io.stoker.control.decide;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.Isolation;
 import io.stoker.model.JobSpec;
@@ -14,6 +15,8 @@ import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.placement.EmptyCluster;
+import io.stoker.scheduler.placement.Placer;
+import io.stoker.scheduler.queue.Shape;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -31,25 +34,26 @@ public final class GangSizes {
         if (PodJob.waits(spec)) {
             return null;
         }
+        int level = state.featureLevel();
         if (state.pools().isEmpty()) {
-            return tooLarge(state.free(), state::empty, jobId, spec);
+            return tooLarge(state.free(), state::empty, level, jobId, spec);
         }
         // A suspended node may be beyond the maximum of its pool.
         boolean fitsNow =
                 state.suspended().isEmpty()
                         && state.free().hasNodes(spec.realm())
-                        && tooLarge(state.free(), state::empty, jobId, spec) == null;
+                        && tooLarge(state.free(), state::empty, level, jobId, spec) == null;
         if (fitsNow
                 || state.pools().anyUnknown(spec.realm())
                 || JobFeature.REQUESTS.usedBy(spec) && state.pools().anyNeverJoined(spec.realm())) {
             return null;
         }
         EmptyCluster resumed = state.pools().resumed(state, spec.worker().gpus().types());
-        return tooLarge(resumed.free(), () -> resumed, jobId, spec);
+        return tooLarge(resumed.free(), () -> resumed, level, jobId, spec);
     }
 
     private static @Nullable Rejection tooLarge(
-            FreeIndex free, Supplier<EmptyCluster> empty, long jobId, JobSpec spec) {
+            FreeIndex free, Supplier<EmptyCluster> empty, int level, long jobId, JobSpec spec) {
         if (!free.hasNodes(spec.realm())) {
             return null;
         }
@@ -68,14 +72,18 @@ public final class GangSizes {
             if (whole != null || rules.segmentWorkers() == 0) {
                 return whole;
             }
-            return check(
-                    free,
-                    jobId,
-                    spec.realm(),
-                    spec.worker(),
-                    rules.segmentWorkers(),
-                    Optional.of(rules.segmentLevel()),
-                    "of each segment ");
+            Rejection segment =
+                    check(
+                            free,
+                            jobId,
+                            spec.realm(),
+                            spec.worker(),
+                            rules.segmentWorkers(),
+                            Optional.of(rules.segmentLevel()),
+                            "of each segment ");
+            return segment != null || level < FeatureLevel.RELEASE_0_3
+                    ? segment
+                    : checkAllSegments(empty.get(), jobId, spec);
         }
         for (Role role : spec.roles()) {
             Rejection found =
@@ -94,6 +102,25 @@ public final class GangSizes {
         return empty.get().hasRoomFor(spec)
                 ? null
                 : new Rejection.RolesTooLarge(jobId, spec.roles());
+    }
+
+    /// Room for all workers and room for one segment do not make room for all segments.
+    private static @Nullable Rejection checkAllSegments(
+            EmptyCluster empty, long jobId, JobSpec spec) {
+        Placer.Outcome outcome = empty.place(Shape.Key.of(spec, List.of(), false));
+        if (!outcome.workers().isEmpty()) {
+            return null;
+        }
+        TopologyRules rules = spec.topology();
+        return new Rejection.GangTooLarge(
+                jobId,
+                spec.workers(),
+                outcome.fitted(),
+                "in segments of %d, each in one %s, %s"
+                        .formatted(
+                                rules.segmentWorkers(),
+                                rules.segmentLevel().word(),
+                                describe(spec.realm(), spec.worker(), rules.required())));
     }
 
     private static @Nullable Rejection check(

@@ -55,9 +55,14 @@ public final class EmptyCluster {
     }
 
     public boolean hasRoomFor(Shape.Key gang) {
+        return !place(gang).workers().isEmpty();
+    }
+
+    /// {@return where the gang would stand, or how many of its workers fit} Nothing stays taken.
+    public Placer.Outcome place(Shape.Key gang) {
         int mark = free.mark();
         Placer.Outcome outcome = new TogetherPlacer(free).place(gang);
         free.rollback(mark);
-        return !outcome.workers().isEmpty();
+        return outcome;
     }
 }
