@@ -121,7 +121,8 @@ def check_gpus_and_terminals() -> None:
 
 def check_cdi() -> None:
     write(HOST / "libcuda.so.1", "the driver")
-    write(HOST / "hook", f'#!/bin/sh\necho "$1" > {HOST}/hooked\n')
+    # Like nvidia-ctk, the hook reads the container's state. crun 1.8.1 fails if a hook exits before that is written.
+    write(HOST / "hook", f'#!/bin/sh\ncat >/dev/null\necho "$1" > {HOST}/hooked\n')
     edits = {
         "env": ["FROM=cdi"],
         "mounts": [

@@ -3,6 +3,7 @@ package io.stoker.testing;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +18,8 @@ import org.junit.platform.launcher.TestPlan;
 
 /// Prints the lines that `./verify` sums up: `failure:` and `time:` at once, so that a run which is
 /// stopped still has them, then `skipped:` by reason and `total:`. JUnit loads it as a service,
-/// also under Maven; it prints only when the system property `stoker.report` names the module.
+/// also under Maven; it prints only when the system property `stoker.report` is set. Tests run in
+/// their module's directory.
 public final class Report implements TestExecutionListener {
 
     private final String module;
@@ -33,7 +35,7 @@ public final class Report implements TestExecutionListener {
 
     public Report() {
         this(
-                System.getProperty("stoker.report", ""),
+                Path.of("").toAbsolutePath().getFileName().toString(),
                 System.getProperty("stoker.report") == null
                         ? new PrintStream(PrintStream.nullOutputStream())
                         : System.out);
