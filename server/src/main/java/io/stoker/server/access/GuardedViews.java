@@ -60,11 +60,16 @@ final class GuardedViews implements Views {
     private final Views all;
     private final Caller caller;
     private final UserGroups groups;
+    private final PrivateFields fields;
+    private final PrivateEvents events;
 
     GuardedViews(Views all, Caller caller, UserGroups groups) {
         this.groups = groups;
         this.all = all;
         this.caller = caller;
+        PublicReasons reasons = new PublicReasons(all);
+        this.fields = new PrivateFields(reasons);
+        this.events = new PrivateEvents(all, reasons);
     }
 
     private boolean sees(JobImage job) {
@@ -77,33 +82,35 @@ final class GuardedViews implements Views {
 
     @Override
     public JobImage shown(JobImage job) {
-        return caller.identity().reads(job) ? job : PrivateFields.hidden(job);
+        return caller.identity().reads(job) ? job : fields.hidden(job);
     }
 
     @Override
     public Recorded shown(Recorded recorded) {
         boolean reads =
-                caller.identity().role().includes(AccessRole.OPERATOR)
-                        || switch (recorded.event()) {
-                            case ServiceEvent e -> reads(e.service().spec().template().job());
-                            case Event.ScheduleChanged e -> reads(e.schedule().job());
-                            default ->
-                                    all.job(EventJobs.of(recorded.event()))
-                                            .filter(caller.identity()::reads)
-                                            .isPresent();
-                        };
+                switch (recorded.event()) {
+                    case ServiceEvent e -> reads(e.service().spec().template().job());
+                    case Event.ScheduleChanged e -> reads(e.schedule().job());
+                    case Event e -> reads(EventJobs.of(e));
+                };
         return reads
                 ? recorded
                 : new Recorded(
                         recorded.sequence(),
                         recorded.index(),
                         recorded.at(),
-                        PrivateFields.hidden(recorded.event()));
+                        events.hidden(recorded.event()));
     }
 
     @Override
     public HistoryReader.Attempt shown(JobImage job, HistoryReader.Attempt attempt) {
-        return caller.identity().reads(job) ? attempt : PrivateFields.hidden(attempt);
+        return caller.identity().reads(job) ? attempt : fields.hidden(job, attempt);
+    }
+
+    private boolean reads(long jobId) {
+        Identity who = caller.identity();
+        return who.role().includes(AccessRole.OPERATOR)
+                || all.job(jobId).filter(who::reads).isPresent();
     }
 
     private boolean reads(JobSpec template) {
@@ -274,12 +281,17 @@ final class GuardedViews implements Views {
 
     @Override
     public SortedMap<Integer, JobProgress.Worker> progress(long jobId) {
-        return sees(jobId) ? all.progress(jobId) : Collections.emptySortedMap();
+        if (!sees(jobId)) {
+            return Collections.emptySortedMap();
+        }
+        return reads(jobId) ? all.progress(jobId) : PrivateFields.hidden(all.progress(jobId));
     }
 
     @Override
     public Optional<JobProgress> progressOverTime(long jobId) {
-        return sees(jobId) ? all.progressOverTime(jobId) : Optional.empty();
+        return all.progressOverTime(jobId)
+                .filter(_ -> sees(jobId))
+                .map(progress -> reads(jobId) ? progress : PrivateFields.hidden(progress));
     }
 
     @Override

@@ -1,50 +1,56 @@
 package io.stoker.server.access;
 
+import static io.stoker.server.access.PublicReasons.HIDDEN;
+
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
-import io.stoker.model.Event;
+import io.stoker.model.CheckpointReport;
+import io.stoker.model.Checkpoints;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
-import io.stoker.model.PodEvent;
 import io.stoker.model.Replacement;
-import io.stoker.model.ReplacementEvent.ReplacementCancelled;
-import io.stoker.model.ReplacementEvent.ReplacementPlaced;
-import io.stoker.model.ReplacementEvent.ReplacementRequested;
-import io.stoker.model.ReplacementEvent.WorkerReplaced;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.Roster;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.model.Service;
-import io.stoker.model.ServiceEvent;
 import io.stoker.model.ServiceStatus;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.Workload;
 import io.stoker.server.history.HistoryReader;
+import io.stoker.server.view.JobProgress;
+import io.stoker.server.view.StepTimes;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Removes what only a job's user and operators may see: its command, its variables (which hold its
-/// webhook URL), and failure messages, which may quote them or its log.
+/// webhook URL), what it wrote, and failure messages, which may quote any of these.
+///
+/// `field-visibility.txt` declares for each field who sees it, and `FieldVisibilityTest` checks
+/// this class against it.
 final class PrivateFields {
 
-    private static final String HIDDEN = "(only its user and operators see this)";
     private static final Workload NO_COMMAND = new Workload.Exec(List.of(HIDDEN));
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}(\\.\\d{1,9})?");
+    private static final Set<String> STEP_SERIES =
+            Set.of(
+                    JobProgress.STEP,
+                    StepTimes.NAME,
+                    "data_seconds",
+                    "compute_seconds",
+                    "communication_seconds");
 
-    /// The beginnings of messages that quote nothing.
-    private static final Pattern EXIT =
-            Pattern.compile(
-                    "(rank \\d+: )?(exit code \\d+|ended by signal \\w+ \\(exit code \\d+\\))");
+    private final PublicReasons reasons;
 
-    private static final Pattern LOST_NODE = Pattern.compile("node \\S+ (was lost: |is silent$)");
-
-    private PrivateFields() {}
+    PrivateFields(PublicReasons reasons) {
+        this.reasons = reasons;
+    }
 
     static JobSpec hidden(JobSpec spec) {
         return spec.toBuilder()
@@ -61,7 +67,7 @@ final class PrivateFields {
         return new Workload.Builtin(builtin.executor(), parameters);
     }
 
-    static JobImage hidden(JobImage job) {
+    JobImage hidden(JobImage job) {
         return new JobImage(
                 job.id(),
                 hidden(job.spec()),
@@ -72,24 +78,25 @@ final class PrivateFields {
                 job.pausedUntil(),
                 job.retries(),
                 job.requeues(),
-                job.attempts().stream().map(PrivateFields::hidden).toList(),
+                job.attempts().stream().map(attempt -> hidden(job, attempt)).toList(),
                 job.avoidNodes(),
                 job.firstStartedAt(),
                 job.finishedAt(),
                 job.cause(),
                 job.exitCode(),
-                message(job.cause(), job.message()),
+                reasons.ofJob(
+                        Optional.of(job), job.cause().orElse(Cause.USER_ERROR), job.message()),
                 job.account(),
                 job.keptMillis(),
                 job.claim(),
                 job.tasks(),
                 job.promise(),
-                job.checkpoints(),
+                hidden(job.checkpoints()),
                 job.retriesSince(),
                 job.cost());
     }
 
-    private static AttemptImage hidden(AttemptImage attempt) {
+    private AttemptImage hidden(JobImage job, AttemptImage attempt) {
         return new AttemptImage(
                 attempt.number(),
                 attempt.epoch(),
@@ -98,7 +105,11 @@ final class PrivateFields {
                 attempt.startedAt(),
                 attempt.endedAt(),
                 attempt.cause(),
-                message(attempt.cause(), attempt.message()),
+                reasons.ofAttempt(
+                        Optional.of(job),
+                        attempt.number(),
+                        attempt.cause().orElse(Cause.USER_ERROR),
+                        attempt.message()),
                 attempt.savedMillis(),
                 attempt.keptMillis(),
                 hidden(attempt.roster()));
@@ -113,15 +124,60 @@ final class PrivateFields {
                 roster.reportsJoins());
     }
 
-    private static Replacement hidden(Replacement one) {
-        return one.withReason(hidden(one.exit()).message());
+    static Replacement hidden(Replacement replacement) {
+        return PublicReasons.isControllersOwn(replacement.exit().cause())
+                ? replacement
+                : replacement.withReason(PublicReasons.ofExit(replacement.exit()));
     }
 
-    static HistoryReader.Attempt hidden(HistoryReader.Attempt attempt) {
-        Optional<Cause> cause =
+    private static Checkpoints hidden(Checkpoints checkpoints) {
+        return new Checkpoints(
+                checkpoints.newest().map(PrivateFields::hidden),
+                Optional.empty(),
+                checkpoints.heard().stream().map(PrivateFields::hidden).toList(),
+                checkpoints.asked());
+    }
+
+    private static Checkpoints.Saved hidden(Checkpoints.Saved saved) {
+        return new Checkpoints.Saved(
+                saved.epoch(),
+                saved.nodeId(),
+                saved.at(),
+                saved.step(),
+                "",
+                saved.bytes(),
+                saved.tookMillis());
+    }
+
+    private static Checkpoints.Heard hidden(Checkpoints.Heard heard) {
+        return new Checkpoints.Heard(
+                heard.epoch(),
+                heard.rank(),
+                heard.number(),
+                heard.at(),
+                heard.why(),
+                hidden(heard.report()));
+    }
+
+    static CheckpointReport hidden(CheckpointReport report) {
+        return new CheckpointReport(
+                report.outcome(),
+                report.step(),
+                "",
+                report.bytes(),
+                report.tookMillis(),
+                report.part(),
+                report.parts(),
+                PublicReasons.hidden(report.message()),
+                report.agoMillis());
+    }
+
+    HistoryReader.Attempt hidden(JobImage job, HistoryReader.Attempt attempt) {
+        Cause cause =
                 Arrays.stream(Cause.values())
                         .filter(one -> one.name().equals(attempt.cause()))
-                        .findFirst();
+                        .findFirst()
+                        .orElse(Cause.USER_ERROR);
         return new HistoryReader.Attempt(
                 attempt.number(),
                 attempt.workers(),
@@ -129,7 +185,7 @@ final class PrivateFields {
                 attempt.startedAt(),
                 attempt.endedAt(),
                 attempt.cause(),
-                message(cause, attempt.message()));
+                reasons.ofAttempt(Optional.of(job), attempt.number(), cause, attempt.message()));
     }
 
     private static WorkerImage hidden(WorkerImage worker) {
@@ -146,9 +202,8 @@ final class PrivateFields {
                         worker.leftAt());
     }
 
-    private static WorkerExit hidden(WorkerExit exit) {
-        return new WorkerExit(
-                exit.code(), exit.cause(), message(Optional.of(exit.cause()), exit.message()));
+    static WorkerExit hidden(WorkerExit exit) {
+        return new WorkerExit(exit.code(), exit.cause(), PublicReasons.ofExit(exit));
     }
 
     static ScheduleSpec hidden(ScheduleSpec spec) {
@@ -174,14 +229,17 @@ final class PrivateFields {
                 new ServiceStatus(
                         status.target(),
                         status.stable(),
-                        withoutDetail(status.rolloutError()),
+                        status.rolloutError().isEmpty() ? "" : "the rollout failed: " + HIDDEN,
                         status.replicas().stream()
                                 .map(one ->
-                                        one.in(one.phase(), one.sinceAt(), exitOnly(one.message())))
+                                        one.in(
+                                                one.phase(),
+                                                one.sinceAt(),
+                                                PublicReasons.hidden(one.message())))
                                 .toList(),
                         status.failures(),
                         status.retryAt(),
-                        withoutDetail(status.lastError()),
+                        status.lastError().isEmpty() ? "" : "a replica failed: " + HIDDEN,
                         status.startMillis(),
                         status.canary()),
                 service.keptOwner());
@@ -191,72 +249,27 @@ final class PrivateFields {
         return template.withJob(hidden(template.job()));
     }
 
-    static Event hidden(Event event) {
-        return switch (event) {
-            case Event.JobSubmitted e ->
-                    new Event.JobSubmitted(e.jobId(), hidden(e.spec()), e.pausedUntil());
-            case PodEvent.JobReshaped e ->
-                    new PodEvent.JobReshaped(e.jobId(), hidden(e.spec()), e.queueBefore());
-            case Event.WorkerExited e ->
-                    new Event.WorkerExited(e.jobId(), e.epoch(), e.rank(), hidden(e.exit()));
-            case Event.AttemptEnded e ->
-                    new Event.AttemptEnded(
-                            e.jobId(),
-                            e.attempt(),
-                            e.epoch(),
-                            e.cause(),
-                            message(Optional.of(e.cause()), e.message()));
-            case Event.JobFinished e ->
-                    new Event.JobFinished(
-                            e.jobId(),
-                            e.state(),
-                            e.cause(),
-                            e.exitCode(),
-                            message(Optional.of(e.cause()), e.message()));
-            case ReplacementRequested e ->
-                    new ReplacementRequested(e.jobId(), e.epoch(), hidden(e.replacement()));
-            case ReplacementPlaced e ->
-                    new ReplacementPlaced(e.jobId(), e.epoch(), hidden(e.replacement()));
-            case WorkerReplaced e ->
-                    new WorkerReplaced(e.jobId(), e.epoch(), hidden(e.replacement()));
-            case ReplacementCancelled e ->
-                    new ReplacementCancelled(
-                            e.jobId(), e.epoch(), hidden(e.replacement()), e.reason());
-            case Event.ScheduleChanged e ->
-                    new Event.ScheduleChanged(hidden(e.schedule()), e.nextAt(), e.by());
-            case ServiceEvent.ServiceChanged e ->
-                    new ServiceEvent.ServiceChanged(
-                            hidden(e.service()), withoutDetail(e.summary()), e.by());
-            case ServiceEvent.ReplicasAdded e ->
-                    new ServiceEvent.ReplicasAdded(hidden(e.service()), e.jobIds(), e.avoidNodes());
-            case ServiceEvent.LoadRecorded e ->
-                    new ServiceEvent.LoadRecorded(hidden(e.service()), e.bin());
-            case ServiceEvent.ServiceDeleted e ->
-                    new ServiceEvent.ServiceDeleted(hidden(e.service()), e.by());
-            default -> event;
-        };
+    /// Steps and the times of a step stay. A job's other numbers are its output.
+    static SortedMap<Integer, JobProgress.Worker> hidden(
+            SortedMap<Integer, JobProgress.Worker> workers) {
+        var shown = new TreeMap<>(workers);
+        shown.replaceAll((_, worker) ->
+                new JobProgress.Worker(
+                        worker.epoch(),
+                        worker.at(),
+                        worker.step(),
+                        worker.of(),
+                        onlySteps(worker.scalars())));
+        return shown;
     }
 
-    /// Messages that the controller writes itself, as for a preemption, are public.
-    private static String message(Optional<Cause> cause, String message) {
-        return switch (cause.orElse(Cause.USER_ERROR)) {
-            case USER_ERROR, OUT_OF_MEMORY, HANG -> exitOnly(message);
-            case NODE -> LOST_NODE.matcher(message).lookingAt() ? message : exitOnly(message);
-            default -> message;
-        };
+    static JobProgress hidden(JobProgress progress) {
+        return new JobProgress(hidden(progress.workers()), onlySteps(progress.series()));
     }
 
-    private static String exitOnly(String message) {
-        if (message.isEmpty()) {
-            return message;
-        }
-        Matcher exit = EXIT.matcher(message);
-        return exit.lookingAt() ? exit.group() : HIDDEN;
-    }
-
-    /// A service's messages quote those of its replicas after a colon.
-    private static String withoutDetail(String text) {
-        String[] parts = text.split(": ", 2);
-        return parts.length == 1 ? text : parts[0] + ": " + exitOnly(parts[1]);
+    private static <T> SortedMap<String, T> onlySteps(SortedMap<String, T> byName) {
+        var shown = new TreeMap<>(byName);
+        shown.keySet().retainAll(STEP_SERIES);
+        return shown;
     }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.AccessRole;
 import io.stoker.model.Cause;
+import io.stoker.model.CheckpointReport;
+import io.stoker.model.CheckpointReport.Outcome;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeSpec;
@@ -16,6 +18,7 @@ import io.stoker.server.TestWaits;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.history.HistoryConfig;
 import io.stoker.server.http.pipeline.HttpConfig;
+import io.stoker.server.view.JobProgress;
 import io.stoker.server.view.NotifyRules;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -92,6 +95,59 @@ class PrivateFieldsTest {
         submit(LIST + "array: 0-1%1");
         submit(LIST + "name: one, schedule: '@yearly'");
         cluster.logs.put("1/0", "m4rker-log\n");
+        plantWhatJobsWrite();
+    }
+
+    /// Job 5 is the service's second replica.
+    private void plantWhatJobsWrite() {
+        long epoch = awaitRunning(5);
+        cluster.hear(5, 1, CheckpointReport.saved(1, "/m4rker/step-1", 10, 10));
+        cluster.hear(
+                5, 2, new CheckpointReport(Outcome.REFUSED, 2, "", 0, 0, 0, 1, "m4rker is busy"));
+        var scalar = Map.of("m4rker_loss", new JobProgress.StepValue(2, 0.5));
+        cluster.controller()
+                .viewStore()
+                .progress(
+                        cluster.controller().now(),
+                        new JobProgress.Words(5, epoch, 0, 2, 10, scalar));
+    }
+
+    @Test
+    void othersReadAFailureFromItsCauseAndCode() {
+        String viewer = door.let("ben", AccessRole.VIEWER);
+        assertThat(message(viewer, 1)).isEqualTo("rank 1: exit code 127");
+        assertThat(door.get(viewer, "/api/v1/events?job=2").body())
+                .contains("a failure of node n1");
+        assertThat(door.get(viewer, "/api/v1/jobs/5").json().at("/status/progress/step").asInt())
+                .isEqualTo(2);
+
+        for (Cause cause :
+                List.of(Cause.MISSING_OUTPUT, Cause.NETWORK, Cause.NODE, Cause.OUT_OF_MEMORY)) {
+            long job = door.submit(owner, "{\"run\":\"true\"}");
+            long epoch = awaitRunning(job);
+            // A job can make its message begin like one of the controller's.
+            var exit = new WorkerExit(1, cause, "node n1 was lost: m4rker");
+            cluster.ask(at -> new Command.ReportWorkerExited(at, job, epoch, 0, exit));
+            for (String path : List.of("/api/v1/jobs/", "/api/v1/events?job=")) {
+                assertThat(door.get(owner, path + job).body()).contains(MARKER);
+                assertThat(door.get(viewer, path + job).body()).doesNotContain(MARKER);
+            }
+        }
+    }
+
+    @Test
+    void othersReadWhyAPersonCancelledAJobButNotWhyAReplicaWasStopped() {
+        String viewer = door.let("ben", AccessRole.VIEWER);
+        cluster.ask(at -> new Command.CancelJob(at, 3, "ada", "not needed"));
+        cluster.ask(at -> new Command.CancelJob(at, 5, "service", "it stayed unready: m4rker"));
+
+        assertThat(message(viewer, 3)).contains("not needed");
+        assertThat(message(owner, 5)).contains(MARKER);
+        assertThat(message(viewer, 5)).doesNotContain(MARKER);
+    }
+
+    private String message(String token, long job) {
+        return door.get(token, "/api/v1/jobs/" + job).json().at("/status/message").asText();
     }
 
     @AfterEach
@@ -159,6 +215,7 @@ class PrivateFieldsTest {
             assertThat(leaks(token))
                     .containsKeys(
                             "GET /api/v1/jobs/1",
+                            "GET /api/v1/jobs/5/series",
                             "GET /api/v1/services/one",
                             "GET /api/v1/events",
                             "stream",
@@ -190,7 +247,7 @@ class PrivateFieldsTest {
                 for (String name :
                         route.pathNames().isEmpty()
                                 ? List.of("")
-                                : List.of("1", "2", "3", "4", "6", "one", "n1")) {
+                                : List.of("1", "2", "3", "4", "5", "6", "one", "n1")) {
                     String path = route.template().replaceAll("\\{[^}]*}", name);
                     replies.put(
                             route.method() + " " + path,
