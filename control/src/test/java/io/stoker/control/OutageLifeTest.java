@@ -24,6 +24,8 @@ import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.Workload;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -175,6 +177,22 @@ class OutageLifeTest {
         assertThat(Strays.among(List.of(ours), fewer, "first", t.state())).containsExactly(ours);
         assertThat(Strays.among(List.of(ours), renamed, "first", t.state())).containsExactly(ours);
         assertThat(Strays.among(List.of(ours), spec, "second", t.state())).containsExactly(ours);
+    }
+
+    @Test
+    void otherLabelsKeepWorkersWhereTheRegistrationDoes() {
+        long job = run(JOB);
+        var running = List.of(new RunningWorker(job, t.epochOf(job), 0));
+        NodeSpec spec = t.state().nodeImage(node).orElseThrow().spec();
+        NodeSpec labelled = spec.toBuilder().labels(new TreeMap<>(Map.of("zone", "a"))).build();
+        assertThat(Strays.among(running, labelled, "first", t.state())).isEqualTo(running);
+
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.SIXTH));
+
+        assertThat(Strays.among(running, labelled, "first", t.state())).isEmpty();
+        t.ask(new Command.RegisterNode(t.now, labelled, "first", running, 1));
+        assertThat(t.state().nodeImage(node).orElseThrow().spec()).isEqualTo(labelled);
+        assertThat(t.stateOf(job)).isEqualTo(JobState.RUNNING);
     }
 
     @Test

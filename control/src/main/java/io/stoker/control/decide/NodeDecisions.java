@@ -71,7 +71,7 @@ final class NodeDecisions {
                                 && !node.holders().isEmpty()
                         ? node.grownTowards(c.spec(), state.featureLevel())
                         : c.spec();
-        if (!node.keepsWorkersAs(spec, state.featureLevel()) && !node.spec().equals(spec)) {
+        if (!node.keepsWorkersAs(spec, state.featureLevel())) {
             gone = _ -> true; // Other hardware: nothing held there can be carried over.
         } else if (!last.sameLife(registration)) {
             gone = NodeDecisions::ranOnce;

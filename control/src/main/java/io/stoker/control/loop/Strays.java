@@ -7,7 +7,6 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.RunningWorker;
-import io.stoker.model.feature.Capability;
 import java.util.List;
 
 /// Finds the workers of an agent that the state does not count, or would not count after the
@@ -22,7 +21,7 @@ public final class Strays {
             List<RunningWorker> running, NodeSpec spec, String incarnation, ClusterState state) {
         Node node = state.nodesByName().get(spec.name());
         if (node == null
-                || !Capability.sameMachine(node.spec(), spec)
+                || !node.keepsWorkersAs(spec, state.featureLevel())
                 || !Registration.read(node.incarnation())
                         .sameLife(new Registration(incarnation, 0))) {
             return running;

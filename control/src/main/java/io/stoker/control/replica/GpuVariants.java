@@ -4,7 +4,6 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeSpec;
-import io.stoker.model.feature.Capability;
 
 /// When a node's description gains the variants of its GPUs. A changed description ends the node's
 /// workers, and the upgrade of an agent must not do that.
@@ -29,7 +28,7 @@ final class GpuVariants {
         boolean busy =
                 node != null
                         && !node.holders().isEmpty()
-                        && Capability.sameMachine(node.spec(), plain);
+                        && node.keepsWorkersAs(plain, state.featureLevel());
         return busy || state.featureLevel() < FeatureLevel.SIXTH ? plain : offered;
     }
 }

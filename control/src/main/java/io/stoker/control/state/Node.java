@@ -84,14 +84,14 @@ public final class Node {
         return spec;
     }
 
-    /// {@return whether its workers outlive this other description: labels may change, and a
-    /// Kubernetes node may grow}
+    /// {@return whether its workers outlive a registration with this description: labels may
+    /// change, and a Kubernetes node may grow}
     public boolean keepsWorkersAs(NodeSpec next, int featureLevel) {
-        return featureLevel >= FeatureLevel.SIXTH && spec.differsInLabelsOnly(next)
+        return spec.equals(next)
+                || featureLevel >= FeatureLevel.SIXTH && spec.differsInLabelsOnly(next)
                 || featureLevel >= FeatureLevel.PODS
                         && KubeNodes.is(spec)
                         && spec.islands().isEmpty()
-                        && !spec.equals(next)
                         && grownTowards(next, featureLevel).equals(next);
     }
 

@@ -16,7 +16,9 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerRequest;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -97,5 +99,8 @@ class RealGpusTest {
         assertThat(GpuVariants.accepted(offered, t.state())).isEqualTo(offered);
         run(GpuRequest.whole(1));
         assertThat(GpuVariants.accepted(offered, t.state())).isEqualTo(plain);
+        var labels = new TreeMap<>(Map.of("zone", "a"));
+        assertThat(GpuVariants.accepted(offered.toBuilder().labels(labels).build(), t.state()))
+                .isEqualTo(plain.toBuilder().labels(labels).build());
     }
 }
