@@ -129,6 +129,37 @@ class ModelRoutingTest {
     }
 
     @Test
+    void theBaseModelDoesNotAnswerForAnAdapterThatWasNeverLoaded() throws Exception {
+        ScriptedReplica replica = rig.replica(engine("big"));
+        List<String> models = List.of("alias", "sql");
+        rig.serve(
+                "chat",
+                rules -> {
+                    rules.models = models;
+                    rules.options = new RoutingOptions(0, List.of(), List.of(), "", true);
+                    rules.target =
+                            one ->
+                                    new RoutingTable.Target(
+                                            one.epoch(),
+                                            one.job(),
+                                            one.address(),
+                                            1,
+                                            models,
+                                            null,
+                                            List.of("sql"));
+                },
+                replica);
+        awaitList("alias", "big", "chat");
+
+        assertThat(chat("sql").statusCode()).isEqualTo(404);
+        assertThat(chat("alias").body()).isEqualTo("{\"model\": \"big\"}");
+
+        replica.script = engine("big", "sql");
+        awaitList("alias", "big", "chat", "sql");
+        assertThat(chat("sql").statusCode()).isEqualTo(200);
+    }
+
+    @Test
     void aListedNameWaitsForTheFirstReplica() throws Exception {
         serve("chat", List.of(), rig.replica(engine("big", "sql")));
         awaitList("big", "chat", "sql");

@@ -1,6 +1,7 @@
 package io.stoker.model;
 
 import io.stoker.model.cost.WaitFor;
+import io.stoker.model.route.Adapters;
 import io.stoker.model.route.EngineKey;
 import io.stoker.model.route.RouteOptions;
 import java.util.List;
@@ -216,6 +217,9 @@ public final class FeatureLevel {
     }
 
     private static int of(JobSpec job) {
+        if (job.labels().containsKey(Adapters.LABEL)) {
+            return RELEASE_0_3;
+        }
         if (job.worker().named().featureLevel() == PODS
                 || !job.roles().isEmpty()
                         && job.roles().stream()

@@ -98,7 +98,18 @@ public record RoutingTable(
             @Doc("HOST:PORT") String address,
             @Nullable Integer revision,
             @Doc("`route.models` of its revision") @Nullable List<String> models,
-            @Doc("the bearer token that its engine asks for") @Nullable String engineKey) {
+            @Doc("the bearer token that its engine asks for") @Nullable String engineKey,
+            @Doc("those of `models` that are adapters") @Nullable List<String> adapters) {
+        public Target(
+                long epoch,
+                long job,
+                String address,
+                @Nullable Integer revision,
+                @Nullable List<String> models,
+                @Nullable String engineKey) {
+            this(epoch, job, address, revision, models, engineKey, null);
+        }
+
         public Target(
                 long epoch,
                 long job,

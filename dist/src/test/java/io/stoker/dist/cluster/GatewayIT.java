@@ -43,7 +43,7 @@ class GatewayIT {
             workdir: %s
             run: /usr/bin/python3 web.py & while [ -e web.yaml ]; do sleep 0.2; done; kill $!
             readiness: {http: /, period: 200ms}
-            route: {engineKey: WEB_KEY}
+            route: {engineKey: WEB_KEY, adapters: [sql]}
             """;
 
     /// Refuses probes and requests without its key.
@@ -138,6 +138,8 @@ class GatewayIT {
                         client.gateways().route("web", "GET", "/web.yaml", "")) {
                     assertThat(answer.body()).hasContent(FILE.formatted(folder));
                 }
+                assertThat(get(up.url() + "/api/v1/routing/table", admin).body())
+                        .contains("\"adapters\":[\"sql\"]");
                 List<String> urls =
                         Stream.of(builtIn, separate)
                                 .map(one -> "http://" + one + "/s/web/")

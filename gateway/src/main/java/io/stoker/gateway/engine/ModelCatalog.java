@@ -45,8 +45,8 @@ public final class ModelCatalog {
     /// Kept while no replica runs, so that these names start one.
     private final Set<String> discovered = new HashSet<>();
 
-    /// Declared names that an engine has listed as adapters: the base model never stands in for
-    /// them.
+    /// Declared names that are in `route.adapters`, or that an engine has listed as adapters. The
+    /// base model never answers for them.
     private final Set<String> adapters = new HashSet<>();
 
     private boolean discovers;
@@ -79,6 +79,7 @@ public final class ModelCatalog {
                 replica.declared =
                         Objects.requireNonNullElse(target.models(), entry.rules().models());
                 declared.addAll(replica.declared);
+                adapters.addAll(Objects.requireNonNullElse(target.adapters(), List.of()));
             }
         }
         index();

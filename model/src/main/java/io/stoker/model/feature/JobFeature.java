@@ -26,6 +26,7 @@ import io.stoker.model.Workload;
 import io.stoker.model.files.JobFiles;
 import io.stoker.model.interactive.Interactive;
 import io.stoker.model.interactive.Notification;
+import io.stoker.model.route.Adapters;
 import io.stoker.model.route.EngineKey;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -97,6 +98,7 @@ public enum JobFeature {
     RELATIVE_WORKDIR("workdir", label(JobFiles.RELATIVE_WORKDIR)),
     LIVENESS("liveness", probe(ReplicaTemplate.LIVENESS)),
     DRAIN("drain", label(ReplicaTemplate.DRAIN, job -> ReplicaTemplate.drainMillis(job) > 0)),
+    ADAPTERS("route.adapters", label(Adapters.LABEL)),
     SERVICE("", label(ReplicaTemplate.SERVICE)),
     REVISION("", label(ReplicaTemplate.REVISION)),
     PODS_WAIT("", label(PodJob.WAITS)),

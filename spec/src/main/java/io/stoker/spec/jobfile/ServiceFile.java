@@ -8,6 +8,7 @@ import io.stoker.model.ReplicaTemplate.Probe;
 import io.stoker.model.RouteRules;
 import io.stoker.model.ScalingRules;
 import io.stoker.model.ServiceSpec;
+import io.stoker.model.route.Adapters;
 import io.stoker.model.route.EngineKey;
 import io.stoker.model.route.RouteOptions;
 import io.stoker.spec.document.Fields;
@@ -87,7 +88,11 @@ public final class ServiceFile {
                         RouteRules.DEFAULT,
                         inner -> {
                             engineKey(inner).ifPresent(name -> labels.put(EngineKey.LABEL, name));
-                            return route(inner);
+                            List<String> adapters = adapters(inner);
+                            if (!adapters.isEmpty()) {
+                                labels.put(Adapters.LABEL, String.join(",", adapters));
+                            }
+                            return route(inner, adapters);
                         });
         ServiceSpec.Rollout rollout =
                 section(fields, "rollout", ServiceSpec.Rollout.DEFAULT, ServiceFile::rollout);
@@ -227,7 +232,7 @@ public final class ServiceFile {
                                                         .orElse(usual.failures()))));
     }
 
-    private static RouteRules route(Fields fields) {
+    private static RouteRules route(Fields fields, List<String> adapters) {
         RouteRules usual = RouteRules.DEFAULT;
         Map<String, RouteRules.Balance> balances = new LinkedHashMap<>();
         for (RouteRules.Balance balance : RouteRules.Balance.values()) {
@@ -242,6 +247,8 @@ public final class ServiceFile {
                                                 .filter(mib -> mib >= 1 && mib <= MAX_BODY_MIB)
                                                 .findFirst())
                         .orElse(usual.maxBodyBytes() >> 20);
+        var models = new ArrayList<>(fields.texts("models").orElse(List.of()));
+        adapters.stream().distinct().filter(name -> !models.contains(name)).forEach(models::add);
         return new RouteRules(
                 fields.choice("balance", balances).orElse(usual.balance()),
                 count(fields, "retries", 10, usual.retries()),
@@ -253,8 +260,18 @@ public final class ServiceFile {
                 millis(fields, "firstByteTimeout", usual.firstByteTimeoutMillis()),
                 millis(fields, "idleTimeout", usual.idleTimeoutMillis()),
                 maxBodyMib << 20,
-                fields.texts("models").orElse(List.of()),
+                models,
                 options(fields));
+    }
+
+    private static List<String> adapters(Fields fields) {
+        List<String> names = fields.texts("adapters").orElse(List.of());
+        for (String name : names) {
+            if (name.contains(",")) {
+                fields.wrong("adapters", "expected a list of names without commas, found " + name);
+            }
+        }
+        return names;
     }
 
     private static RouteOptions options(Fields fields) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.model.RouteRules;
 import io.stoker.model.ScalingRules;
 import io.stoker.model.ServiceSpec;
+import io.stoker.model.route.Adapters;
 import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.document.MalformedException;
@@ -43,6 +44,15 @@ class ServiceFileTest {
 
         assertThat(spec.rollout().canaryPercent()).isEqualTo(percent);
         assertThat(problems).hasSize(percent == 0 ? 1 : 0);
+    }
+
+    @Test
+    void adaptersAreModelNamesThatTheRevisionMarks() throws MalformedException {
+        ServiceSpec spec = read("{name: a, run: x, route: {models: [b, c], adapters: [c, d]}}");
+
+        assertThat(problems).isEmpty();
+        assertThat(spec.route().models()).containsExactly("b", "c", "d");
+        assertThat(Adapters.of(spec.template().job().labels())).containsExactly("c", "d");
     }
 
     @Test
@@ -118,6 +128,7 @@ class ServiceFileTest {
                     name: a, route: {origins: ['https://a/']}      | without a path
                     name: a, route: {sessionHeader: a b}           | name of at most 64
                     name: a, route: {engineKey: sk-1}              | name of the variable
+                    name: a, route: {adapters: ['b,c']}            | without commas, found b,c
                     name: a, array: 0-3                          | leave it out
                     name: a, drain: 2h                           | from 0 to 1h
                     name: ../a                                   | lower-case letters

@@ -19,6 +19,7 @@ import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.UserEvent;
 import io.stoker.model.key.TokenScope;
+import io.stoker.model.route.Adapters;
 import io.stoker.model.route.EngineKey;
 import io.stoker.model.route.RouteOptions;
 import io.stoker.server.access.Identity;
@@ -193,7 +194,8 @@ public final class GatewayHub implements AutoCloseable {
                                         one.address(),
                                         one.revision(),
                                         service.settings(one.revision()).route().models(),
-                                        engineKey(views, one.jobId(), one.epoch())))
+                                        engineKey(views, one.jobId(), one.epoch()),
+                                        adapters(service, one.revision())))
                         .toList(),
                 percent == 0 ? null : new RoutingTable.Traffic(service.status().target(), percent),
                 scaling(service),
@@ -209,6 +211,12 @@ public final class GatewayHub implements AutoCloseable {
                 growth.concurrency(),
                 engine.map(ScalingRules.EngineMetric::selector).orElse(""),
                 engine.map(ScalingRules.EngineMetric::path).orElse(""));
+    }
+
+    private static List<String> adapters(Service service, int revision) {
+        return service.revision(revision)
+                .map(found -> Adapters.of(found.template().job().labels()))
+                .orElse(List.of());
     }
 
     private static @Nullable String engineKey(Views views, long jobId, long epoch) {

@@ -1,0 +1,18 @@
+package io.stoker.model.route;
+
+import java.util.List;
+import java.util.Map;
+
+/// `route.adapters`: the model names of a revision that its base model never answers for. An engine
+/// refuses an alias and an adapter that is not loaded alike, so only the file can tell them apart.
+public final class Adapters {
+    /// The label with the names, separated by commas.
+    public static final String LABEL = "stoker.io/adapters";
+
+    private Adapters() {}
+
+    /// {@return the adapters of a replica with these labels}
+    public static List<String> of(Map<String, String> labels) {
+        return labels.get(LABEL) instanceof String names ? List.of(names.split(",")) : List.of();
+    }
+}
