@@ -6,6 +6,7 @@ import io.stoker.control.advice.Advice;
 import io.stoker.control.advice.Advisor;
 import io.stoker.control.kubernetes.PodMoves;
 import io.stoker.control.state.Attempt;
+import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
@@ -80,6 +81,23 @@ class PodJobTest extends PodCluster {
                 .isInstanceOf(Rejection.UnknownQueue.class);
         assertThat(t.refusal(labelled(PodJob.WAITS, "x".repeat(1_001), pods(1, 1))).message())
                 .contains("at most 1000");
+    }
+
+    @Test
+    void aPreemptedJobNamesTheOtherJobAndWaitsForNewPods() {
+        long id = submit(pods(2, 4));
+        long epoch = t.epochOf(id);
+        assertThat(t.refusal(new PodCommand.PreemptJob(t.now, id, epoch + 1, 9, "a port")))
+                .isInstanceOf(Rejection.WrongState.class);
+        done(new PodCommand.PreemptJob(t.now, id, epoch, 9, "a port"));
+        assertThat(t.job(id).cause()).contains(Cause.PREEMPTED);
+        assertThat(t.job(id).attempts().getLast().message())
+                .isEqualTo("stopped to make room for job 9: a port");
+        t.pass(1_000);
+        obey();
+        assertThat(t.stateOf(id)).isEqualTo(JobState.PENDING);
+        done(reshape(id, pods(2, 4), ""));
+        assertThat(nodesOf(id)).hasSize(2);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.stoker.kubernetes;
 
 import io.stoker.control.kubernetes.PodMoves;
+import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.kubernetes.object.Amounts;
@@ -9,6 +10,8 @@ import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.PodSelector;
 import io.stoker.kubernetes.object.Traits;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.PodCommand;
 import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.preemption.Preemption;
 import java.util.ArrayList;
@@ -315,18 +318,27 @@ final class Conflicts {
         preemptors.addAll(chosen.keySet());
         for (Pod other : blocked.values().stream().flatMap(List::stream).toList()) {
             Job victim = jobOf(state, other).orElseThrow();
-            if (!other.deleting()
-                    && victim.liveAttempt() != null
-                    && !cache.proposing.containsKey(victim.id())) {
-                cache.requeue(
-                        state,
-                        victim,
-                        "preempted for job %d, which cannot share node %s with pod %s"
-                                .formatted(job.id(), other.node(), other.name()),
-                        false);
+            if (!other.deleting() && !cache.proposing.containsKey(victim.id())) {
+                preempt(state, victim, other, job.id());
             }
         }
         return true;
+    }
+
+    private void preempt(ClusterState state, Job victim, Pod pod, long forJobId) {
+        if (!(victim.liveAttempt() instanceof Attempt live)) {
+            return;
+        }
+        String why =
+                "pod %s cannot share node %s with job %d"
+                        .formatted(pod.name(), pod.node(), forJobId);
+        if (state.featureLevel() >= FeatureLevel.RELEASE_0_3) {
+            cache.proposeForJob(
+                    victim.id(),
+                    at -> new PodCommand.PreemptJob(at, victim.id(), live.epoch(), forJobId, why));
+        } else {
+            cache.requeue(state, victim, "preempted: " + why, false);
+        }
     }
 
     List<Pod> colliding(Tracked one, String node) {

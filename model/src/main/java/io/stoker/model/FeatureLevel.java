@@ -110,6 +110,7 @@ public final class FeatureLevel {
                     PodCommand.MoveWorker _,
                     PodCommand.SetProtected _ ->
                     PODS;
+            case PodCommand.PreemptJob _ -> RELEASE_0_3;
             case Command.RecordUsage _ -> SHARED_SERVING;
             case Command.CreateToken c when !c.token().scope().isApi() -> SHARED_SERVING;
             case Command.PutQueue c when !c.queue().admission().isOpen() -> TEAMS;

@@ -11,6 +11,13 @@ public sealed interface PodCommand extends Command {
     ///   command
     record ReshapeJob(long at, long jobId, JobSpec spec, String reason) implements PodCommand {}
 
+    /// Preempts an attempt whose pods keep another job's pods off their node by a host port or
+    /// anti-affinity, which the planner does not see. It needs [FeatureLevel#RELEASE_0_3].
+    ///
+    /// @param reason also why the job waits until it is reshaped
+    record PreemptJob(long at, long jobId, long epoch, long forJobId, String reason)
+            implements PodCommand {}
+
     /// Frees one worker's place while the others go on. The exit of the last worker ends the
     /// attempt.
     record ReleaseWorker(long at, long jobId, long epoch, int rank, WorkerExit exit)

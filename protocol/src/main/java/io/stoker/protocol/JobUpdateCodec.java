@@ -37,6 +37,12 @@ final class JobUpdateCodec {
                             PodCommandRecord.Reshape.newBuilder()
                                     .setSpec(WordsCodec.encode(c.spec()))
                                     .setReason(c.reason()));
+            case PodCommand.PreemptJob c ->
+                    record.setEpoch(c.epoch())
+                            .setPreempt(
+                                    PodCommandRecord.Preempt.newBuilder()
+                                            .setForJobId(c.forJobId())
+                                            .setReason(c.reason()));
             case PodCommand.ReleaseWorker c ->
                     record.setEpoch(c.epoch())
                             .setRelease(
@@ -58,6 +64,13 @@ final class JobUpdateCodec {
                             id,
                             WordsCodec.decode(body.getReshape().getSpec()),
                             body.getReshape().getReason());
+            case PREEMPT ->
+                    new PodCommand.PreemptJob(
+                            at,
+                            id,
+                            body.getEpoch(),
+                            body.getPreempt().getForJobId(),
+                            body.getPreempt().getReason());
             case RELEASE ->
                     new PodCommand.ReleaseWorker(
                             at,

@@ -25,6 +25,8 @@ final class PodExamples {
                 Map.of(
                         "ReshapeJob",
                         new PodCommand.ReshapeJob(at, 7, spec, "a pod is gone"),
+                        "PreemptJob",
+                        new PodCommand.PreemptJob(at, 7, 8, 9, "port"),
                         "ReleaseWorker",
                         new PodCommand.ReleaseWorker(at, 7, 8, 1, WorkerExit.ofCode(3)),
                         "MoveWorker",

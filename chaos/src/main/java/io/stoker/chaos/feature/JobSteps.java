@@ -90,7 +90,7 @@ final class JobSteps {
                                     step.word(3),
                                     BY));
             case "reshape" -> pods(id).ifPresent(pods -> pods.reshape(file(step).spec()));
-            case "pods-wait", "pods-protect", "pod-leaves", "pod-moves" ->
+            case "pods-wait", "pods-preempt", "pods-protect", "pod-leaves", "pod-moves" ->
                     pods(id).ifPresent(pods -> pods.run(step));
             case "depend" -> depend(id, id(step.word(2)));
             case "measure" -> measure(id, step.number(2));

@@ -4,6 +4,7 @@ import io.stoker.chaos.Violation;
 import io.stoker.chaos.script.Step;
 import io.stoker.control.Outcome;
 import io.stoker.control.kubernetes.PodMoves;
+import io.stoker.control.state.Attempt;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
@@ -31,6 +32,14 @@ record PodSteps(Client client, Job job) {
             case "pods-wait" -> {
                 reshape(withWait("a pod is missing"), "a pod is gone");
                 client.after(number, () -> reshape(withWait(null), ""));
+            }
+            case "pods-preempt" -> {
+                if (job.liveAttempt() instanceof Attempt live) {
+                    client.send(at ->
+                            new PodCommand.PreemptJob(
+                                    at, job.id(), live.epoch(), job.id() + 1, "a port"));
+                    client.after(number, () -> reshape(withWait(null), ""));
+                }
             }
             case "pods-protect" ->
                     client.during(

@@ -210,12 +210,13 @@ public final class ScriptDraw {
             for (int change = 0; change < 6; change++) {
                 steps.add(new Step(at, "pod-moves " + job + " " + draw.below(3)));
                 at += draw.oneOf(0, 1, draw.below(200));
+                String stop = change % 2 == 0 ? "pods-wait " : "pods-preempt ";
                 steps.add(
                         new Step(
                                 at,
                                 draw.oneOf(
                                         "reshape " + job + " " + JobDraw.pods(draw),
-                                        "pods-wait " + job + " " + draw.oneOf(1, 300),
+                                        stop + job + " " + draw.oneOf(1, 300),
                                         "pods-protect " + job + " 300",
                                         "pod-leaves "
                                                 + job

@@ -23,6 +23,7 @@ import io.stoker.scheduler.placement.PlaceShape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Decisions about jobs that stand for Kubernetes pods.
 final class PodDecisions {
@@ -46,6 +47,7 @@ final class PodDecisions {
             case PodCommand.ReleaseWorker c -> release(state, job, c);
             case PodCommand _ when job.state().terminal() -> wrongState(job, "it has ended");
             case PodCommand.ReshapeJob c -> reshape(state, job, c);
+            case PodCommand.PreemptJob c -> preempt(job, c);
             case PodCommand.MoveWorker c -> move(state, job, c);
             case PodCommand.SetProtected c ->
                     PodJob.isProtected(job.spec()) == c.value()
@@ -105,6 +107,26 @@ final class PodDecisions {
             }
             events.add(new PodEvent.JobReshaped(job.id(), spec, job.spec().queue()));
         }
+        return Decision.done(events, job.id());
+    }
+
+    private static Decision preempt(Job job, PodCommand.PreemptJob c) {
+        Attempt live = job.liveAttempt();
+        if (live == null || live.epoch() != c.epoch()) {
+            return wrongState(job, "that attempt has ended");
+        }
+        if (!job.spec().preemption().preemptible()) {
+            return wrongState(job, "it is not preemptible");
+        }
+        String message = "stopped to make room for job %d: %s".formatted(c.forJobId(), c.reason());
+        var events = new ArrayList<>(JobEnds.endAttempt(job, live, Cause.PREEMPTED, message));
+        events.add(new Event.JobRequeued(job.id(), Cause.PREEMPTED, job.retries(), 0, -1));
+        // Its pods are deleted, so it must not be placed before new ones exist.
+        var labels = new TreeMap<>(job.spec().labels());
+        labels.put(PodJob.WAITS, c.reason());
+        events.add(
+                new PodEvent.JobReshaped(
+                        job.id(), job.spec().withLabels(labels), job.spec().queue()));
         return Decision.done(events, job.id());
     }
 

@@ -3,6 +3,7 @@ package io.stoker.kubernetes.trial;
 import io.stoker.control.Outcome;
 import io.stoker.control.check.Invariants;
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.Binding;
@@ -13,6 +14,7 @@ import io.stoker.kubernetes.object.Related;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.Draws;
+import io.stoker.model.Event;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
@@ -66,9 +68,11 @@ public final class PodTrial {
     long disturbedAt;
     int uids;
     private int binds;
+    private int preempted;
     private boolean ended;
 
     /// @param violation the first rule that was broken
+    /// @param preempted how many attempts ended as preempted
     public record Result(Optional<String> violation, int binds, long preempted, String digest) {}
 
     private PodTrial(long seed, Binding binding) {
@@ -115,14 +119,7 @@ public final class PodTrial {
                                             .toList()));
         }
         return new Result(
-                trial.violation,
-                trial.binds,
-                trial.calls.stream()
-                        .filter(call ->
-                                call instanceof Call.Delete(_, String why)
-                                        && why.endsWith("preempted"))
-                        .count(),
-                trial.leader.state().digest());
+                trial.violation, trial.binds, trial.preempted, trial.leader.state().digest());
     }
 
     /// {@return a cluster of one node, to which the caller adds pods}
@@ -261,6 +258,27 @@ public final class PodTrial {
 
     void violate(String rule) {
         violation = violation.or(() -> Optional.of("at %d ms: %s".formatted(now - START, rule)));
+    }
+
+    /// Only a preemption requeues a gang whose pods all run.
+    void attemptEnded(Event.AttemptEnded ended) {
+        preempted += ended.cause() == Cause.PREEMPTED ? 1 : 0;
+        ClusterState state = leader.state();
+        long running =
+                api.pods().stream()
+                        .filter(pod -> pod.status().phase() == Pod.Phase.RUNNING && !pod.deleting())
+                        .filter(pod -> nodes.containsKey(pod.node()))
+                        .flatMap(pod -> pod.placement().stream())
+                        .filter(as -> as.jobId() == ended.jobId() && as.epoch() == ended.epoch())
+                        .count();
+        // A node that was deleted may be back before the leader's command is committed.
+        if (ended.cause() == Cause.REQUEUED
+                && now > disturbedAt + 1_000
+                && state.featureLevel() >= FeatureLevel.RELEASE_0_3
+                && state.jobs().get(ended.jobId()) instanceof Job job
+                && running == job.spec().workers()) {
+            violate("the preemption of job %d is recorded as a requeue".formatted(job.id()));
+        }
     }
 
     private void fault() {

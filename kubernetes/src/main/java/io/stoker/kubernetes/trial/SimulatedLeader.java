@@ -13,6 +13,7 @@ import io.stoker.kubernetes.object.Effects;
 import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.model.Command;
+import io.stoker.model.Event;
 import io.stoker.model.PendingReason;
 import io.stoker.scheduler.CycleReport;
 import java.util.ArrayDeque;
@@ -186,7 +187,12 @@ final class SimulatedLeader implements Effects {
                     inbox.add(() ->
                             Objects.requireNonNull(requests.remove(e.requestId()))
                                     .accept(Optional.of(e.outcome())));
-            case Effect.Publish e -> inbox.add(() -> reconciler.event(state(), e.event()));
+            case Effect.Publish e -> {
+                if (e.event() instanceof Event.AttemptEnded ended) {
+                    trial.attemptEnded(ended);
+                }
+                inbox.add(() -> reconciler.event(state(), e.event()));
+            }
             case Effect.Send e -> inbox.add(() -> reconciler.order(state(), e.order()));
             case Effect.WakeAt e ->
                     later(

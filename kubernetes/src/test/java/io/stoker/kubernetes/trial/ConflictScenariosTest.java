@@ -2,9 +2,12 @@ package io.stoker.kubernetes.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.control.state.Attempt;
 import io.stoker.kubernetes.object.Binding;
 import io.stoker.kubernetes.object.Related;
+import io.stoker.model.Cause;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.QueueSpec;
 import java.util.List;
 import java.util.Map;
@@ -41,9 +44,23 @@ class ConflictScenariosTest {
         var s = new Scenario(Binding.EXTENDER, "a1");
         s.pods("other", 0);
         s.pods("xlow", gpus, RULES.get(low));
+        Attempt victim = s.job(2).liveAttempt();
         s.pods("xhigh", gpus, RULES.get(high).andThen(HIGH));
         s.pass(10);
         assertThat(s.running()).containsExactly("other", "xhigh");
+        assertThat(victim.cause()).isEqualTo(Cause.PREEMPTED);
+        assertThat(victim.image().message()).contains("room for job 3");
+    }
+
+    @Test
+    void duringAnUpgradeTheConflictingPodIsRequeued() {
+        var s = new Scenario(Binding.EXTENDER, FeatureLevel.ACCOUNTS, "a1");
+        s.pods("low", 1, PORT);
+        Attempt victim = s.job(1).liveAttempt();
+        s.pods("high", 1, PORT.andThen(HIGH));
+        s.pass(10);
+        assertThat(s.running()).containsExactly("high");
+        assertThat(victim.cause()).isEqualTo(Cause.REQUEUED);
     }
 
     @ParameterizedTest
