@@ -56,7 +56,7 @@ public record JobSpecification(
         @Nullable Double idleTimeoutSeconds,
         @Doc("the resources that are sized by measured use") List<String> rightSize,
         @Doc("null for other users") @Nullable Notify notify_,
-        @Doc("the id of its folder; null for other users") @Nullable String upload,
+        @Doc("the id of its directory; null for other users") @Nullable String upload,
         @Doc("named resources") Map<String, Long> requests) {
     public JobSpecification(
             String kind,

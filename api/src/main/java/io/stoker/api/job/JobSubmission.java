@@ -67,7 +67,8 @@ public record JobSubmission(
         @Nullable Map<String, String> env,
         @Nullable Map<String, String> secrets,
         @Nullable String workdir,
-        @Doc("the id of a folder that `/api/v1/uploads` has received; the CLI takes the folder")
+        @Doc(
+                        "the id of a directory that `/api/v1/uploads` has received; the CLI takes the directory")
                 @Nullable String upload,
         @AnyOf({String.class, JobSubmission.OutputFile.class}) @Nullable Object output,
         @Doc("a regular expression that finds progress in the log")

@@ -6,11 +6,11 @@ import io.stoker.api.schema.Values;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-@Doc("A folder of a job's outputs on one node.")
+@Doc("A directory of a job's outputs on one node.")
 public record OutputListing(
         String node,
         @Doc("by name; at most 1,000") List<Entry> items,
-        @Doc("whether the folder has more") boolean more) {
+        @Doc("whether the directory has more") boolean more) {
     public record Entry(
             String name,
             @Values({"file", "folder", "other"}) String type,

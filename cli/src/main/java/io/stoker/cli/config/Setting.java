@@ -197,7 +197,7 @@ public enum Setting {
             "nodeImages",
             "",
             Kind.TEXT,
-            "folder of root file systems that jobs may name as `image`; default images in this node's data directory"),
+            "directory of root file systems that jobs may name as `image`; default images in this node's data directory"),
     IMAGE_REGISTRIES(
             "imageRegistries",
             "",

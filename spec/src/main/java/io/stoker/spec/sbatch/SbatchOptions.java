@@ -118,12 +118,12 @@ public final class SbatchOptions {
             - module=              -                refused      an option of Shifter; mount libraries with `--container-mounts`
             - environment=         -                refused      name the file's image and mounts with `--container-image` and `--container-mounts`
             - container-image=     -                mapped       the script and its steps run in this image
-            - container-mounts=    -                mapped       the node's folders in that container
+            - container-mounts=    -                mapped       the node's directories in that container
             - container-name=      -                mapped       steps of the job use that container again
             - container-workdir=   -                mapped       where programs start in it
             - container-env=       -                mapped       variables that win over the image's
             - container-save=      -                mapped       writes it to a `.sqsh` file at the end
-            - container-mount-home -                mapped       mounts the home folder
+            - container-mount-home -                mapped       mounts the home directory
             - no-container-mount-home -             mapped       the default
             - container-remap-root -                mapped       the user appears as root
             - no-container-remap-root -             mapped       the default

@@ -28,7 +28,7 @@ public final class CpVerb extends NamedVerb {
         super(
                 "cp",
                 Group.JOBS,
-                "Copy a file or folder of a running or ended job to this machine.",
+                "Copy a file or directory of a running or ended job to this machine.",
                 List.of(
                         "stoker cp 12:model.pt .",
                         "stoker cp 12: results   # all of its outputs",
@@ -40,7 +40,7 @@ public final class CpVerb extends NamedVerb {
         Options.words(
                 spec,
                 "JOB:PATH LOCAL",
-                "A path in the job's outputs, or else in its own working folder; and where to put it.");
+                "A path in the job's outputs, or else in its own working directory; and where to put it.");
         Options.text(spec, "N", "A rank, or a member such as m4; default the first.", "--rank");
         Options.text(
                 spec,

@@ -101,7 +101,8 @@ public record JobRequest(
         Options.text(spec, "REALM", "real or simulated.", "--realm");
         Options.text(spec, "NAME", "Run in a container of this image.", "--image");
         Options.text(spec, "DIR", "Working directory of the workers.", "--workdir");
-        Options.text(spec, "DIR", "Send this folder to every worker, and start there.", "--upload");
+        Options.text(
+                spec, "DIR", "Send this directory to every worker, and start there.", "--upload");
         Options.text(
                 spec,
                 "NAMES",

@@ -73,11 +73,11 @@ public final class TunnelRoutes implements ResourceApi {
                 route("stdin", "writes the standard input of a job that waits for it"),
                 route("port", "connects to a port that a worker listens on")
                         .query("port", "string", "a number, or a name from the job's `ports`"),
-                route(FILES, "sends a file or folder that a running or ended job has made")
+                route(FILES, "sends a file or directory that a running or ended job has made")
                         .query(
                                 "path",
                                 "string",
-                                "relative to its outputs, or to its own working folder")
+                                "relative to its outputs, or to its own working directory")
                         .query(
                                 "attempt",
                                 "integer",
@@ -94,11 +94,11 @@ public final class TunnelRoutes implements ResourceApi {
                                 "string",
                                 "a rank, or a member such as m4; default the first")
                         .replies(JobOutputs.class),
-                outputsRoute("list", "The files in a folder of a job's outputs", this::list)
+                outputsRoute("list", "The files in a directory of a job's outputs", this::list)
                         .replies(OutputListing.class),
                 outputsRoute(
                                 "download",
-                                "A job's file as an attachment, or a folder of up to 10,000 files as ZIP",
+                                "A job's file as an attachment, or a directory of up to 10,000 files as ZIP",
                                 this::download)
                         .audited(),
                 Route.delete(

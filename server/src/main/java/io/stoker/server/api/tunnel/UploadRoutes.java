@@ -60,7 +60,7 @@ public final class UploadRoutes implements ResourceApi {
                 Route.get(
                                 "/api/v1/uploads",
                                 "jobs",
-                                "With `Upgrade: stoker-tunnel`: receives a folder, and answers with its id for `upload`",
+                                "With `Upgrade: stoker-tunnel`: receives a directory, and answers with its id for `upload`",
                                 this::open)
                         .needs(AccessRole.SUBMITTER)
                         .from(Route.Source.SELF)
