@@ -27,6 +27,7 @@ PING, DATA, END, START, READY, EXIT, FAILED = 0, 1, 3, 4, 5, 7, 8  # See io.stok
 _MAX_REPLY_BYTES = 256 << 20
 _READ_SECONDS = 30
 _FIRST_CONTACT_SECONDS = 10
+_STRICT = {"Prefer": "handling=strict"}  # A controller then refuses an unknown query parameter before it acts.
 _NOT_DONE = ("no_leader", "not_leader", "not_ready", "too_many_requests", "overloaded")
 
 
@@ -108,7 +109,7 @@ class Transport:
                 with closing(_connect(server, deadline)) as connection:
                     sent = True
                     token = {"Authorization": f"Bearer {server.token}"} if server.token else {}
-                    connection.request(method, path, body, {**headers, **token})
+                    connection.request(method, path, body, {**headers, **token, **_STRICT})
                     raw = connection.sock
                     with connection.getresponse() as response:
                         if response.status >= 300:

@@ -187,6 +187,7 @@ class ClusterTest(unittest.TestCase):
 
     def test_errors_name_their_cause(self) -> None:
         self.assertRaisesRegex(stoker.ApiError, "gpus", self.client.submit, run="true", gpsu=1)
+        self.assertRaisesRegex(stoker.ApiError, "did you mean state", list, self.client.jobs(stat="active"))
         self.assertRaisesRegex(stoker.StokerError, "upload: expected a folder", self.client.submit, upload="none")
         self.assertRaisesRegex(stoker.ApiError, "token", stoker.Client(token="wrong").job, 1)
         with patch.dict(os.environ, STOKER_DATA_DIR="none"):

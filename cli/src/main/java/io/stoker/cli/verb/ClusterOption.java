@@ -126,7 +126,7 @@ public final class ClusterOption {
                             ? Optional.of(
                                     ServerTrust.context(cluster.ca().get()).getSocketFactory())
                             : Optional.empty();
-            return new HttpWire(sockets);
+            return Servers.strict(new HttpWire(sockets));
         } catch (IOException unusable) {
             throw new ClientException(
                     ClientException.Kind.INVALID,

@@ -98,7 +98,27 @@ public final class Servers {
                         secure
                                 ? AuthorityFiles.sockets(target.settings(), session)
                                 : Optional.empty());
-        return new StokerClient(new ServerClient(servers, transport, session::say));
+        return new StokerClient(new ServerClient(servers, strict(transport), session::say));
+    }
+
+    /// {@return a transport whose requests a controller refuses if it would ignore one of their
+    /// query parameters, such as a filter that is newer than it}
+    static Transport strict(Transport transport) {
+        return (server, request) -> {
+            Map<String, String> headers = new LinkedHashMap<>(request.headers());
+            if (request.pathAndQuery().startsWith("/api/")) {
+                headers.put("Prefer", "handling=strict");
+            }
+            return transport.send(
+                    server,
+                    new Transport.Request(
+                            request.method(),
+                            request.pathAndQuery(),
+                            headers,
+                            request.body(),
+                            request.headerMillis(),
+                            request.bodyMillis()));
+        };
     }
 
     /// {@return the token for a controller}

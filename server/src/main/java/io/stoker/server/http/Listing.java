@@ -34,15 +34,23 @@ public final class Listing {
     }
 
     public static Listing of(Request.Query query) {
+        return new Listing(
+                limit(query), query.value("continue").map(Listing::decoded), Projection.of(query));
+    }
+
+    /// {@return the listing of a route that has no `continue`}
+    public static Listing unpaged(Request.Query query) {
+        return new Listing(limit(query), Optional.empty(), Projection.of(query));
+    }
+
+    /// {@return the page size that the query asks for}
+    public static int limit(Request.Query query) {
         long wanted = query.number("limit").orElse((long) DEFAULT_LIMIT);
         if (wanted < 1) {
             throw Problem.parameter(
                     "limit", "expected 1 to %d, found %d".formatted(MAX_LIMIT, wanted));
         }
-        return new Listing(
-                (int) Math.min(MAX_LIMIT, wanted),
-                query.value("continue").map(Listing::decoded),
-                Projection.of(query));
+        return (int) Math.min(MAX_LIMIT, wanted);
     }
 
     private static String decoded(String token) {

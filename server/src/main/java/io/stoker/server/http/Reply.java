@@ -38,6 +38,13 @@ public sealed interface Reply {
     record Live(int status, String contentType, Map<String, String> headers, Writer writer)
             implements Reply {
 
+        /// {@return the same reply with one more header}
+        public Live with(String name, String value) {
+            Map<String, String> more = new LinkedHashMap<>(headers);
+            more.put(name, value);
+            return new Live(status, contentType, more, writer);
+        }
+
         /// {@return the same reply, written while `who` is served}
         public Live within(Caller caller, Identity who) {
             Writer served =

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /// One request, free of the web server's types. Belongs to the thread that handles it.
 public final class Request {
@@ -15,7 +16,7 @@ public final class Request {
 
     private final String method;
     private final String path;
-    private final Query query;
+    private Query query;
     private final Function<String, Optional<String>> headers;
     private final Optional<byte[]> body;
     private final String id;
@@ -117,6 +118,9 @@ public final class Request {
     /// Notes what the path leads to.
     public void matched(RouteTable.Match value) {
         match = value;
+        if (value instanceof RouteTable.Found found) {
+            query = new Query(query.entries(), found.route()::knows);
+        }
     }
 
     public RouteTable.Match match() {
@@ -186,15 +190,32 @@ public final class Request {
     }
 
     /// Query parameters, in the order they came.
-    public record Query(List<Map.Entry<String, String>> entries) {
-        public static final Query EMPTY = new Query(List.of());
+    ///
+    /// @param declared whether the route declares a name
+    public record Query(List<Map.Entry<String, String>> entries, Predicate<String> declared) {
+        public static final Query EMPTY = new Query(List.of(), _ -> true);
 
         public Query {
             entries = List.copyOf(entries);
         }
 
+        /// {@return the names that were sent and are not declared}
+        public List<String> unknown() {
+            return entries.stream()
+                    .map(Map.Entry::getKey)
+                    .filter(declared.negate())
+                    .distinct()
+                    .toList();
+        }
+
+        /// Callers are told that an undeclared parameter is ignored, so no handler may read one.
+        private void checkDeclared(String name) {
+            assert declared.test(name) : "the route does not declare the query parameter " + name;
+        }
+
         /// {@return the parameter's last value, unless it is absent or empty}
         public Optional<String> value(String name) {
+            checkDeclared(name);
             String found = "";
             for (Map.Entry<String, String> entry : entries) {
                 if (entry.getKey().equals(name)) {
@@ -217,6 +238,7 @@ public final class Request {
 
         /// {@return whether the parameter is there and not `false`}
         public boolean flag(String name) {
+            checkDeclared(name);
             for (Map.Entry<String, String> entry : entries) {
                 if (entry.getKey().equals(name)) {
                     return !entry.getValue().equals("false");
@@ -239,7 +261,7 @@ public final class Request {
                     entries.add(Map.entry(Paths.decoded(name, true), Paths.decoded(value, true)));
                 }
             }
-            return new Query(entries);
+            return new Query(entries, _ -> true);
         }
     }
 }

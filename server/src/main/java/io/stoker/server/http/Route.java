@@ -158,6 +158,12 @@ public final class Route {
         return this;
     }
 
+    /// Adds parameters that several routes share.
+    public Route query(List<Parameter> shared) {
+        parameters.addAll(shared);
+        return this;
+    }
+
     /// Adds the parameter that selects fields of the reply.
     public Route fields() {
         return query("fields", "string", "only these fields, separated by commas");
@@ -219,6 +225,12 @@ public final class Route {
 
     public Handler handler() {
         return handler;
+    }
+
+    /// {@return whether it takes a query parameter; every route takes `consistent`}
+    public boolean knows(String parameter) {
+        return parameter.equals("consistent")
+                || parameters.stream().anyMatch(one -> one.name().equals(parameter));
     }
 
     public List<Parameter> parameters() {

@@ -63,11 +63,7 @@ public final class ClusterRoutes implements ResourceApi {
                                 "Recent events, oldest first: the newest `limit`, or those that follow `after`",
                                 this::events)
                         .needs(AccessRole.VIEWER)
-                        .query("limit", "integer", "page size, 1 to 1000, default 100")
-                        .query("after", "integer", "only events with a higher sequence")
-                        .query("type", "string", "an event's type, such as JobStarted")
-                        .query("job", "string", "a job's number, or ARRAY_INDEX")
-                        .query("node", "integer", "a node's number")
+                        .query(EventShape.PARAMETERS)
                         .fields()
                         .replies(EventList.class),
                 Route.get(

@@ -53,6 +53,7 @@ public final class ControllerRoutes implements ResourceApi {
                                 "The controllers, the leader and each one's replication progress",
                                 this::list)
                         .needs(AccessRole.VIEWER)
+                        .paged()
                         .lists(ControllerMember.class),
                 Route.post(
                                 PATH,
@@ -69,6 +70,7 @@ public final class ControllerRoutes implements ResourceApi {
                                 "Removes a controller from the cluster",
                                 this::remove)
                         .needsClusterWide(AccessRole.ADMIN)
+                        .paged()
                         .lists(ControllerMember.class));
     }
 

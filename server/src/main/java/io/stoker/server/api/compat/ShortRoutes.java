@@ -217,7 +217,7 @@ public final class ShortRoutes implements ResourceApi {
     }
 
     private Reply tasks(Request request) {
-        int limit = Listing.of(request.query()).limit();
+        int limit = Listing.limit(request.query());
         List<JobImage> all = new ArrayList<>();
         for (JobImage job : views.jobs()) {
             if (job.spec().externalId().isPresent()) {

@@ -11,6 +11,7 @@ import io.stoker.server.http.Listing;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
+import io.stoker.server.http.Route;
 import io.stoker.server.http.TimeRange;
 import io.stoker.server.view.Views;
 import java.util.List;
@@ -26,6 +27,43 @@ import java.util.stream.Stream;
 
 /// Cuts pages out of the jobs. Only the jobs of the page are turned into JSON.
 public final class JobList {
+
+    /// What [#page] reads, besides the parameters of every list.
+    public static final List<Route.Parameter> PARAMETERS =
+            List.of(
+                    new Route.Parameter(
+                            "state", "string", "active, finished, or states separated by commas"),
+                    new Route.Parameter("queue", "string", "queues separated by commas"),
+                    new Route.Parameter("user", "string", "users separated by commas"),
+                    new Route.Parameter("realm", "string", "real or simulated"),
+                    new Route.Parameter("kind", "string", "training, batch or service"),
+                    new Route.Parameter(
+                            "array",
+                            "integer",
+                            "only tasks of this array that are tracked separately"),
+                    new Route.Parameter(
+                            "withoutTasks",
+                            "boolean",
+                            "an array is one item, and its tasks are left out"),
+                    new Route.Parameter(
+                            "since",
+                            "string",
+                            "only jobs that had not ended before this time, such as 2026-11-01 or 7d"),
+                    new Route.Parameter(
+                            "until", "string", "only jobs that were submitted by this time"),
+                    new Route.Parameter(
+                            "zone",
+                            "string",
+                            "time zone for times that have none, such as Europe/Berlin; default UTC"),
+                    new Route.Parameter(
+                            "fieldSelector",
+                            "string",
+                            "such as status.state=PENDING,spec.queue=a/b"),
+                    new Route.Parameter("labelSelector", "string", "such as team=nlp,model!=llama"),
+                    new Route.Parameter(
+                            "sort",
+                            "string",
+                            "such as -metadata.id (default) or status.waitSeconds"));
 
     private static final List<String> SORTABLE =
             List.of(

@@ -91,37 +91,7 @@ public final class JobRoutes implements ResourceApi {
                 Route.get("/api/v1/jobs", TAG, "Jobs, newest first", this::list)
                         .needs(AccessRole.VIEWER)
                         .paged()
-                        .query("state", "string", "active, finished, or states separated by commas")
-                        .query("queue", "string", "queues separated by commas")
-                        .query("user", "string", "users separated by commas")
-                        .query("realm", "string", "real or simulated")
-                        .query("kind", "string", "training, batch or service")
-                        .query(
-                                "array",
-                                "integer",
-                                "only tasks of this array that are tracked separately")
-                        .query(
-                                "withoutTasks",
-                                "boolean",
-                                "an array is one item, and its tasks are left out")
-                        .query(
-                                "since",
-                                "string",
-                                "only jobs that had not ended before this time, such as 2026-11-01 or 7d")
-                        .query("until", "string", "only jobs that were submitted by this time")
-                        .query(
-                                "zone",
-                                "string",
-                                "time zone for times that have none, such as Europe/Berlin; default UTC")
-                        .query(
-                                "fieldSelector",
-                                "string",
-                                "such as status.state=PENDING,spec.queue=a/b")
-                        .query("labelSelector", "string", "such as team=nlp,model!=llama")
-                        .query(
-                                "sort",
-                                "string",
-                                "such as -metadata.id (default) or status.waitSeconds")
+                        .query(JobList.PARAMETERS)
                         .lists(Job.class),
                 Route.post(
                                 "/api/v1/jobs",
@@ -155,8 +125,8 @@ public final class JobRoutes implements ResourceApi {
                                 "A job's events, oldest first",
                                 this::events)
                         .needs(AccessRole.VIEWER)
-                        .query("limit", "integer", "maximum number of events, default 100")
-                        .query("after", "integer", "only events with a higher sequence")
+                        .query(EventShape.PARAMETERS)
+                        .fields()
                         .replies(EventList.class),
                 Route.get(
                                 "/api/v1/jobs/{id}/series",

@@ -54,7 +54,8 @@ public final class LogRoutes implements ResourceApi {
                                 "rank",
                                 "string",
                                 "a rank, a member such as m4, or all (default) of at most 64")
-                        .query("attempt", "integer", "which attempt, default the newest"),
+                        .query("attempt", "integer", "which attempt, default the newest")
+                        .query("epoch", "integer", "which attempt, by its epoch"),
                 Route.get(
                                 "/api/v1/jobs/{id}/lines",
                                 TAG,
@@ -67,6 +68,7 @@ public final class LogRoutes implements ResourceApi {
                                 "string",
                                 "ranks such as 3 or 0-7,12, a member such as m4, or all (default); at most 64")
                         .query("attempt", "integer", "which attempt, default the newest")
+                        .query("epoch", "integer", "which attempt, by its epoch")
                         .query("since", "string", "how long ago, such as 10m, or a time")
                         .query(
                                 "grep",

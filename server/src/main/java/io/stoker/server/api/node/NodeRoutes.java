@@ -97,6 +97,7 @@ public final class NodeRoutes implements ResourceApi {
                                 this::jobs)
                         .needs(AccessRole.VIEWER)
                         .paged()
+                        .query(JobList.PARAMETERS)
                         .lists(Job.class),
                 Route.get(
                                 "/api/v1/nodes/{id}/events",
@@ -104,8 +105,8 @@ public final class NodeRoutes implements ResourceApi {
                                 "A node's events, oldest first",
                                 this::events)
                         .needs(AccessRole.VIEWER)
-                        .query("limit", "integer", "maximum number of events, default 100")
-                        .query("after", "integer", "only events with a higher sequence")
+                        .query(EventShape.PARAMETERS)
+                        .fields()
                         .replies(EventList.class),
                 Route.post(
                                 "/api/v1/nodes/{id}/drain",

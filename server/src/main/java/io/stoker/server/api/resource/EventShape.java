@@ -9,6 +9,7 @@ import io.stoker.server.http.Json;
 import io.stoker.server.http.Listing;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
+import io.stoker.server.http.Route;
 import io.stoker.server.view.DecisionId;
 import io.stoker.server.view.EventJobs;
 import io.stoker.server.view.Views;
@@ -22,6 +23,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Events as the API shows them. The owner of each family of events supplies the text.
 public final class EventShape {
+
+    /// What [#page] reads.
+    public static final List<Route.Parameter> PARAMETERS =
+            List.of(
+                    new Route.Parameter("limit", "integer", "page size, 1 to 1000, default 100"),
+                    new Route.Parameter("after", "integer", "only events with a higher sequence"),
+                    new Route.Parameter("type", "string", "an event's type, such as JobStarted"),
+                    new Route.Parameter("job", "string", "a job's number, or ARRAY_INDEX"),
+                    new Route.Parameter("node", "integer", "a node's number"));
+
     /// As many as are kept.
     public static final int ALL = 10_000;
 
@@ -98,7 +109,7 @@ public final class EventShape {
 
     /// {@return a page of recent events, oldest first}
     public Reply page(Request.Query query, Predicate<Event> also) {
-        Listing listing = Listing.of(query);
+        Listing listing = Listing.unpaged(query);
         int limit = listing.limit();
         Optional<Long> after = query.number("after");
         Optional<String> type = query.value("type");

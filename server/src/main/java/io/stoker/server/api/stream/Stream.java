@@ -109,6 +109,10 @@ public final class Stream implements ResourceApi, AutoCloseable {
                                 "string",
                                 "some of %s, separated by commas; default cluster"
                                         .formatted(String.join(", ", names)))
+                        .query(
+                                "lastEventId",
+                                "string",
+                                "where to resume, like the header `Last-Event-ID`")
                         .orReplies(
                                 StreamHello.class,
                                 StreamReset.class,

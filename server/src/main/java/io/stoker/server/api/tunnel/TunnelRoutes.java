@@ -93,6 +93,10 @@ public final class TunnelRoutes implements ResourceApi {
                                 "rank",
                                 "string",
                                 "a rank, or a member such as m4; default the first")
+                        .query(
+                                "attempt",
+                                "integer",
+                                "one of the job's last attempts; default the newest")
                         .replies(JobOutputs.class),
                 outputsRoute("list", "The files in a directory of a job's outputs", this::list)
                         .replies(OutputListing.class),
@@ -145,12 +149,15 @@ public final class TunnelRoutes implements ResourceApi {
         }
     }
 
-    /// Files stay when an attempt has ended.
     private TunnelRequest target(Request request, String kind) {
-        JobImage job = JobNumbers.job(request, controller.views());
+        return target(JobNumbers.job(request, controller.views()), request.query(), kind);
+    }
+
+    /// Files stay when an attempt has ended.
+    private static TunnelRequest target(JobImage job, Request.Query query, String kind) {
         boolean files = List.of(FILES, LIST, "outputs").contains(kind);
         AttemptImage attempt =
-                (files ? attempt(request, job) : job.liveAttempt())
+                (files ? attempt(query, job) : job.liveAttempt())
                         .orElseThrow(() ->
                                 new ProblemException(
                                         Problem.of(
@@ -162,7 +169,7 @@ public final class TunnelRoutes implements ResourceApi {
                                                                 : files
                                                                         ? "it has not run, so it has no files"
                                                                         : "exec, attach and port-forward need a running job"))));
-        Allocation worker = worker(request, Ranks.of(job, attempt), files);
+        Allocation worker = worker(query, Ranks.of(job, attempt), files);
         String argument =
                 files
                         ? String.join(
@@ -172,15 +179,14 @@ public final class TunnelRoutes implements ResourceApi {
                                         .task()
                                         .map(task -> task.arrayId() + "/" + task.index())
                                         .orElse(Long.toString(job.id())),
-                                request.query().value("path").orElse(""))
-                        : request.query().value(kind).orElse("");
+                                kind.equals("outputs") ? "" : query.value("path").orElse(""))
+                        : kind.equals("port") ? query.value("port").orElse("") : "";
         return new TunnelRequest(
                 worker.nodeId(), job.id(), attempt.epoch(), worker.rank(), kind, argument);
     }
 
-    private static Optional<AttemptImage> attempt(Request request, JobImage job) {
-        return request.query()
-                .number("attempt")
+    private static Optional<AttemptImage> attempt(Request.Query query, JobImage job) {
+        return query.number("attempt")
                 .map(number ->
                         job.attempts().stream()
                                 .filter(one -> one.number() == number)
@@ -204,7 +210,7 @@ public final class TunnelRoutes implements ResourceApi {
     /// Every node that can be reached deletes its part, before one that cannot is reported.
     private Reply deleteOutputs(Request request) {
         JobImage job = JobNumbers.job(request, controller.views());
-        String argument = target(request, "outputs").argument();
+        String argument = target(job, Request.Query.EMPTY, "outputs").argument();
         requireUnneeded(job);
         Set<Integer> nodes = new HashSet<>();
         List<JobOutputs> deleted = new ArrayList<>();
@@ -339,17 +345,16 @@ public final class TunnelRoutes implements ResourceApi {
     }
 
     /// The files of a replaced worker stay on its node.
-    private static Allocation worker(Request request, Ranks ranks, boolean files) {
+    private static Allocation worker(Request.Query query, Ranks ranks, boolean files) {
         Predicate<WorkerImage> usable =
                 one ->
                         one.state() != WorkerState.SPARE
                                 && (one.member() || files && ranks.replaceable());
         List<WorkerImage> workers = ranks.current().stream().filter(usable).toList();
         Optional<String> name =
-                request.query()
-                        .value("rank")
+                query.value("rank")
                         .filter(text -> text.matches("m\\d+"))
-                        .or(() -> request.query().number("rank").map(String::valueOf));
+                        .or(() -> query.number("rank").map(String::valueOf));
         if (name.isEmpty()) {
             return workers.getFirst().allocation();
         }

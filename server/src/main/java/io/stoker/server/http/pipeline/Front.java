@@ -50,6 +50,7 @@ public final class Front implements AutoCloseable {
                                 new AuditFilter(audit, whole::now),
                                 new AccessFilter(gate, caller, allowances, whole::now),
                                 this::requireBody,
+                                new QueryFilter(),
                                 // The leader checks the token again: a relayed request carries no
                                 // identity.
                                 relay,
