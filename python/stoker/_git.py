@@ -52,9 +52,10 @@ def _git(folder: Path, words: str) -> str | None:
     variables = {name: value for name, value in os.environ.items() if name not in of_hook}
     command = ["git", "--no-optional-locks", "-c", "core.fsmonitor=", *words.split()]
     try:
-        return os.fsdecode(subprocess.check_output(command, cwd=folder, env=variables, stderr=subprocess.DEVNULL))
-    except (OSError, subprocess.CalledProcessError):
+        output = subprocess.check_output(command, cwd=folder, env=variables, stderr=subprocess.DEVNULL, timeout=120)
+    except (OSError, subprocess.SubprocessError):
         return None
+    return os.fsdecode(output)
 
 
 class _IgnoreFiles:

@@ -32,6 +32,7 @@ import io.stoker.model.CheckpointReport;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Timeline.Fork;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.edge.Periodic;
 import io.stoker.protocol.proto.CheckpointsKept;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.ToAgent;
@@ -231,7 +232,7 @@ public final class Agent implements AutoCloseable {
         this.running.addAll(core.running());
         writeLease();
         this.thread = Thread.ofPlatform().daemon().name("stoker-agent").unstarted(this::live);
-        timer.scheduleWithFixedDelay(oldFiles::prune, 30, 600, TimeUnit.SECONDS);
+        Periodic.schedule(timer, oldFiles::prune, 30, 600, TimeUnit.SECONDS);
         pulls.pruneUnused(timer, running);
     }
 

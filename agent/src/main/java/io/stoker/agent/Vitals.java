@@ -10,6 +10,7 @@ import io.stoker.agent.health.SiteChecks;
 import io.stoker.agent.health.Uptime;
 import io.stoker.agent.kernel.KernelLog;
 import io.stoker.agent.os.DiskSpace;
+import io.stoker.model.edge.Periodic;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.NodeCheck;
 import java.nio.file.Path;
@@ -83,8 +84,7 @@ final class Vitals implements AutoCloseable {
         sample();
         kernelLog.ifPresent(KernelLog::start);
         checks.start();
-        sampler.scheduleWithFixedDelay(
-                this::sample, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
+        Periodic.schedule(sampler, this::sample, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
     }
 
     DiskSpace disk() {

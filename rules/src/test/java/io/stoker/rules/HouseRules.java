@@ -251,6 +251,26 @@ final class HouseRules {
                 .allowEmptyShould(true);
     }
 
+    ArchRule periodicTasksSurviveExceptions() {
+        String executor = "java.util.concurrent.Scheduled(ExecutorService|ThreadPoolExecutor)";
+        return noClasses()
+                .that(handwritten())
+                .and()
+                .resideOutsideOfPackage(root + ".bench..")
+                .and()
+                .doNotHaveFullyQualifiedName(root + ".model.edge.Periodic")
+                .should()
+                .accessTargetWhere(
+                        DescribedPredicate.describe(
+                                "repeats a task",
+                                access ->
+                                        access.getTarget()
+                                                .getFullName()
+                                                .matches(executor + "\\.schedule(With|At)Fixed.*")))
+                .as("tasks are repeated with Periodic, which reports an exception and goes on")
+                .allowEmptyShould(true);
+    }
+
     ArchRule onlyProgramsHaveMain() {
         return noMethods()
                 .that()

@@ -31,6 +31,7 @@ import io.stoker.rules.offenders.scheduler.Locks;
 import io.stoker.rules.offenders.server.CallsForeignCode;
 import io.stoker.rules.offenders.server.EndsProcess;
 import io.stoker.rules.offenders.server.IsProgram;
+import io.stoker.rules.offenders.server.RepeatsTask;
 import io.stoker.rules.offenders.server.WalksFolder;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,6 +81,10 @@ class HouseRulesTest {
                         CallsForeignCode.class),
                 new Case("exit", HouseRules::onlyProgramsExit, EndsProcess.class),
                 new Case("walks", HouseRules::walksSurviveVanishedFiles, WalksFolder.class),
+                new Case(
+                        "periodic tasks",
+                        HouseRules::periodicTasksSurviveExceptions,
+                        RepeatsTask.class),
                 new Case("main", HouseRules::onlyProgramsHaveMain, IsProgram.class),
                 new Case(
                         "static fields are final",

@@ -1,5 +1,6 @@
 package io.stoker.agent.account;
 
+import io.stoker.model.edge.ProcessTimeout;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,6 +8,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -163,13 +165,6 @@ public final class NameService {
                         .redirectError(ProcessBuilder.Redirect.DISCARD);
         builder.environment().clear();
         builder.environment().put("PATH", SEARCH_PATH);
-        Process process = builder.start();
-        process.onExit()
-                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .exceptionally(_ -> {
-                    process.descendants().forEach(ProcessHandle::destroyForcibly);
-                    return process.destroyForcibly();
-                });
-        return process;
+        return ProcessTimeout.start(builder, Duration.ofSeconds(TIMEOUT_SECONDS));
     }
 }

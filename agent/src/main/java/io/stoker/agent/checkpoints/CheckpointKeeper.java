@@ -16,6 +16,7 @@ import io.stoker.agent.trust.PeerSecret;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.CheckpointReport;
+import io.stoker.model.edge.Periodic;
 import io.stoker.protocol.proto.CheckpointPlaces;
 import io.stoker.protocol.proto.CheckpointsKept;
 import io.stoker.protocol.proto.KeptCheckpoint;
@@ -135,7 +136,7 @@ public final class CheckpointKeeper implements AutoCloseable {
                         BACKGROUND_THREADS, new LowPriority("stoker-checkpoints-"));
         this.peers = new Peers(store, secret, background);
         queue.left().forEach(saved -> background.execute(() -> take(saved)));
-        background.scheduleWithFixedDelay(this::tidy, TIDY_SECONDS, TIDY_SECONDS, TimeUnit.SECONDS);
+        Periodic.schedule(background, this::tidy, TIDY_SECONDS, TIDY_SECONDS, TimeUnit.SECONDS);
     }
 
     private static void deleteHalfRestored(Path jobs) {

@@ -1,15 +1,15 @@
 package io.stoker.agent.container;
 
+import io.stoker.model.edge.ProcessTimeout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /// A root file system that containers start from. It is never changed: what a container writes goes
 /// into a layer of its own.
@@ -94,14 +94,11 @@ public record Image(Path root, SortedMap<String, String> environment) {
     record Said(int code, String text) {}
 
     static Said say(List<String> command) throws IOException {
-        Process process =
+        ProcessBuilder builder =
                 new ProcessBuilder(command)
                         .redirectInput(Path.of("/dev/null").toFile())
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
-        // One that hangs is ended, which ends its output too.
-        CompletableFuture.delayedExecutor(PATIENCE_SECONDS, TimeUnit.SECONDS)
-                .execute(process.toHandle()::destroyForcibly);
+                        .redirectError(ProcessBuilder.Redirect.DISCARD);
+        Process process = ProcessTimeout.start(builder, Duration.ofSeconds(PATIENCE_SECONDS));
         String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {
             return new Said(process.waitFor(), text);

@@ -1,6 +1,7 @@
 package io.stoker.agent.container;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.model.edge.Periodic;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -145,7 +146,8 @@ public final class ImagePulls implements AutoCloseable {
     public void pruneUnused(ScheduledExecutorService timer, Set<WorkerKey> running) {
         long millis = Math.min(registries.keepMillis(), MAX_PRUNE_INTERVAL_MILLIS);
         if (millis > 0 && podman.isPresent()) {
-            timer.scheduleWithFixedDelay(
+            Periodic.schedule(
+                    timer,
                     () -> threads.execute(() -> prune(running)),
                     millis,
                     millis,

@@ -7,6 +7,7 @@ import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
 import io.stoker.model.edge.Frames;
+import io.stoker.model.edge.Periodic;
 import io.stoker.model.files.JobFiles;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.protocol.files.ChunkSender;
@@ -50,7 +51,7 @@ public final class NodeUploads {
                         directories.workers().resolveSibling("uploads"),
                         UploadStore.Limits.DEFAULT,
                         () -> Optional.of(Set.of()));
-        timer.scheduleWithFixedDelay(this::sweep, 10, 10, TimeUnit.MINUTES);
+        Periodic.schedule(timer, this::sweep, 10, 10, TimeUnit.MINUTES);
     }
 
     private void sweep() {

@@ -1,6 +1,7 @@
 package io.stoker.agent.logs;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.model.edge.Periodic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -38,7 +39,8 @@ public final class LogKeeper implements AutoCloseable {
         ScheduledThreadPoolExecutor one =
                 new ScheduledThreadPoolExecutor(
                         1, Thread.ofPlatform().daemon().name("stoker-logs").factory());
-        one.scheduleWithFixedDelay(
+        Periodic.schedule(
+                one,
                 () -> logs.values().forEach(Kept::look),
                 PAUSE_MILLIS,
                 PAUSE_MILLIS,

@@ -2,6 +2,7 @@ package io.stoker.agent.notify;
 
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.model.CheckpointReport;
+import io.stoker.model.edge.Periodic;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -82,8 +83,7 @@ public final class Voices implements AutoCloseable {
         ScheduledThreadPoolExecutor one =
                 new ScheduledThreadPoolExecutor(
                         1, Thread.ofPlatform().daemon().name("stoker-voices").factory());
-        one.scheduleWithFixedDelay(
-                this::beginRound, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        Periodic.schedule(one, this::beginRound, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         this.timer = one;
     }
 

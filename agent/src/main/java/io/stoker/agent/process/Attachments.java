@@ -4,6 +4,7 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Order;
 import io.stoker.model.edge.Duplex;
+import io.stoker.model.edge.ProcessTimeout;
 import io.stoker.model.interactive.Interactive;
 import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -26,6 +28,8 @@ import java.util.concurrent.TimeUnit;
 /// What interactive workers have beside their processes: named ports, a pipe to their standard
 /// input, and an idle limit. Safe for any thread.
 public final class Attachments {
+
+    private static final Duration MKFIFO_TIMEOUT = Duration.ofMinutes(1);
 
     /// A job whose client has gone before it started must not wait for input for ever.
     private static final long ATTACH_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -96,12 +100,8 @@ public final class Attachments {
                                         PosixFilePermissions.fromString("rwx------")))
                         .resolve("pipe");
         // Its folder keeps others out; the mode lets another user's program open /dev/stdin.
-        if (new ProcessBuilder("mkfifo", "-m", "644", fifo.toString())
-                        .start()
-                        .onExit()
-                        .join()
-                        .exitValue()
-                != 0) {
+        var mkfifo = new ProcessBuilder("mkfifo", "-m", "644", fifo.toString());
+        if (ProcessTimeout.start(mkfifo, MKFIFO_TIMEOUT).onExit().join().exitValue() != 0) {
             throw new IOException("mkfifo cannot make " + fifo);
         }
         unclaimed.put(

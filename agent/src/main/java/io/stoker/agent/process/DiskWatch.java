@@ -6,11 +6,13 @@ import io.stoker.agent.os.Trees;
 import io.stoker.agent.workdir.DiskNote;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
+import io.stoker.model.edge.ProcessTimeout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,6 +30,7 @@ import org.slf4j.LoggerFactory;
 /// the lowest priority, only when the disk has filled by as much as the worker nearest to its limit
 /// has left, and once a minute.
 final class DiskWatch {
+    private static final Duration DU_TIMEOUT = Duration.ofMinutes(30);
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
     private static final long LOOK_MILLIS = 1_000;
     private static final long MEASURE_MILLIS = 60_000;
@@ -142,11 +145,11 @@ final class DiskWatch {
         List<String> command =
                 new ArrayList<>(List.of("nice", "-n", "19", "du", "-s", "-k", "-x", "--"));
         workers.forEach(worker -> command.add(worker.directory().path().toString()));
-        Process du =
+        ProcessBuilder builder =
                 new ProcessBuilder(command)
                         .redirectInput(Path.of("/dev/null").toFile())
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
+                        .redirectError(ProcessBuilder.Redirect.DISCARD);
+        Process du = ProcessTimeout.start(builder, DU_TIMEOUT);
         Map<String, Long> sizes = new HashMap<>();
         String text = new String(du.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         text.lines()

@@ -4,6 +4,7 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerLimits;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.model.edge.AtomicFile;
+import io.stoker.model.edge.Periodic;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -79,7 +80,7 @@ public final class LeaseGuard {
                 ProcessStat.of(ProcessHandle.current().pid())
                         .orElseThrow(() -> new IllegalStateException("this host has no /proc"));
         LeaseGuard guard = new LeaseGuard(data, deadlines, self, prefix);
-        timer.scheduleWithFixedDelay(guard::renew, 0, RENEW_MILLIS, TimeUnit.MILLISECONDS);
+        Periodic.schedule(timer, guard::renew, 0, RENEW_MILLIS, TimeUnit.MILLISECONDS);
         return guard;
     }
 

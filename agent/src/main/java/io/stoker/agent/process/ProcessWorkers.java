@@ -33,6 +33,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.Order;
 import io.stoker.model.SaveReason;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.edge.Periodic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -175,13 +176,18 @@ public final class ProcessWorkers implements AutoCloseable {
     }
 
     private void startPolling(ScheduledExecutorService timer) {
-        timer.scheduleWithFixedDelay(
+        Periodic.schedule(
+                timer,
                 this::watchAdopted,
                 ADOPTED_POLL_MILLIS,
                 ADOPTED_POLL_MILLIS,
                 TimeUnit.MILLISECONDS);
-        timer.scheduleWithFixedDelay(
-                this::lookForLife, LIFE_POLL_MILLIS, LIFE_POLL_MILLIS, TimeUnit.MILLISECONDS);
+        Periodic.schedule(
+                timer,
+                this::lookForLife,
+                LIFE_POLL_MILLIS,
+                LIFE_POLL_MILLIS,
+                TimeUnit.MILLISECONDS);
         pollStopsEvery(STOP_POLL_MILLIS, stops::stopping);
         pollStopsEvery(LIFE_POLL_MILLIS, worker -> !stops.stopping(worker));
     }
@@ -203,7 +209,7 @@ public final class ProcessWorkers implements AutoCloseable {
                         }
                     });
                 };
-        stopPoller.scheduleWithFixedDelay(poll, millis, millis, TimeUnit.MILLISECONDS);
+        Periodic.schedule(stopPoller, poll, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     private static ExecutorService pool(String name) {

@@ -6,6 +6,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.stoker.agent.trust.PeerSecret;
+import io.stoker.model.edge.Periodic;
 import io.stoker.protocol.proto.AggregatorsGrpc;
 import io.stoker.protocol.proto.Bundle;
 import io.stoker.protocol.proto.FromAgent;
@@ -64,7 +65,7 @@ final class Aggregator extends AggregatorsGrpc.AggregatorsImplBase implements Au
         this.timer =
                 Executors.newSingleThreadScheduledExecutor(
                         Thread.ofPlatform().daemon().name("stoker-aggregator").factory());
-        timer.scheduleWithFixedDelay(this::send, gatherMillis, gatherMillis, TimeUnit.MILLISECONDS);
+        Periodic.schedule(timer, this::send, gatherMillis, gatherMillis, TimeUnit.MILLISECONDS);
     }
 
     /// {@return where others reach it, HOST:PORT}

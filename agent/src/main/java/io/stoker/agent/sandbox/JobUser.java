@@ -5,6 +5,7 @@ import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.os.AccessList;
 import io.stoker.agent.os.ThreadIdentity;
 import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.edge.ProcessTimeout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param personal whether it is the submitter's account, whose files other jobs must not read
 public record JobUser(Account account, boolean personal) {
+    private static final Duration CHOWN_TIMEOUT = Duration.ofMinutes(10);
+
     public String name() {
         return account.name();
     }
@@ -117,14 +121,13 @@ public record JobUser(Account account, boolean personal) {
                 new ArrayList<>(
                         List.of("chown", "-R", "-h", "--from=0", uid() + ":" + gid(), "--"));
         all.forEach(one -> command.add(one.toString()));
-        Process chown =
+        ProcessBuilder chown =
                 new ProcessBuilder(command)
                         .redirectInput(Path.of("/dev/null").toFile())
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
+                        .redirectError(ProcessBuilder.Redirect.DISCARD);
         try {
-            chown.waitFor();
+            ProcessTimeout.start(chown, CHOWN_TIMEOUT).waitFor();
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         }

@@ -4,12 +4,14 @@ import io.stoker.agent.container.Engine;
 import io.stoker.agent.os.TmpLink;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Order;
+import io.stoker.model.edge.ProcessTimeout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 
@@ -20,6 +22,7 @@ import java.util.UUID;
 /// A name that exists is never trusted. A second worker of a job on one machine gets the same name
 /// in a mount namespace of its own, or else a random one.
 public record ShortTmp(WorkerDirectory directory) {
+    private static final Duration TRIAL_TIMEOUT = Duration.ofMinutes(1);
     private static final Path OF_ROOT = Path.of("/run/stoker-tmp");
     private static final String OF_OTHERS = "/tmp/stoker-tmp-";
     private static final String COVER =
@@ -86,11 +89,9 @@ public record ShortTmp(WorkerDirectory directory) {
     /// Tries it once: root in a container may not be allowed to mount.
     private boolean cover(String name) throws IOException {
         Path own = Files.createSymbolicLink(passable(ownLinks()).resolve(name), directory.path());
-        Process trial =
-                new ProcessBuilder(wrapper())
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
-        if (trial.onExit().join().exitValue() == 0) {
+        ProcessBuilder trial =
+                new ProcessBuilder(wrapper()).redirectError(ProcessBuilder.Redirect.DISCARD);
+        if (ProcessTimeout.start(trial, TRIAL_TIMEOUT).onExit().join().exitValue() == 0) {
             return true;
         }
         Files.delete(own);

@@ -4,6 +4,7 @@ import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.process.ProcessWorkers;
 import io.stoker.model.HostList;
+import io.stoker.model.edge.Periodic;
 import io.stoker.protocol.proto.GangWord;
 import io.stoker.protocol.proto.SlurmAnswer;
 import io.stoker.protocol.proto.SlurmAsk;
@@ -80,8 +81,8 @@ public final class SlurmDesk implements AutoCloseable {
                         new LinkedBlockingQueue<>(),
                         Thread.ofPlatform().daemon().name("stoker-steps").factory());
         thread.allowCoreThreadTimeOut(true);
-        timer.scheduleWithFixedDelay(
-                this::look, LOOK_EVERY_MILLIS, LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS);
+        Periodic.schedule(
+                timer, this::look, LOOK_EVERY_MILLIS, LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void look() {

@@ -8,6 +8,7 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.process.WorkerAccess;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
+import io.stoker.model.edge.Periodic;
 import io.stoker.protocol.net.TunnelStream;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.OpenTunnel;
@@ -36,7 +37,7 @@ public final class TunnelDesk implements AutoCloseable {
             WorkerAccess workers, ScheduledExecutorService timer, Consumer<WorkerKey> endIdle) {
         this.workers = workers;
         this.idle = new IdleWatch(workers, endIdle);
-        timer.scheduleWithFixedDelay(idle::look, 1, 1, TimeUnit.SECONDS);
+        Periodic.schedule(timer, idle::look, 1, 1, TimeUnit.SECONDS);
     }
 
     public void open(Channel controller, OpenTunnel request) {

@@ -147,6 +147,8 @@ public final class WitnessSocket implements AutoCloseable {
                         packet.getSocketAddress());
             } catch (IOException dropped) {
                 LOG.trace("dropped a datagram: {}", dropped.toString());
+            } catch (RuntimeException bug) {
+                LOG.error("a datagram could not be handled", bug);
             }
         }
     }

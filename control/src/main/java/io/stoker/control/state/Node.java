@@ -110,8 +110,7 @@ public final class Node {
         }
         var named = new TreeMap<>(spec.named().counts());
         next.named().counts().forEach((name, count) -> named.merge(name, count, Math::max));
-        // Clouds may label a node's place after its first pods have started.
-        NodeSpec place = featureLevel >= FeatureLevel.ACCOUNTS ? next : spec;
+        NodeSpec place = allowsRackChange(featureLevel) ? next : spec;
         return spec.toBuilder()
                 .labels(next.labels())
                 .block(place.block())
@@ -125,6 +124,11 @@ public final class Node {
                                 ? spec.named()
                                 : new NamedResources(named))
                 .build();
+    }
+
+    /// Clouds may label a node's place after its first pods have started.
+    private static boolean allowsRackChange(int featureLevel) {
+        return featureLevel >= FeatureLevel.ACCOUNTS;
     }
 
     public NodeState state() {

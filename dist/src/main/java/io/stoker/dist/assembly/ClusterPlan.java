@@ -51,12 +51,6 @@ public record ClusterPlan(
 
         /// Eight nodes of eight GPUs, two jobs a minute.
         public static final DemoPlan OCTET = new DemoPlan(8, 8, 2_000, 1, false);
-
-        /// {@return the same, with real work beside it or not}
-        public DemoPlan withReal(boolean value) {
-            return new DemoPlan(
-                    nodes, gpusPerNode, milliJobsPerMinute, seed, value, gpuType, speed);
-        }
     }
 
     /// Refuses settings that would let other machines in unguarded.

@@ -3,6 +3,7 @@ package io.stoker.dist.assembly;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
+import io.stoker.model.edge.Periodic;
 import io.stoker.server.api.node.FaultInjector;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.view.Views;
@@ -96,15 +97,15 @@ final class DemoFleet implements FaultInjector, AutoCloseable {
             teams.run();
         }
         driver.start();
-        telemetry.scheduleWithFixedDelay(service, 0, 1, TimeUnit.SECONDS);
-        telemetry.scheduleWithFixedDelay(
+        Periodic.schedule(telemetry, service, 0, 1, TimeUnit.SECONDS);
+        Periodic.schedule(
+                telemetry,
                 this::copyTelemetry,
                 driver.telemetryMillis(),
                 driver.telemetryMillis(),
                 TimeUnit.MILLISECONDS);
         if (warm) {
-            telemetry.scheduleWithFixedDelay(
-                    teams, TEAMS_MILLIS, TEAMS_MILLIS, TimeUnit.MILLISECONDS);
+            Periodic.schedule(telemetry, teams, TEAMS_MILLIS, TEAMS_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -9,6 +9,7 @@ import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
+import io.stoker.model.edge.Periodic;
 import io.stoker.trust.Authority;
 import io.stoker.trust.Credentials;
 import io.stoker.trust.Holder;
@@ -178,7 +179,8 @@ final class NodeKeys implements AutoCloseable {
     /// @param controller a channel to one that answers
     /// @param firstMinutes until the first look
     void renewOver(Supplier<Channel> controller, long firstMinutes) {
-        timer.scheduleWithFixedDelay(
+        Periodic.schedule(
+                timer,
                 () -> {
                     try {
                         if (credentials.renewalDue()) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.kubernetes.edge.ApiServer;
 import io.stoker.model.AccessRole;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.edge.Periodic;
 import io.stoker.model.key.TokenScope;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.trust.Doorkeeper;
@@ -94,8 +95,7 @@ final class ReleaseSecrets implements AutoCloseable {
                             .formatted(release));
         }
         var secrets = new ReleaseSecrets(shell, data, release, extender);
-        secrets.timer.scheduleWithFixedDelay(
-                secrets::reconcile, 0, PERIOD_SECONDS, TimeUnit.SECONDS);
+        Periodic.schedule(secrets.timer, secrets::reconcile, 0, PERIOD_SECONDS, TimeUnit.SECONDS);
         return secrets;
     }
 

@@ -11,6 +11,7 @@ import io.stoker.model.Realm;
 import io.stoker.model.RetryRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workload;
+import io.stoker.model.edge.Periodic;
 import io.stoker.server.shell.LiveShell;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -92,8 +93,7 @@ public final class RealWork implements AutoCloseable {
         CountingJobs counting = CountingJobs.in(data.resolve("real-jobs"));
         RealWork work = new RealWork(shell, counting, agent, random);
         agent.start();
-        work.thread.scheduleWithFixedDelay(
-                work::turn, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        Periodic.schedule(work.thread, work::turn, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
         return work;
     }
 

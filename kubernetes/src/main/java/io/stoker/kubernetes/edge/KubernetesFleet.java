@@ -8,6 +8,7 @@ import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.model.Order;
 import io.stoker.model.edge.Duplex;
+import io.stoker.model.edge.Periodic;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.NodeLogs;
 import io.stoker.server.port.TunnelRequest;
@@ -84,7 +85,7 @@ public final class KubernetesFleet implements Fleet, NodeLogs, Extender {
         shell.views()
                 .subscribe(
                         recorded -> fleet.post((to, state) -> to.event(state, recorded.event())));
-        fleet.ticks.scheduleWithFixedDelay(fleet::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        Periodic.schedule(fleet.ticks, fleet::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
         LOG.info(
                 "Kubernetes: scheduling pods with schedulerName {}; jobs with an image run in namespace {}",
                 String.join(", ", settings.schedulerNames()),

@@ -1,11 +1,13 @@
 package io.stoker.server.access;
 
+import io.stoker.control.Outcome;
 import io.stoker.model.CarriedJobs;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.User;
 import io.stoker.model.UserCommand;
+import io.stoker.model.edge.Periodic;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -43,10 +46,11 @@ public final class UserGroups {
     }
 
     void watchOwners(long periodMillis) {
+        Periodic refresh = new Periodic(() -> owners().forEach(this::refresh));
         try {
             while (true) {
                 Thread.sleep(periodMillis);
-                owners().forEach(this::refresh);
+                refresh.run();
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
@@ -83,7 +87,9 @@ public final class UserGroups {
             return;
         }
         try {
-            store(user, false, UnixAccounts.groupsOf(user));
+            if (!store(user, false, UnixAccounts.groupsOf(user))) {
+                return;
+            }
         } catch (IOException failed) {
             LOG.warn("{} keeps the last known Unix groups: {}", user, failed.getMessage());
         }
@@ -92,7 +98,10 @@ public final class UserGroups {
     }
 
     /// Writes groups that have changed. Of too many, those that queues name are kept.
-    void store(String user, boolean ofIssuer, List<String> groups) {
+    ///
+    /// @return false if this controller does not lead; the leader then identifies the caller again
+    /// @throws NotAllowedException if the write fails, since admission would read the old groups
+    boolean store(String user, boolean ofIssuer, List<String> groups) {
         Set<String> named = groupsOfQueues().collect(Collectors.toSet());
         List<String> kept =
                 groups.stream()
@@ -103,12 +112,25 @@ public final class UserGroups {
                         .sorted()
                         .toList();
         User known = controller.views().user(user);
-        if (mayWrite() && !known.withGroups(ofIssuer, kept).equals(known)) {
-            controller
-                    .propose(at -> new UserCommand.SetUserGroups(at, user, ofIssuer, kept))
-                    .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                    .handle((_, _) -> user)
-                    .join();
+        if (known.withGroups(ofIssuer, kept).equals(known)) {
+            return true;
+        }
+        try {
+            return mayWrite()
+                    && !(controller
+                                    .propose(at ->
+                                            new UserCommand.SetUserGroups(at, user, ofIssuer, kept))
+                                    .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                                    .join()
+                            instanceof Outcome.NotLeader);
+        } catch (CompletionException failed) {
+            LOG.warn(
+                    "the groups of {} were not stored: {}",
+                    user,
+                    String.valueOf(failed.getCause()));
+            throw new NotAllowedException(
+                    "the groups of %s have changed and could not be stored; try again"
+                            .formatted(user));
         }
     }
 

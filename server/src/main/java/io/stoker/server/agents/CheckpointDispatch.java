@@ -8,6 +8,7 @@ import io.stoker.model.NodeState;
 import io.stoker.model.Order;
 import io.stoker.model.Realm;
 import io.stoker.model.SigningKey;
+import io.stoker.model.edge.Periodic;
 import io.stoker.protocol.proto.CheckpointPlaces;
 import io.stoker.protocol.proto.JobsOver;
 import io.stoker.protocol.proto.KeptCheckpoint;
@@ -75,7 +76,7 @@ final class CheckpointDispatch implements AutoCloseable {
         this.sessions = sessions;
         this.secret = newSecret();
         this.subscription = shell.views().subscribe(this::hear);
-        timer.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        Periodic.schedule(timer, this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static String newSecret() {

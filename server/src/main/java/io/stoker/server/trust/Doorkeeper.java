@@ -11,6 +11,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.stoker.model.edge.Periodic;
 import io.stoker.trust.Authority;
 import io.stoker.trust.Credentials;
 import io.stoker.trust.Holder;
@@ -77,7 +78,8 @@ public final class Doorkeeper implements AutoCloseable {
         this.credentials = Credentials.open(keys, authorityIn(data), clock, refusals);
         this.invitations = invitationsIn(data);
         this.adminToken = data.resolve("token");
-        timer.scheduleWithFixedDelay(
+        Periodic.schedule(
+                timer,
                 this::renewWhenDue,
                 pace.renewalMillis(),
                 pace.renewalMillis(),
@@ -162,7 +164,8 @@ public final class Doorkeeper implements AutoCloseable {
     /// @param others where the agents' ports of the other controllers are now, `HOST:PORT`
     public void shareWith(Supplier<List<String>> others) {
         SharedRevocations shared = new SharedRevocations(authority, credentials, others);
-        timer.scheduleWithFixedDelay(
+        Periodic.schedule(
+                timer,
                 () -> {
                     try {
                         shared.talk();

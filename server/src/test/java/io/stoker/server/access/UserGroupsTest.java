@@ -1,6 +1,7 @@
 package io.stoker.server.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
@@ -8,9 +9,15 @@ import io.stoker.model.UserCommand;
 import io.stoker.server.TestWaits;
 import io.stoker.server.http.TestCluster;
 import io.stoker.server.http.TestServer;
+import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -46,6 +53,42 @@ class UserGroupsTest {
                 watch.join();
             }
         }
+    }
+
+    @Test
+    void aFailedWriteRefusesTheCallerAndIsNotCached() {
+        try (TestServer server = new TestServer()) {
+            TestCluster cluster = server.cluster;
+            cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+            server.send(
+                    "PUT", "/api/v1/queues/default", "{\"admission\":{\"members\":[\"@root\"]}}");
+            cluster.ask(at -> new UserCommand.SetUserGroups(at, "daemon", false, List.of("root")));
+            UserGroups groups = new UserGroups(refusingOnce(cluster.controller()));
+
+            assertThatThrownBy(() -> groups.refresh("daemon"))
+                    .isInstanceOf(NotAllowedException.class)
+                    .hasMessageContaining("could not be stored");
+            assertThat(members(cluster.controller().views())).contains("daemon");
+
+            groups.refresh("daemon");
+            assertThat(members(cluster.controller().views())).doesNotContain("daemon");
+        }
+    }
+
+    /// {@return the controller, but overloaded at its first proposal}
+    private static Controller refusingOnce(Controller real) {
+        AtomicBoolean refused = new AtomicBoolean();
+        InvocationHandler calls =
+                (_, method, arguments) ->
+                        method.getName().equals("propose") && !refused.getAndSet(true)
+                                ? CompletableFuture.failedFuture(
+                                        new Controller.OverloadedException("busy"))
+                                : method.invoke(real, arguments);
+        return (Controller)
+                Proxy.newProxyInstance(
+                        Controller.class.getClassLoader(),
+                        new Class<?>[] {Controller.class},
+                        calls);
     }
 
     private static List<String> members(Views views) {

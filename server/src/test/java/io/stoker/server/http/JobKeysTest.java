@@ -88,6 +88,31 @@ class JobKeysTest {
         assertThat(rows()).extracting(Row::key).hasSameElementsAs(keys);
     }
 
+    @Test
+    void everyKeyHasAPlaceInTheReply() throws IOException {
+        List<String> shown =
+                rows().stream().filter(row -> !row.shown().isEmpty()).map(Row::key).toList();
+
+        // The metadata has the name, and a schedule is a resource of its own.
+        assertThat(rows().stream().map(Row::key).filter(key -> !shown.contains(key)))
+                .containsOnly("name", "schedule");
+    }
+
+    /// The rows have one worker, and admission resolves a job's `split`.
+    @Test
+    void theReplyShowsHowWorkersUseNodes() {
+        String keys = "run: work, workers: 2, gpus: 2, onePerNode: true, split: [gpus]";
+
+        JsonNode job = post("{%s, held: true}".formatted(keys)).json().path("spec");
+        JsonNode run =
+                post("{%s, name: uses, schedule: '@yearly'}".formatted(keys))
+                        .json()
+                        .at("/spec/job");
+
+        assertThat(job.path("onePerNode").asBoolean()).isTrue();
+        assertThat(run.path("split")).extracting(JsonNode::asText).containsExactly("gpus");
+    }
+
     @ParameterizedTest
     @MethodSource("rows")
     void eachWayToSubmit(Row row) {

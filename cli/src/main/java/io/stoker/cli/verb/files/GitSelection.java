@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.files;
 
+import io.stoker.model.edge.ProcessTimeout;
 import io.stoker.model.files.JobFiles;
 import io.stoker.protocol.files.ArchiveWriter;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -21,6 +23,7 @@ import java.util.TreeSet;
 /// ignore files itself ([GitIgnore]) where Git gives no answer.
 final class GitSelection implements ArchiveWriter.Filter {
 
+    private static final Duration GIT_TIMEOUT = Duration.ofMinutes(2);
     private static final int MAX_LIST_BYTES = 64 << 20;
     private static final int MAX_NAMED = 5;
 
@@ -126,7 +129,7 @@ final class GitSelection implements ArchiveWriter.Filter {
                 .keySet()
                 .removeAll(List.of("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"));
         try {
-            Process git = command.start();
+            Process git = ProcessTimeout.start(command, GIT_TIMEOUT);
             byte[] list;
             try (InputStream out = git.getInputStream()) {
                 list = out.readNBytes(MAX_LIST_BYTES);

@@ -13,14 +13,17 @@ import io.stoker.model.Level;
 import io.stoker.model.LostAfter;
 import io.stoker.model.MpiJob;
 import io.stoker.model.NodeSelector;
+import io.stoker.model.OnePerNode;
 import io.stoker.model.RetryRules;
 import io.stoker.model.Role;
 import io.stoker.model.StopRules;
 import io.stoker.model.TimeRules;
 import io.stoker.model.TopologyRules;
+import io.stoker.model.WholeNodes;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.WorkerRetries;
 import io.stoker.model.WorkerSize;
+import io.stoker.model.WorkerSplit;
 import io.stoker.model.Workload;
 import io.stoker.model.cost.WaitFor;
 import io.stoker.model.feature.JobFeature;
@@ -91,7 +94,15 @@ public final class JobSpecShape {
                 WorkerSize.optedIn(spec),
                 Notification.of(spec.environment()).map(JobSpecShape::notification).orElse(null),
                 JobFeature.UPLOAD.usedBy(spec) ? spec.environment().get(JobFiles.UPLOAD) : null,
-                worker.named().counts());
+                worker.named().counts(),
+                OnePerNode.of(spec),
+                WholeNodes.of(spec).map(JobSpecShape::wholeNodes).orElse(null),
+                WorkerSplit.of(spec).map(WorkerSplit::divided).orElse(List.of()));
+    }
+
+    private static JobSpecification.WholeNodes wholeNodes(WholeNodes whole) {
+        return new JobSpecification.WholeNodes(
+                whole.gpus(), whole.memoryPerCpuMib(), whole.memoryPerGpuMib());
     }
 
     private static JobSpecification.Notify notification(Notification asked) {
