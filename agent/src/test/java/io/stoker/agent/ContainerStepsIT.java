@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -104,7 +103,7 @@ class ContainerStepsIT {
                         ZoneOffset.UTC,
                         false);
         var script = (SlurmScript.Job) SlurmScript.read(submission);
-        var defaults = new JobFile.Defaults(0, "ana", _ -> OptionalLong.empty());
+        var defaults = new JobFile.Defaults(0, "ana");
         JobSpec spec = ((JobFile.Accepted) JobFile.parse(script.file(), defaults)).spec();
         controller.start(
                 FakeController.order(

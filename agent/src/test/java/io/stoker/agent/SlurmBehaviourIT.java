@@ -18,7 +18,6 @@ import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -75,7 +74,7 @@ class SlurmBehaviourIT {
                         ZoneOffset.UTC,
                         false);
         var script = (SlurmScript.Job) SlurmScript.read(submission);
-        var defaults = new JobFile.Defaults(0, "ana", _ -> OptionalLong.empty());
+        var defaults = new JobFile.Defaults(0, "ana");
         JobSpec spec = ((JobFile.Accepted) JobFile.parse(script.file(), defaults)).spec();
         controller.start(
                 FakeController.order(1, 1, 0, spec, List.of("localhost"), 0b11, FreePorts.next())

@@ -15,6 +15,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
 import java.util.Set;
@@ -261,13 +262,31 @@ final class HouseRules {
                 .doNotHaveFullyQualifiedName(root + ".model.edge.Periodic")
                 .should()
                 .accessTargetWhere(
-                        DescribedPredicate.describe(
+                        describe(
                                 "repeats a task",
                                 access ->
                                         access.getTarget()
                                                 .getFullName()
                                                 .matches(executor + "\\.schedule(With|At)Fixed.*")))
                 .as("tasks are repeated with Periodic, which reports an exception and goes on")
+                .allowEmptyShould(true);
+    }
+
+    /// A released record keeps its constructors; any other can change its callers.
+    ArchRule newRecordsHaveNoChainOfConstructors() {
+        Set<String> released = ReleasedApi.typeNames();
+        return noClasses()
+                .that(handwritten())
+                .and(
+                        describe(
+                                "are new records",
+                                type -> type.isRecord() && !released.contains(type.getName())))
+                .should(
+                        ArchCondition.from(
+                                describe(
+                                        "have more than two constructors",
+                                        (JavaClass type) -> type.getConstructors().size() > 2)))
+                .as("a new record has at most one constructor besides its canonical one")
                 .allowEmptyShould(true);
     }
 

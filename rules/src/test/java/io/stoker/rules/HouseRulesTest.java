@@ -29,6 +29,7 @@ import io.stoker.rules.offenders.scheduler.CollectsIntoSet;
 import io.stoker.rules.offenders.scheduler.Draws;
 import io.stoker.rules.offenders.scheduler.Locks;
 import io.stoker.rules.offenders.server.CallsForeignCode;
+import io.stoker.rules.offenders.server.ChainsConstructors;
 import io.stoker.rules.offenders.server.EndsProcess;
 import io.stoker.rules.offenders.server.IsProgram;
 import io.stoker.rules.offenders.server.RepeatsTask;
@@ -85,6 +86,10 @@ class HouseRulesTest {
                         "periodic tasks",
                         HouseRules::periodicTasksSurviveExceptions,
                         RepeatsTask.class),
+                new Case(
+                        "constructors",
+                        HouseRules::newRecordsHaveNoChainOfConstructors,
+                        ChainsConstructors.class),
                 new Case("main", HouseRules::onlyProgramsHaveMain, IsProgram.class),
                 new Case(
                         "static fields are final",

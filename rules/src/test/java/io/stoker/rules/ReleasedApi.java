@@ -1,5 +1,7 @@
 package io.stoker.rules;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -7,6 +9,7 @@ import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +25,9 @@ import java.util.stream.Stream;
 ///
 /// Types within signatures are compared by simple name, because internal types may move.
 final class ReleasedApi {
+
+    static final List<String> RELEASES =
+            List.of("released-api.txt", "released-api-c1778c74.txt", "released-api-0.2.0.txt");
 
     private static final Pattern STABLE_SOURCE =
             Pattern.compile(
@@ -49,6 +55,24 @@ final class ReleasedApi {
     private static final String SEPARATOR = "; ";
 
     private ReleasedApi() {}
+
+    /// {@return the lines of a release's list}
+    static List<String> read(String file) {
+        try {
+            return Files.readAllLines(
+                    Tidy.repository().resolve("rules/src/test/resources/" + file));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+
+    /// {@return the types of all releases}
+    static Set<String> typeNames() {
+        return RELEASES.stream()
+                .flatMap(file -> read(file).stream())
+                .map(line -> line.substring(0, line.indexOf(SEPARATOR)))
+                .collect(Collectors.toSet());
+    }
 
     /// {@return one line for each type that a release of this repository would freeze}
     static List<String> describeAll(Path repository) {

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /// The Java API of every release stays: removals and changes fail, additions pass. A release adds
-/// `rules/target/released-api.txt` to the resources, under a name of its own.
+/// `rules/target/released-api.txt` to the resources, under a name of its own in `RELEASES`.
 class ReleasedApiTest {
 
     private static final Path RULES = Tidy.repository().resolve("rules");
@@ -26,13 +26,12 @@ class ReleasedApiTest {
     private static final String SAMPLE = ReleasedApi.describe(Sample.class);
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"released-api.txt", "released-api-c1778c74.txt", "released-api-0.2.0.txt"})
+    @FieldSource("io.stoker.rules.ReleasedApi#RELEASES")
     void theReleasedApiIsUnchanged(String file) throws IOException {
         Files.write(
                 RULES.resolve("target/released-api.txt"),
                 ReleasedApi.describeAll(Tidy.repository()));
-        List<String> released = Files.readAllLines(RULES.resolve("src/test/resources/" + file));
+        List<String> released = ReleasedApi.read(file);
 
         assertThat(released).hasSizeGreaterThan(400);
         assertThat(released.stream().flatMap(line -> ReleasedApi.breaks(line).stream())).isEmpty();

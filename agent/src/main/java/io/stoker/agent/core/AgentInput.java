@@ -42,37 +42,9 @@ public sealed interface AgentInput {
             controllers = List.copyOf(controllers);
         }
 
-        /// By a controller before feature level 8.
-        public Registered(
-                int nodeId,
-                long leaseMillis,
-                long heartbeatMillis,
-                String cluster,
-                List<String> controllers,
-                int featureLevel) {
-            this(
-                    nodeId,
-                    leaseMillis,
-                    heartbeatMillis,
-                    cluster,
-                    controllers,
-                    featureLevel,
-                    new Files(false, false, Fork.NONE, ""));
-        }
-
-        /// By a controller before feature level 3.
-        public Registered(
-                int nodeId,
-                long leaseMillis,
-                long heartbeatMillis,
-                String cluster,
-                List<String> controllers) {
-            this(nodeId, leaseMillis, heartbeatMillis, cluster, controllers, 0);
-        }
-
-        /// By a controller that says nothing of others.
+        /// By a controller that says nothing of others, of its feature level or of files.
         public Registered(int nodeId, long leaseMillis, long heartbeatMillis) {
-            this(nodeId, leaseMillis, heartbeatMillis, "", List.of());
+            this(nodeId, leaseMillis, heartbeatMillis, "", List.of(), 0, Files.NONE);
         }
     }
 
@@ -83,7 +55,10 @@ public sealed interface AgentInput {
     /// @param diverged whether the journal lacks that timeline
     /// @param fork what lies beyond it is forgotten
     /// @param lineage the text to send with the next registration
-    record Files(boolean newTimeline, boolean diverged, Fork fork, String lineage) {}
+    record Files(boolean newTimeline, boolean diverged, Fork fork, String lineage) {
+        /// Of a controller before feature level 8.
+        public static final Files NONE = new Files(false, false, Fork.NONE, "");
+    }
 
     /// The controller did not take the registration.
     ///

@@ -50,7 +50,9 @@ class FindsLeaderTest {
     private List<AgentAction> registered(long term, String cluster) {
         return step(
                 new AgentInput.Heard(
-                        term, new AgentInput.Registered(1, LEASE, 1_000, cluster, ALL)));
+                        term,
+                        new AgentInput.Registered(
+                                1, LEASE, 1_000, cluster, ALL, 0, AgentInput.Files.NONE)));
     }
 
     private static AgentInput start(long term, long jobId) {
@@ -140,7 +142,11 @@ class FindsLeaderTest {
     void hearsOfControllersThatJoinedSinceItRegistered() {
         core = agent(Predecessor.NONE, List.of("a:1"));
         step(new AgentInput.Begin());
-        step(new AgentInput.Heard(3, new AgentInput.Registered(1, LEASE, 1_000, "x", List.of())));
+        step(
+                new AgentInput.Heard(
+                        3,
+                        new AgentInput.Registered(
+                                1, LEASE, 1_000, "x", List.of(), 0, AgentInput.Files.NONE)));
         step(new AgentInput.Heard(3, new AgentInput.HeartbeatSeen(1, ALL)));
         step(new AgentInput.Disconnected("killed"));
 

@@ -37,7 +37,9 @@ class LateCheckpointTest {
 
     private void register(long askedAt, long answeredAt) {
         core.step(askedAt, new AgentInput.Begin());
-        var answer = new AgentInput.Registered(1, 8_000, 1_000, "cluster", List.of());
+        var answer =
+                new AgentInput.Registered(
+                        1, 8_000, 1_000, "cluster", List.of(), 0, AgentInput.Files.NONE);
         core.step(answeredAt, new AgentInput.Heard(1, answer));
     }
 

@@ -20,7 +20,10 @@ class RepeatedFaultTest {
     private List<Message.GpuFault> failThenRegister(int featureLevel) {
         core.step(0, new AgentInput.Begin());
         assertThat(faults(1, new AgentInput.GpuFailed(2, "Xid 79"))).isEmpty();
-        return faults(2, new AgentInput.Registered(1, 0, 1_000, "c", List.of(), featureLevel));
+        return faults(
+                2,
+                new AgentInput.Registered(
+                        1, 0, 1_000, "c", List.of(), featureLevel, AgentInput.Files.NONE));
     }
 
     @Test

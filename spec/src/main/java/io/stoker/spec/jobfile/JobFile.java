@@ -66,31 +66,20 @@ public final class JobFile {
             UnaryOperator<String> queueOfUser,
             Function<String, QueueAdmission> admission) {
 
-        /// Defaults where no queue has members.
-        public Defaults(
-                long now,
-                String user,
-                Function<String, OptionalLong> jobNamed,
-                Supplier<Collection<String>> gpuTypes,
-                Supplier<Stream<GpuSpec>> gpus) {
+        /// Defaults where nothing is known of the cluster.
+        public Defaults(long now, String user) {
             this(
                     now,
                     user,
-                    jobNamed,
-                    gpuTypes,
-                    gpus,
+                    _ -> OptionalLong.empty(),
+                    List::of,
+                    Stream::empty,
                     _ -> JobSpec.DEFAULT_QUEUE,
                     _ -> QueueAdmission.OPEN);
         }
 
-        /// Defaults where the cluster's GPUs are not known.
-        public Defaults(long now, String user, Function<String, OptionalLong> jobNamed) {
-            this(now, user, jobNamed, List::of, Stream::empty);
-        }
-
-        /// Defaults where no job is known by a task_id.
-        public Defaults(long now, String user) {
-            this(now, user, _ -> OptionalLong.empty());
+        public Defaults withJobs(Function<String, OptionalLong> named) {
+            return new Defaults(now, user, named, gpuTypes, gpus, queueOfUser, admission);
         }
 
         /// {@return the job with its user's queue, and at most that queue's highest priority, where

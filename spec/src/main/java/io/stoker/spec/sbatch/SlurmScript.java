@@ -390,10 +390,8 @@ public final class SlurmScript {
     private void check(Tree.Entries file) {
         AtomicLong someJob = new AtomicLong(Long.MAX_VALUE / 2);
         JobFile.Defaults defaults =
-                new JobFile.Defaults(
-                        submission.now(),
-                        "unknown",
-                        _ -> OptionalLong.of(someJob.getAndIncrement()));
+                new JobFile.Defaults(submission.now(), "unknown")
+                        .withJobs(_ -> OptionalLong.of(someJob.getAndIncrement()));
         if (JobFile.parse(file, defaults) instanceof JobFile.Refused refused) {
             for (FileProblem problem : refused.problems()) {
                 String origin = all.job().origin(problem.pointer());

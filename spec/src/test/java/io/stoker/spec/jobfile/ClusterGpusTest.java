@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Isolation;
+import io.stoker.model.JobSpec;
 import io.stoker.model.MigDevice;
+import io.stoker.model.QueueAdmission;
 import io.stoker.spec.document.Format;
 import java.util.List;
 import java.util.OptionalLong;
@@ -23,7 +25,9 @@ class ClusterGpusTest {
                         "ana",
                         _ -> OptionalLong.empty(),
                         () -> Stream.of(cluster).map(GpuSpec::type).distinct().toList(),
-                        () -> Stream.of(cluster));
+                        () -> Stream.of(cluster),
+                        _ -> JobSpec.DEFAULT_QUEUE,
+                        _ -> QueueAdmission.OPEN);
         return ((JobFile.Accepted)
                         JobFile.parse("{run: x, gpus: " + gpus + "}", Format.YAML, defaults))
                 .spec()

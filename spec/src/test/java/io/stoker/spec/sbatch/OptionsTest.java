@@ -9,7 +9,6 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -236,9 +235,7 @@ class OptionsTest {
     @Test
     void theSizeInAGpuNameReachesTheJob() {
         var file = new Scripts().job(Scripts.with("--gres=gpu:nvidia_a100_80gb_pcie")).file();
-        var read =
-                JobFile.parse(
-                        file, new JobFile.Defaults(Scripts.NOW, "ana", _ -> OptionalLong.empty()));
+        var read = JobFile.parse(file, new JobFile.Defaults(Scripts.NOW, "ana"));
 
         assertThat(((JobFile.Accepted) read).spec().worker().gpus())
                 .isEqualTo(new GpuRequest(1, GpuRequest.WHOLE_MILLI, 76_293, List.of("A100")));
