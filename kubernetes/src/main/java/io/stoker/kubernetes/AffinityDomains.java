@@ -1,5 +1,10 @@
 package io.stoker.kubernetes;
 
+import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.MemberRules;
+import io.stoker.kubernetes.gang.Planning;
+import io.stoker.kubernetes.gang.Slot;
+import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.GangLayout;
 import io.stoker.kubernetes.object.KubeNode;
@@ -8,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,12 +40,13 @@ final class AffinityDomains {
         }
     }
 
-    /// Sets [Gang#domain]. A gang stays with its domain until another is of a better grade.
+    /// Sets [Planning#affinity]. A gang stays with its domain until another is of a better grade.
     ///
     /// @param allowed the nodes of a pod, regardless of any domain
     static void choose(
             Cache cache, Gang gang, MemberRules rules, Function<Tracked, Set<String>> allowed) {
         MemberRules.Near near = rules.near().orElseThrow();
+        Planning.Domain domain = gang.planning.affinity;
         Tracked largest =
                 Collections.max(
                         near.pods(),
@@ -67,25 +74,25 @@ final class AffinityDomains {
         }
         if (rooms.entrySet().stream()
                 .allMatch(one ->
-                        one.getValue().grade(needed) == 0 || gang.tried.contains(one.getKey()))) {
-            gang.tried.clear();
+                        one.getValue().grade(needed) == 0 || domain.tried.contains(one.getKey()))) {
+            domain.tried.clear();
         }
-        gang.domain =
+        domain.condition =
                 rooms.entrySet().stream()
-                        .filter(one -> !gang.tried.contains(one.getKey()))
+                        .filter(one -> !domain.tried.contains(one.getKey()))
                         .max(
                                 Comparator.comparingInt((Map.Entry<String, Room> one) ->
                                                 one.getValue().grade(needed))
-                                        .thenComparing(one -> one.getKey().equals(gang.domain))
+                                        .thenComparing(one -> one.getKey().equals(domain.condition))
                                         .thenComparingInt(
                                                 one -> -Math.abs(one.getValue().now() - needed)))
                         .map(Map.Entry::getKey)
                         .orElse(near.label());
-        near.pods().forEach(one -> one.inDomain = true);
+        domain.pods = new LinkedHashSet<>(near.pods());
         cache.review(gang);
     }
 
-    /// Sets [Gang#layout].
+    /// Sets [Planning#layout].
     static void layOut(
             Cache cache, Gang gang, List<Tracked> members, Function<Tracked, Set<String>> allowed) {
         Map<String, GangLayout.Host> hosts = new LinkedHashMap<>();
@@ -104,7 +111,7 @@ final class AffinityDomains {
                                             needs.lacking(host.used(), host.offered()).isEmpty())
                                     .toList()));
         }
-        gang.layout = GangLayout.search(all, cache.now);
+        gang.planning.layOut(cache.now, GangLayout.search(all, cache.now));
     }
 
     /// {@return whether these places break a rule between the pods}

@@ -2,6 +2,8 @@ package io.stoker.kubernetes;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
+import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.model.PodCommand;

@@ -4,6 +4,9 @@ import io.stoker.control.Outcome;
 import io.stoker.control.decide.Decider;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
+import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.GangPhase;
+import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Effects;
 import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.KubeNode;
@@ -29,6 +32,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
@@ -62,8 +66,8 @@ final class Cache {
     final Devices devices = new Devices(this);
     final Templates templates = new Templates(this);
 
-    /// Whether a kube-scheduler filters the nodes for each pod.
-    boolean extender;
+    /// Set by [Reconciler], which changes it at most once.
+    BindingMode mode;
 
     /// Grows with each change of a Kubernetes node.
     long nodeVersion;
@@ -215,9 +219,19 @@ final class Cache {
         once(gang, time, () -> mark(gang));
     }
 
-    /// {@return whether a timeout has passed; else the gang is looked at again when it does}
-    boolean expired(Gang gang, long since, long millis) {
-        long end = Math.max(since, behindAt) + millis;
+    /// Looks at a gang again at a deadline, if there is one.
+    ///
+    /// @return whether there is one
+    boolean deferUntil(OptionalLong deadline, Gang gang) {
+        deadline.ifPresent(time -> markAt(time, gang));
+        return deadline.isPresent();
+    }
+
+    /// Looks at a gang again when a timeout passes.
+    ///
+    /// @return whether it has passed already
+    boolean checkTimeout(Gang gang, GangPhase.Timeout timeout) {
+        long end = Math.max(timeout.since(), behindAt) + timeout.millis();
         if (now < end) {
             markAt(end, gang);
         }

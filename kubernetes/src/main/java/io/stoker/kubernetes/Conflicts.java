@@ -4,12 +4,16 @@ import io.stoker.control.kubernetes.PodMoves;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
+import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.Slot;
+import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.PodSelector;
 import io.stoker.kubernetes.object.Traits;
+import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.PodCommand;
 import io.stoker.model.feature.PodJob;
@@ -22,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -71,7 +76,7 @@ final class Conflicts {
     boolean explain(Gang gang, Tracked one, Reach reach) {
         Needs.Filters filters = one.needs().filters();
         return hasRules(one)
-                && cache.now >= gang.unexplainedUntil
+                && gang.planning.trustsConflicts(cache.now)
                 && filters.declaresNodes()
                 && filters.seeks().stream()
                         .allMatch(term -> term.matches(one.pod) && !anyBound(term))
@@ -265,13 +270,15 @@ final class Conflicts {
                         .isPresent();
     }
 
-    /// {@return whether a pod would take the port or node that was cleared for another} It moves or
-    /// waits.
-    boolean overtakes(ClusterState state, Gang gang, Map<Tracked, Slot> chosen) {
+    /// Moves a pod that would take the port or node that was cleared for another, or lets it wait.
+    ///
+    /// @return whether there is such a pod
+    boolean giveWay(ClusterState state, Gang gang, Map<Tracked, Slot> chosen) {
         preemptors.removeIf(one -> one.place == null);
         for (var pair : chosen.entrySet()) {
             if (isCleared(pair.getKey(), pair.getValue().node())) {
-                move(state, pair.getKey(), pair.getValue(), gang.stopsConflicts);
+                findMove(state, pair.getKey(), pair.getValue(), gang.planning.stopsConflicts)
+                        .ifPresent(move -> cache.proposeForJob(gang.jobId, move));
                 cache.markAt(cache.now + 4 * POLL_MILLIS, gang);
                 return true;
             }
@@ -288,45 +295,51 @@ final class Conflicts {
                                 && collide(first.pod, one.pod));
     }
 
-    /// Stops the jobs that conflict with a placed gang, unless its workers can move to free nodes.
+    /// {@return the pods in the way of each pod of a placed gang; empty unless all may be stopped}
     /// The planner has left them running, because the gang fits beside them.
-    ///
-    /// @return whether the gang waits for that
-    boolean clear(ClusterState state, Gang gang, Job job, Map<Tracked, Slot> chosen) {
-        Map<Tracked, List<Pod>> blocked = new LinkedHashMap<>();
-        chosen.forEach((one, slot) -> blocked.put(one, colliding(one, slot.node())));
-        blocked.values().removeIf(List::isEmpty);
-        if (blocked.isEmpty()) {
-            return false;
-        }
-        for (var pair : blocked.entrySet()) {
+    Map<Tracked, List<Pod>> findVictims(ClusterState state, Gang gang, Map<Tracked, Slot> chosen) {
+        Map<Tracked, List<Pod>> victims = new LinkedHashMap<>();
+        chosen.forEach((one, slot) -> victims.put(one, colliding(one, slot.node())));
+        victims.values().removeIf(List::isEmpty);
+        for (var pair : victims.entrySet()) {
             Tracked one = pair.getKey();
             if (!explain(gang, one, Reach.PREEMPTING)
                     || !pair.getValue().stream()
                             .allMatch(other ->
                                     isAwaited(one, other) && yields(state, gang, one, other))) {
-                return false;
+                return Map.of();
             }
         }
-        cache.markAt(cache.now + POLL_MILLIS, gang);
-        if (blocked.keySet().stream()
-                .filter(one -> !preemptors.contains(one))
-                .anyMatch(
-                        one -> move(state, one, Objects.requireNonNull(chosen.get(one)), false))) {
-            return true;
-        }
-        preemptors.addAll(chosen.keySet());
-        for (Pod other : blocked.values().stream().flatMap(List::stream).toList()) {
-            Job victim = jobOf(state, other).orElseThrow();
-            if (!other.deleting() && !cache.proposing.containsKey(victim.id())) {
-                preempt(state, victim, other, job.id());
-            }
-        }
-        return true;
+        return victims;
     }
 
-    private void preempt(ClusterState state, Job victim, Pod pod, long forJobId) {
-        if (!(victim.liveAttempt() instanceof Attempt live)) {
+    /// Preempts the victims, unless a blocked worker can move to a free node.
+    void clear(
+            ClusterState state,
+            Gang gang,
+            Map<Tracked, Slot> chosen,
+            Map<Tracked, List<Pod>> victims) {
+        cache.markAt(cache.now + POLL_MILLIS, gang);
+        Optional<LongFunction<Command>> move =
+                victims.keySet().stream()
+                        .filter(one -> !preemptors.contains(one))
+                        .flatMap(one ->
+                                findMove(state, one, Objects.requireNonNull(chosen.get(one)), false)
+                                        .stream())
+                        .findFirst();
+        if (move.isPresent()) {
+            cache.proposeForJob(gang.jobId, move.get());
+            return;
+        }
+        preemptors.addAll(chosen.keySet());
+        victims.values().forEach(pods -> pods.forEach(pod -> preempt(state, pod, gang.jobId)));
+    }
+
+    private void preempt(ClusterState state, Pod pod, long forJobId) {
+        Job victim = jobOf(state, pod).orElseThrow();
+        if (pod.deleting()
+                || cache.proposing.containsKey(victim.id())
+                || !(victim.liveAttempt() instanceof Attempt live)) {
             return;
         }
         String why =
@@ -345,16 +358,14 @@ final class Conflicts {
         return podsOn(node).filter(other -> collide(one.pod, other)).toList();
     }
 
-    private boolean move(ClusterState state, Tracked one, Slot slot, boolean toVictims) {
-        var move =
-                PodMoves.plan(
-                        state,
-                        cache.now,
-                        slot.worker(),
-                        node ->
-                                !isCleared(one, node.name())
-                                        && (toVictims || colliding(one, node.name()).isEmpty()));
-        move.ifPresent(command -> cache.proposeForJob(slot.as().jobId(), command));
-        return move.isPresent();
+    private Optional<LongFunction<Command>> findMove(
+            ClusterState state, Tracked one, Slot slot, boolean toVictims) {
+        return PodMoves.plan(
+                state,
+                cache.now,
+                slot.worker(),
+                node ->
+                        !isCleared(one, node.name())
+                                && (toVictims || colliding(one, node.name()).isEmpty()));
     }
 }

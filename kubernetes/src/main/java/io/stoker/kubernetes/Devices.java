@@ -1,5 +1,7 @@
 package io.stoker.kubernetes;
 
+import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.DeviceAttributes;
 import io.stoker.kubernetes.object.DeviceClaim;

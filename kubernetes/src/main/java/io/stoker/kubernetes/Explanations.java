@@ -3,21 +3,22 @@ package io.stoker.kubernetes;
 import io.stoker.control.kubernetes.ScaleUp;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
+import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Call;
-import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.JobState;
 import io.stoker.model.PendingReason;
 import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.reservation.SelectedNodesBusy;
-import io.stoker.server.http.StoredText;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Says on waiting pods why they wait, and whether an autoscaler should add nodes for them.
 final class Explanations {
     private static final long FIRST_MILLIS = 1_000;
     private static final long REWORDED_MILLIS = 60_000;
-    private static final long SILENT_MILLIS = 30_000;
 
     /// The apiserver forgets an event after an hour.
     private static final long REPEATED_MILLIS = 1_800_000;
@@ -26,6 +27,7 @@ final class Explanations {
     private final PodNodes nodes;
     private final Placeholders placeholders;
     private final ScaleUp<Gang> scaleUp = new ScaleUp<>();
+    private final Set<Gang> followed = new LinkedHashSet<>();
 
     Explanations(Cache cache, PodNodes nodes, Placeholders placeholders) {
         this.cache = cache;
@@ -56,7 +58,7 @@ final class Explanations {
                             ? "its nodes are full ("
                                     + nodes.diagnosis(state, gang, gang.waiting.iterator().next())
                                     + ")"
-                            : StoredText.plain(why.message());
+                            : why.message();
             problem =
                     new Waits(
                             why.code(),
@@ -76,17 +78,17 @@ final class Explanations {
 
     /// Keeps the reasons of a gang's pods current for as long as they wait.
     void follow(ClusterState state, Gang gang) {
-        if (!gang.waiting.isEmpty() && !gang.explaining) {
+        if (!gang.waiting.isEmpty() && !followed.contains(gang)) {
             later(state, gang, cache.now, FIRST_MILLIS);
         }
     }
 
     private void later(ClusterState state, Gang gang, long since, long millis) {
-        gang.explaining = true;
+        followed.add(gang);
         cache.at(
                 cache.now + millis,
                 () -> {
-                    gang.explaining = false;
+                    followed.remove(gang);
                     if (gang.waiting.isEmpty()) {
                         scaleUp.withdraw(gang);
                         return;
@@ -105,42 +107,16 @@ final class Explanations {
         if (why != null && why.nodesHelp && gang.problem == null) {
             placeholders.displaceFor(state, gang);
         }
-        for (Tracked one : gang.waiting) {
-            if (why != null && why.nodesHelp || one.offer == null) {
-                cache.parked.release(one.pod);
-            }
-            if (!cache.extender || cache.parked.has(one.pod)) {
-                if (why != null) {
-                    write(one, why);
-                }
-            } else if (one.answered == null && one.needs().filters().unschedulable().isEmpty()) {
-                if (cache.now >= Math.max(since, cache.filteredAt) + SILENT_MILLIS) {
-                    write(
-                            one,
-                            new Waits(
-                                    "kube-scheduler has not asked Stoker about this pod; check that it runs and that the pod's resource claims exist, or set kubeBinding to direct"));
-                }
-            } else if (one.offer == null
-                    || one.place != null
-                    || why != null && isOutdated(one, why)) {
-                wake(one);
-            }
-        }
+        gang.waiting.forEach(pod -> cache.mode.explain(pod, why, since));
     }
 
-    /// Shows why a placement failed. As an extender, the job's attempts and the next answer say it.
+    /// Shows why a placement failed.
     void backoff(Gang gang, String message) {
         var why = new Waits("Backoff", message, false);
-        for (Tracked one : gang.waiting) {
-            if (cache.extender) {
-                tell(one, why);
-            } else {
-                write(one, why);
-            }
-        }
+        gang.waiting.forEach(pod -> cache.mode.explainBackoff(pod, why));
     }
 
-    private boolean isOutdated(Tracked one, Waits why) {
+    boolean isOutdated(Tracked one, Waits why) {
         return !why.code.equals(one.toldCode)
                 || cache.now - one.toldAt
                         >= (why.why().equals(one.told)
@@ -150,7 +126,9 @@ final class Explanations {
                                         : REWORDED_MILLIS);
     }
 
-    /// {@return whether the pod's message was replaced}
+    /// Replaces the message that the pod is to show, if that is outdated.
+    ///
+    /// @return whether it was
     boolean tell(Tracked one, Waits why) {
         boolean outdated = isOutdated(one, why);
         if (outdated) {
@@ -161,8 +139,9 @@ final class Explanations {
         return outdated;
     }
 
-    private void write(Tracked one, Waits why) {
-        if (tell(one, why)) {
+    /// Writes the reason on the pod itself.
+    void write(Tracked one, @Nullable Waits why) {
+        if (why != null && tell(one, why)) {
             cache.effects.call(
                     new Call.Explain(one.pod, why.why(), why.nodesHelp),
                     reply -> {
@@ -170,19 +149,6 @@ final class Explanations {
                             one.toldCode = "";
                         }
                     });
-        }
-    }
-
-    /// Makes kube-scheduler ask again about a pod that it has set aside as unschedulable.
-    void wake(Tracked one) {
-        cache.parked.release(one.pod);
-        boolean setAside =
-                one.answered == null
-                        ? !one.needs().filters().unschedulable().isEmpty()
-                        : one.answered == Extender.Kind.UNSCHEDULABLE;
-        if (cache.extender && setAside && !one.woken && one.filter == null) {
-            one.woken = true;
-            cache.effects.call(new Call.Wake(one.pod), reply -> one.woken &= reply.ok());
         }
     }
 }

@@ -1,6 +1,9 @@
 package io.stoker.kubernetes;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.MemberRules;
+import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Waits;
@@ -8,7 +11,6 @@ import io.stoker.model.FailureRules;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
-import io.stoker.model.OnePerNode;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.RetryRules;
 import io.stoker.model.Role;
@@ -113,9 +115,7 @@ final class GangJobs {
         if (!one.needs().problem().isEmpty()) {
             throw new Waits("pod %s: %s".formatted(one.pod.name(), one.needs().problem()));
         }
-        if (!cache.extender) {
-            nodes.requireCheckable(gang, one);
-        }
+        cache.mode.requireCheckable(gang, one);
         try {
             return new Shape(
                     cache.usage.request(state, one.pod), nodes.allowed(state, gang, one, reach));
@@ -140,11 +140,7 @@ final class GangJobs {
         }
         int needed = Math.max(1, group.missing());
         if (gang.waiting.size() < needed) {
-            throw new Waits(
-                    Waits.INCOMPLETE,
-                    "gang %s has %d of its %d pods"
-                            .formatted(gang.name, gang.waiting.size(), needed),
-                    false);
+            throw gang.incomplete(gang.waiting.size(), needed);
         }
         if (gang.waiting.size() == needed) {
             return gang.ranked();
@@ -175,13 +171,11 @@ final class GangJobs {
 
     JobSpec job(ClusterState state, Gang gang, List<Tracked> members, Conflicts.Reach reach)
             throws Waits {
-        for (Tracked one : members) {
-            one.inDomain = false;
-            nodes.offeredNone(state, gang, one);
-        }
+        gang.planning.affinity.pods = Set.of();
+        members.forEach(one -> nodes.recordEmptyOffer(state, gang, one));
         Map<Shape, Integer> shapes = shapes(state, gang, members, reach);
         MemberRules rules =
-                !gang.layout.isEmpty()
+                !gang.planning.layout().isEmpty()
                         ? MemberRules.LAID_OUT
                         : MemberRules.of(
                                 members,
@@ -194,7 +188,7 @@ final class GangJobs {
                                                         Objects.requireNonNull(
                                                                 cache.nodes.get(name)))
                                                 .toList());
-        gang.approximated = !rules.planned() || rules.near().isPresent();
+        gang.planning.approximated = !rules.planned() || rules.near().isPresent();
         if (rules.near().isPresent()) {
             AffinityDomains.choose(
                     cache,
@@ -211,23 +205,7 @@ final class GangJobs {
             throw new Waits(String.valueOf(beyondLimits.getMessage()));
         }
         job = rules.applyTo(job);
-        boolean checked =
-                !cache.extender
-                        || rules.planned()
-                                && rules.onePerNode() == OnePerNode.of(job)
-                                && gang.conflicts == 0
-                                && (OnePerNode.of(job)
-                                        || nodes.conflicts.passTogether(members, shapes.keySet()))
-                                && members.stream()
-                                        .allMatch(one ->
-                                                switch (reach) {
-                                                    case OFFERED -> one.offer != null;
-                                                    case PREEMPTING ->
-                                                            one.offer != null
-                                                                    || nodes.conflicts.explain(
-                                                                            gang, one, reach);
-                                                    case WAITING -> false;
-                                                });
+        boolean checked = cache.mode.isChecked(gang, members, rules, job, shapes.keySet(), reach);
         return withPreemption(
                 state,
                 job,

@@ -3,6 +3,8 @@ package io.stoker.kubernetes;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
+import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
@@ -24,6 +26,11 @@ record Group(int size, int running, int succeeded, Needs.OnFailure onFailure) {
     /// {@return how many more pods it needs}
     int missing() {
         return size - running - succeeded;
+    }
+
+    /// {@return whether some pods run that must not go on without the missing ones}
+    boolean isPartial() {
+        return running > 0 && missing() > 0 && onFailure != Needs.OnFailure.CONTINUE;
     }
 
     /// {@return whether the size is also a maximum, and earlier pods of the name do not count}
@@ -114,10 +121,6 @@ record Group(int size, int running, int succeeded, Needs.OnFailure onFailure) {
 
     /// A new leader may not have listed the Jobs and PodGroups yet.
     private static long withoutObject(Cache cache, Gang gang) {
-        if (cache.now >= gang.adoptedUntil) {
-            return 0;
-        }
-        cache.markAt(gang.adoptedUntil, gang);
-        return RETURN_MILLIS;
+        return cache.deferUntil(gang.adoptionEnd(cache.now), gang) ? RETURN_MILLIS : 0;
     }
 }

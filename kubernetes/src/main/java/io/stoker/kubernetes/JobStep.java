@@ -7,6 +7,9 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
+import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.Slot;
+import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.OwnJobs;
 import io.stoker.kubernetes.object.Placement;
@@ -82,12 +85,9 @@ final class JobStep {
                                         : one.pod.namespace().equals(namespace.get()))
                         .collect(Collectors.toCollection(LinkedHashSet::new));
         Map<String, Tracked> byWorker = new LinkedHashMap<>();
-        // A pod that was replaced has the same annotations as its replacement.
         strays.forEach(one ->
                 byWorker.merge(
-                        one.pod.placement().orElseThrow() + one.pod.node(),
-                        one,
-                        (a, b) -> a.usesNode() || Slot.succeeded(a) && !b.usesNode() ? a : b));
+                        one.pod.placement().orElseThrow() + one.pod.node(), one, JobStep::current));
         List<Slot> live = new ArrayList<>();
         List<Slot> stopping = new ArrayList<>();
         for (Attempt attempt : job.attempts()) {
@@ -116,6 +116,11 @@ final class JobStep {
         } else if (!live.isEmpty() && cache.gangOfJob.get(job.id()) instanceof Gang gang) {
             gangs.step(state, gang, job, live);
         }
+    }
+
+    /// A pod that was replaced has the same annotations as its replacement.
+    private static Tracked current(Tracked first, Tracked second) {
+        return first.usesNode() || Slot.succeeded(first) && !second.usesNode() ? first : second;
     }
 
     private void stop(Job job, List<Slot> slots, boolean own) {

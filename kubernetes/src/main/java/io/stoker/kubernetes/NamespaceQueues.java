@@ -1,6 +1,7 @@
 package io.stoker.kubernetes;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.kubernetes.gang.Gang;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.JobSpec;
@@ -31,7 +32,7 @@ final class NamespaceQueues {
         }
         // With members, admission decides. Binding directly, a queue without them is open to all.
         String top = named.split("/", 2)[0];
-        if (cache.extender
+        if (cache.mode.reservesNamespaceQueues()
                 && !top.equals(gang.namespace)
                 && !top.equals(JobSpec.DEFAULT_QUEUE)
                 && state.queues().containsKey(named)

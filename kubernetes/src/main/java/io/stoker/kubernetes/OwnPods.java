@@ -3,6 +3,7 @@ package io.stoker.kubernetes;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
+import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.Call;
 import io.stoker.kubernetes.object.KubeNode;
@@ -101,7 +102,7 @@ final class OwnPods {
                 continue;
             }
             Pod pod = pod(state, worker, template);
-            if (!fits(pod, template, used)) {
+            if (!admit(pod, template, used)) {
                 return;
             }
             var tracked = new Tracked(pod);
@@ -134,9 +135,10 @@ final class OwnPods {
                 Optional.of(as));
     }
 
-    /// {@return whether the pod can be on its node; else the attempt ends, at no cost to its
-    /// retries}
-    private boolean fits(Pod pod, QueueTemplate template, Map<String, Amounts> used) {
+    /// Ends the attempt, at no cost to its retries, if the pod cannot be on its node.
+    ///
+    /// @return whether it can
+    private boolean admit(Pod pod, QueueTemplate template, Map<String, Amounts> used) {
         KubeNode node = cache.nodes.get(pod.node());
         Optional<String> misfit =
                 cache.usage.misfit(

@@ -2,6 +2,9 @@ package io.stoker.kubernetes;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
+import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.Slot;
+import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Waits;
@@ -9,9 +12,11 @@ import io.stoker.model.feature.PodJob;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// Preempts other schedulers' pods of negative priority, which keep spare nodes running. Their room
 /// is shown to the planner first; they are deleted only when a gang has passed all checks there.
@@ -27,6 +32,7 @@ final class Placeholders {
     private final PodNodes nodes;
     private final PodCalls calls;
     private final Budgets budgets;
+    private final Set<Gang> searchedLately = new LinkedHashSet<>();
     private long second;
     private int searches;
 
@@ -44,13 +50,14 @@ final class Placeholders {
         second = cache.now / 1_000;
         if (cache.placeholders.isEmpty()
                 || !GangJobs.preempts(state)
-                || cache.now < gang.displacedAt + RETRY_MILLIS
+                || searchedLately.contains(gang)
                 || !(state.jobs().get(gang.jobId) instanceof Job job)
                 || job.spec().labels().containsKey(PodJob.NEVER_PREEMPTS)
                 || searches >= SEARCHES_A_SECOND) {
             return;
         }
-        gang.displacedAt = cache.now;
+        searchedLately.add(gang);
+        cache.at(cache.now + RETRY_MILLIS, () -> searchedLately.remove(gang));
         Map<GangJobs.Shape, ArrayDeque<Pod>> left = new LinkedHashMap<>();
         try {
             for (Tracked one : jobs.members(state, gang)) {
@@ -142,7 +149,7 @@ final class Placeholders {
                 continue;
             }
             clear = false;
-            gang.progressAt = cache.now;
+            gang.recordProgress(cache.now);
             cache.markAt(cache.now + 500, gang);
             if (one.pod.deleting()
                     || here.stream()

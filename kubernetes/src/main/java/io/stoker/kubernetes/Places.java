@@ -3,68 +3,65 @@ package io.stoker.kubernetes;
 import io.stoker.control.kubernetes.PodMoves;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
+import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.GangPhase;
+import io.stoker.kubernetes.gang.MemberRules;
+import io.stoker.kubernetes.gang.Slot;
+import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Traits;
 import io.stoker.model.Command;
 import io.stoker.model.feature.PodJob;
-import io.stoker.server.http.StoredText;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongFunction;
 
 /// Gets kube-scheduler to accept the planned node of each pod of a gang. A refused pod moves, or
 /// its gang gives its places back.
 final class Places {
-    /// Longer than kube-scheduler's maximum backoff.
-    private static final long FILTER_MILLIS = 45_000;
-
-    /// Longer than kube-scheduler waits for volumes and devices.
-    static final long PREPARE_MILLIS = 660_000;
-
     /// The devices of a pod that has just ended are free a moment later.
     private static final long DEALLOCATE_MILLIS = 3_000;
 
     private final Cache cache;
     private final PodNodes nodes;
     private final SchedulerCalls scheduler;
-    private final Explanations explanations;
 
-    Places(Cache cache, PodNodes nodes, SchedulerCalls scheduler, Explanations explanations) {
+    Places(Cache cache, PodNodes nodes, SchedulerCalls scheduler) {
         this.cache = cache;
         this.nodes = nodes;
         this.scheduler = scheduler;
-        this.explanations = explanations;
-    }
-
-    void assign(Gang gang, Map<Tracked, Slot> chosen) {
-        for (Tracked one : gang.waiting) {
-            Slot slot = chosen.get(one);
-            if (slot == null
-                    || one.place == null
-                    || !one.place.as.equals(slot.as())
-                    || !one.place.node.equals(slot.node())) {
-                one.unplace();
-                one.place =
-                        slot == null ? null : new Tracked.Place(slot.as(), slot.node(), cache.now);
-                gang.progressAt = slot == null ? gang.progressAt : cache.now;
-            }
-            if (slot != null) {
-                explanations.wake(one);
-            }
-        }
     }
 
     static boolean refuses(Tracked one, Slot slot) {
         return one.filter != null && !one.filter.nodes().contains(slot.node());
     }
 
-    /// {@return whether kube-scheduler waits to bind every pod} It counts those as on their nodes,
-    /// so it has checked the rules between them.
-    boolean allHeld(ClusterState state, Gang gang, Job job, Map<Tracked, Slot> chosen) {
+    /// Keeps kube-scheduler asking about a gang whose victims are still on their nodes.
+    void awaitVictims(Gang gang, Map<Tracked, Slot> chosen) {
+        gang.recordProgress(cache.now);
+        chosen.forEach((one, slot) -> {
+            Tracked.Place place = Objects.requireNonNull(one.place);
+            place.since = cache.now;
+            place.rejected = false;
+            if (refuses(one, slot)) {
+                scheduler.answer(
+                        one,
+                        Extender.Answer.error(
+                                "waiting for preempted pods to leave node " + slot.node()));
+            }
+        });
+    }
+
+    /// Acts on refusals and timeouts until kube-scheduler waits to bind every pod. It counts those
+    /// as on their nodes, so it has then checked the rules between them.
+    ///
+    /// @return whether it waits for all
+    boolean collectBinds(ClusterState state, Gang gang, Job job, Map<Tracked, Slot> chosen) {
         Tracked missing = null;
         boolean preparing = false;
         for (var pair : chosen.entrySet()) {
@@ -79,32 +76,26 @@ final class Places {
             }
             if ((place.rejected || staysRejected(job, one, place.node))
                     && !place.accepted
-                    && cache.expired(gang, place.since, DEALLOCATE_MILLIS)) {
-                giveUp(
-                        state,
-                        gang,
-                        job,
-                        one,
-                        StoredText.plain(one.needs().filters().unschedulable()));
+                    && cache.checkTimeout(
+                            gang, new GangPhase.Timeout(place.since, DEALLOCATE_MILLIS))) {
+                giveUp(state, gang, job, one, one.needs().filters().unschedulable());
                 return false;
             }
             missing = one;
             preparing |= place.accepted && !GangJobs.isPlain(one);
         }
-        // kube-scheduler may still be working through the pods that came earlier.
-        long since =
-                missing != null && missing.answered == null && !missing.needs().filters().rejected()
-                        ? Math.clamp(
-                                cache.newPodAt, gang.progressAt, gang.progressAt + PREPARE_MILLIS)
-                        : gang.progressAt;
-        if (missing != null
-                && cache.expired(gang, since, preparing ? PREPARE_MILLIS : FILTER_MILLIS)) {
+        if (missing == null) {
+            return true;
+        }
+        boolean unasked = missing.answered == null && !missing.needs().filters().rejected();
+        OptionalLong busyUntil = unasked ? OptionalLong.of(cache.newPodAt) : OptionalLong.empty();
+        if (cache.checkTimeout(gang, gang.startBinding(cache.now).timeout(busyUntil, preparing))) {
             chosen.keySet().stream()
                     .filter(one -> one.held == null)
                     .forEach(one -> one.offer = null);
             giveUp(state, gang, job, missing, "timeout");
         }
-        return missing == null;
+        return false;
     }
 
     /// kube-scheduler's refusal may be older than the place and still hold: a plain pod's first
@@ -151,7 +142,7 @@ final class Places {
                 // This offer holds only beside their places, so it must not narrow the next plan.
                 scheduler.answer(one, Extender.Answer.error("the pod is placed again"));
             } else {
-                nodes.offered(state, gang, one, offered);
+                nodes.recordOffer(state, gang, one, offered);
             }
             giveUp(
                     state,
@@ -170,29 +161,20 @@ final class Places {
     void giveUp(ClusterState state, Gang gang, Job job, Tracked one, String detail) {
         boolean conflict =
                 othersAccepted(gang, one) || cache.of(job.id()).stream().anyMatch(Tracked::alive);
+        String why =
+                "kube-scheduler did not accept pod %s%s: %s"
+                        .formatted(
+                                one.pod.name(), conflict ? " together with its gang" : "", detail);
         // Otherwise it might empty one node after another.
         if (one.place != null
                 && nodes.conflicts.colliding(one, one.place.node).isEmpty()
                 && !job.spec().labels().containsKey(PodJob.NEVER_PREEMPTS)) {
-            gang.unexplainedUntil = cache.now + PREPARE_MILLIS;
+            gang.planning.distrustConflicts(cache.now);
         }
-        gang.conflict =
-                "kube-scheduler did not accept pod %s%s: %s"
-                        .formatted(
-                                one.pod.name(), conflict ? " together with its gang" : "", detail);
         if (conflict) {
-            // The same plan would fail in the same way, and holds GPUs each time.
-            gang.pausedUntil = cache.now + (1_000L << Math.min(gang.conflicts++, 6));
-            gang.tried.add(gang.domain);
+            gang.planning.backOff(cache.now, why);
         }
-        requeue(state, gang, job, gang.conflict);
-    }
-
-    void requeue(ClusterState state, Gang gang, Job job, String why) {
-        gang.expectedUntil = 0;
-        gang.adoptedUntil = 0;
-        gang.layoutUntil = 0;
-        assign(gang, Map.of());
+        gang.giveUpPlaces(cache.now);
         cache.requeue(state, job, why, false);
     }
 }

@@ -1,5 +1,7 @@
 package io.stoker.kubernetes;
 
+import io.stoker.kubernetes.gang.Slot;
+import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Call;
 import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Placement;

@@ -1,9 +1,12 @@
 package io.stoker.kubernetes;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.Slot;
+import io.stoker.kubernetes.gang.Tracked;
+import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Pod;
-import io.stoker.kubernetes.object.PodSelector;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Taint;
 import io.stoker.kubernetes.object.Waits;
@@ -11,6 +14,7 @@ import io.stoker.model.HostList;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -90,21 +94,19 @@ final class PodNodes {
         if (agents(state)) {
             all.add(NodeSelector.KUBERNETES);
         }
-        if (!cache.extender) {
-            all.addAll(avoided(gang, one));
-        }
+        all.addAll(cache.mode.conditions(gang, one));
         return all;
     }
 
     /// {@return the declared conditions, narrowed by kube-scheduler's last offer}
     SortedSet<String> allowed(ClusterState state, Gang gang, Tracked one, Conflicts.Reach reach) {
         SortedSet<String> declared = declared(state, gang, one);
-        if (gang.layout.get(one.pod.uid()) instanceof String node) {
+        if (gang.planning.layout().get(one.pod.uid()) instanceof String node) {
             declared.add(NodeSelector.HOSTNAME + "=" + node);
             return declared;
         }
-        if (one.inDomain && !gang.domain.isEmpty()) {
-            declared.add(gang.domain);
+        if (gang.planning.affinity.pods.contains(one)) {
+            declared.add(gang.planning.affinity.condition);
         }
         boolean later = reach != Conflicts.Reach.OFFERED;
         Set<String> refused =
@@ -183,7 +185,7 @@ final class PodNodes {
     /// Takes the nodes that have passed kube-scheduler's filters.
     ///
     /// @return whether that changes the pod's nodes
-    boolean offered(ClusterState state, Gang gang, Tracked one, List<String> nodes) {
+    boolean recordOffer(ClusterState state, Gang gang, Tracked one, List<String> nodes) {
         // The holders of ports change without a change of the offer.
         long fingerprint = cache.nodeVersion + (Conflicts.hasRules(one) ? cache.now / 5_000 : 0);
         for (String node : nodes) {
@@ -219,12 +221,12 @@ final class PodNodes {
     }
 
     /// kube-scheduler does not call for a pod whose port is in use everywhere.
-    void offeredNone(ClusterState state, Gang gang, Tracked one) {
+    void recordEmptyOffer(ClusterState state, Gang gang, Tracked one) {
         if (one.needs().filters().rejected()
                 && (one.offer == null || one.offer.empty())
                 && Conflicts.hasRules(one)
                 && conflicts.explain(gang, one, Conflicts.Reach.OFFERED)) {
-            offered(state, gang, one, List.of());
+            recordOffer(state, gang, one, List.of());
             cache.review(gang);
         }
     }
@@ -289,42 +291,32 @@ final class PodNodes {
                 .or(() -> Optional.of(node.closed()).filter(why -> !why.isEmpty()));
     }
 
-    /// Without a kube-scheduler, refuses a pod that only its filters could place safely.
-    void requireCheckable(Gang gang, Tracked one) throws Waits {
-        String unsupported = one.needs().filters().unsupported();
-        if (!unsupported.isEmpty()) {
-            throw new Waits("pod %s: %s".formatted(one.pod.name(), unsupported));
-        }
-        requireVolumes(gang, one);
-        Set<String> avoided = avoided(gang, one);
-        if (!avoided.isEmpty() && matching(avoided).isEmpty()) {
-            throw new Waits(
-                    "pod %s: the anti-affinity of running pods rules out all nodes"
-                            .formatted(one.pod.name()));
-        }
-    }
-
-    private void requireVolumes(Gang gang, Tracked one) throws Waits {
+    void requireVolumes(Gang gang, Tracked one) throws Waits {
         for (String claim : one.pod.traits().claims()) {
             cache.require(gang, cache.require(gang, claim).volume());
         }
     }
 
-    /// {@return conditions against the domains that the anti-affinity of bound pods closes to a
-    /// pod}
-    private Set<String> avoided(Gang gang, Tracked one) {
-        Set<String> conditions = new TreeSet<>();
-        for (Tracked other : cache.avoiders) {
-            for (PodSelector term : other.pod.traits().avoids()) {
-                if (term.matches(one.pod)
-                        && cache.nodes.get(other.pod.node()) instanceof KubeNode node
-                        && node.spec().labels().get(term.topologyKey()) instanceof String value) {
-                    conditions.add("!" + term.topologyKey() + "=" + value);
-                    cache.review(gang);
-                }
+    /// {@return the first place that cannot take its pod, and why}
+    Optional<Map.Entry<Slot, String>> misfit(
+            ClusterState state, Gang gang, Map<Tracked, Slot> chosen) {
+        Map<String, Amounts> used = new LinkedHashMap<>();
+        Map<String, List<Pod>> added = new LinkedHashMap<>();
+        for (var pair : chosen.entrySet()) {
+            Slot slot = pair.getValue();
+            Pod pod = slot.bound(pair.getKey());
+            List<Pod> beside = added.computeIfAbsent(slot.node(), _ -> new ArrayList<>());
+            beside.add(pod);
+            String selector = String.join(",", declared(state, gang, pair.getKey()));
+            Optional<String> why =
+                    cache.usage
+                            .misfit(pod, NodeSelector.matcher(selector), used)
+                            .or(() -> cache.mode.misfit(slot.node(), beside));
+            if (why.isPresent()) {
+                return Optional.of(Map.entry(slot, why.get()));
             }
         }
-        return conditions;
+        return Optional.empty();
     }
 
     /// {@return why a node may be unable to attach the volumes of these further pods}

@@ -5,6 +5,8 @@ import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
+import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Binding;
 import io.stoker.kubernetes.object.Effects;
 import io.stoker.kubernetes.object.KubeNode;
@@ -31,10 +33,10 @@ import org.jspecify.annotations.Nullable;
 public final class Reconciler {
     private static final int MAX_PROPOSALS = 1_024;
     private static final long PAUSE_MILLIS = 1_000;
-    private static final long ADOPTED_MILLIS = 45_000;
 
     private final Cache cache;
     private final Binding binding;
+    private final BindingMode extender;
     private final PodNodes nodes;
     private final Budgets budgets;
     private final Explanations explanations;
@@ -58,7 +60,9 @@ public final class Reconciler {
         var placeholders = new Placeholders(cache, jobs, nodes, calls, budgets);
         explanations = new Explanations(cache, nodes, placeholders);
         scheduler = new SchedulerCalls(cache, nodes, explanations);
-        var binder = new Binder(cache, jobs, nodes, calls, scheduler, explanations, placeholders);
+        extender = new ExtenderBinding(cache, jobs, nodes, calls, scheduler, explanations);
+        cache.mode = new DirectBinding(cache, nodes, calls, explanations);
+        var binder = new Binder(cache, jobs, nodes, explanations, placeholders);
         nodeStep = new NodeStep(cache);
         gangStep = new GangStep(cache, jobs, nodes, cancellations);
         ownPods = new OwnPods(cache, calls, namespace, state::signingKey);
@@ -72,9 +76,10 @@ public final class Reconciler {
         for (Node node : state.nodes()) {
             if (KubeNode.is(node.spec())) {
                 cache.dirtyNodes.add(node.spec().name());
-                cache.extender |=
-                        binding != Binding.DIRECT
-                                && node.spec().labels().containsKey(KubeNode.EXTENDER);
+                if (binding != Binding.DIRECT
+                        && node.spec().labels().containsKey(KubeNode.EXTENDER)) {
+                    cache.mode = extender;
+                }
                 node.holders().forEach(worker -> cache.dirtyJobs.add(worker.job().id()));
             }
         }
@@ -187,23 +192,7 @@ public final class Reconciler {
             }
         }
         budgets.changed(pod);
-        cache.update(
-                tracked,
-                () -> {
-                    tracked.seen = pod;
-                    if (tracked.unconfirmed != null && pod.node().isEmpty()) {
-                        tracked.pod = pod.boundTo(tracked.pod.node(), tracked.pod.placement());
-                    } else {
-                        // Editing its annotations does not take a pod out of its job.
-                        boolean known =
-                                tracked.unconfirmed == null
-                                        && tracked.pod.placement().isPresent()
-                                        && !pod.node().isEmpty();
-                        tracked.pod =
-                                known ? pod.boundTo(pod.node(), tracked.pod.placement()) : pod;
-                        tracked.unconfirmed = null;
-                    }
-                });
+        cache.update(tracked, () -> tracked.see(pod));
         if (ends) {
             ownPods.ended(tracked);
         }
@@ -230,7 +219,7 @@ public final class Reconciler {
 
     /// @param read null when it was deleted
     public void node(String name, @Nullable KubeNode read) {
-        KubeNode node = read == null ? null : read.inMode(cache.extender);
+        KubeNode node = read == null ? null : cache.mode.adapt(read);
         KubeNode before = node == null ? cache.nodes.remove(name) : cache.nodes.put(name, node);
         if (Objects.equals(before, node)) {
             return;
@@ -296,7 +285,7 @@ public final class Reconciler {
         }
         chooseMode(state);
         if (!nodesKnown) {
-            cache.gangOfJob.values().forEach(gang -> gang.adoptedUntil = now + ADOPTED_MILLIS);
+            cache.gangOfJob.values().forEach(gang -> gang.adopt(now));
         }
         scheduler.bindable.clear();
         cache.runTimers();
@@ -309,7 +298,7 @@ public final class Reconciler {
     /// Answers those calls of kube-scheduler that need no [#step].
     public void answer(long now, ClusterState state) {
         cache.now = now;
-        if (cache.extender && nodesKnown) {
+        if (cache.mode == extender && nodesKnown) {
             while (!scheduler.bindable.isEmpty()) {
                 jobStep.step(state, scheduler.bindable.removeFirst());
             }
@@ -318,15 +307,16 @@ public final class Reconciler {
     }
 
     private void chooseMode(ClusterState state) {
-        if (!cache.extender
-                && GangJobs.canChange(state)
+        if (cache.mode == extender) {
+            return;
+        }
+        if (GangJobs.canChange(state)
                 && (binding == Binding.EXTENDER
                         || binding == Binding.AUTO && cache.filteredAt != 0)) {
-            cache.extender = true;
+            cache.mode = extender;
             new LinkedHashMap<>(cache.nodes).forEach(this::node);
             markAll();
-        }
-        if (!cache.extender) {
+        } else {
             scheduler.refuseAll(
                     binding == Binding.DIRECT
                             ? "Stoker binds pods directly; set kubeBinding to extender"

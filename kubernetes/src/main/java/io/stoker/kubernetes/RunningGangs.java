@@ -3,6 +3,10 @@ package io.stoker.kubernetes;
 import io.stoker.control.Input;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
+import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.GangPhase;
+import io.stoker.kubernetes.gang.Slot;
+import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Placement;
@@ -22,16 +26,10 @@ final class RunningGangs {
     /// How long a restarted gang keeps its turn without its pods.
     private static final long EXPECTED_MILLIS = 15_000;
 
-    /// How long a gang that restarts holds all its places for its slowest pod.
-    private static final long STOP_MILLIS = 60_000;
-
     private static final long PAUSE_MILLIS = 250;
 
     /// How much later than the deletion of its pods a smaller Job may be seen.
     private static final long SCALE_DOWN_MILLIS = 500;
-
-    /// How long a gang may run below its minimum.
-    static final long REPLACEMENT_MILLIS = 30_000;
 
     private final Cache cache;
     private final PodCalls calls;
@@ -45,23 +43,25 @@ final class RunningGangs {
     }
 
     void step(ClusterState state, Gang gang, Job job, List<Slot> slots) {
-        if (gang.restart != null && gang.restart.epoch() != slots.getFirst().as().epoch()) {
-            gang.restart = null;
-        }
-        if (gang.restart instanceof Gang.Restart restart && cache.now >= restart.since()) {
+        gang.followAttempt(slots.getFirst().as().epoch(), cache.now);
+        if (gang.phase() instanceof GangPhase.Restarting restart && cache.now >= restart.since()) {
             restart(state, gang, job, slots, restart);
             return;
+        }
+        if (gang.traits == null) {
+            gang.traits =
+                    slots.stream()
+                            .flatMap(slot -> Stream.ofNullable(slot.tracked()))
+                            .map(one -> one.pod.traits())
+                            .findFirst()
+                            .orElse(null);
         }
         List<Slot> unplaced = new ArrayList<>();
         List<Slot> lost = new ArrayList<>();
         int alive = 0;
-        boolean complete =
-                slots.stream().anyMatch(slot -> !slot.unplaced() && slot.deleted())
-                        && hasLauncherSucceeded(gang, job);
+        boolean complete = isCleanedUp(gang, job, slots);
         for (Slot slot : slots) {
             Tracked one = slot.tracked();
-            gang.traits = gang.traits == null && one != null ? one.pod.traits() : gang.traits;
-
             if (slot.unplaced()) {
                 unplaced.add(slot);
             } else if (one != null && Slot.succeeded(one)) {
@@ -83,18 +83,21 @@ final class RunningGangs {
         }
     }
 
-    private boolean hasLauncherSucceeded(Gang gang, Job job) {
-        return cache.group(gang).stream()
-                .anyMatch(one ->
-                        Slot.succeeded(one)
-                                && one.pod.traits().isLauncher()
-                                && one.pod
-                                        .placement()
-                                        .filter(as ->
-                                                as.epoch()
-                                                        >= Objects.requireNonNull(job.liveAttempt())
-                                                                .epoch())
-                                        .isPresent());
+    /// {@return whether an operator deletes the pods because their launcher has succeeded}
+    private boolean isCleanedUp(Gang gang, Job job, List<Slot> slots) {
+        return slots.stream().anyMatch(slot -> !slot.unplaced() && slot.deleted())
+                && cache.group(gang).stream()
+                        .anyMatch(one ->
+                                Slot.succeeded(one)
+                                        && one.pod.traits().isLauncher()
+                                        && one.pod
+                                                .placement()
+                                                .filter(as ->
+                                                        as.epoch()
+                                                                >= Objects.requireNonNull(
+                                                                                job.liveAttempt())
+                                                                        .epoch())
+                                                .isPresent());
     }
 
     private void decide(
@@ -111,36 +114,40 @@ final class RunningGangs {
             // A new leader may not have listed the Jobs and PodGroups yet.
             if (alive > 0
                     && !lost.isEmpty()
-                    && cache.now < gang.adoptedUntil
-                    && lost.stream().map(Slot::node).allMatch(cache.nodes::containsKey)) {
+                    && lost.stream().map(Slot::node).allMatch(cache.nodes::containsKey)
+                    && cache.deferUntil(gang.adoptionEnd(cache.now), gang)) {
                 gang.problem = missing;
-                cache.markAt(gang.adoptedUntil, gang);
                 return;
             }
             // Without its size, nothing says that the other pods must stop.
             group = new Group(0, alive, 0, Needs.OnFailure.CONTINUE);
         }
-        if (gang.restart instanceof Gang.Restart restart
-                && (alive == 0 || !isScaledDown(group, lost))) {
-            cache.markAt(restart.since(), gang);
-            return;
+        if (gang.phase() instanceof GangPhase.Restarting restart) {
+            if (alive == 0 || !isScaledDown(group, lost)) {
+                cache.markAt(restart.since(), gang);
+                return;
+            }
+            gang.startRunning(cache.now);
         }
-        gang.restart = null;
-        if (!lost.isEmpty()
-                && (alive == 0
-                        || group.onFailure() == Needs.OnFailure.RESTART
-                                && !isScaledDown(group, lost)
-                        || !GangJobs.canChange(state))) {
+        if (!lost.isEmpty() && (alive == 0 || !survives(state, group, lost))) {
             end(state, gang, job, lost, alive > 0);
-        } else if (!unplaced.isEmpty()
-                && (alive == 0
-                        || group.onFailure() == Needs.OnFailure.RESTART
-                        || gang.waiting.size() >= unplaced.size() && gang.shortSince == 0)) {
+        } else if (!unplaced.isEmpty() && (alive == 0 || bindsTogether(gang, group, unplaced))) {
             binder.start(state, gang, job, unplaced);
         } else {
             lost.addAll(unplaced);
             replace(state, gang, job, group, lost);
         }
+    }
+
+    private static boolean survives(ClusterState state, Group group, List<Slot> lost) {
+        return GangJobs.canChange(state)
+                && (group.onFailure() != Needs.OnFailure.RESTART || isScaledDown(group, lost));
+    }
+
+    private static boolean bindsTogether(Gang gang, Group group, List<Slot> unplaced) {
+        return group.onFailure() == Needs.OnFailure.RESTART
+                || gang.waiting.size() >= unplaced.size()
+                        && !(gang.phase() instanceof GangPhase.Replacing);
     }
 
     private static boolean isScaledDown(Group group, List<Slot> lost) {
@@ -163,7 +170,6 @@ final class RunningGangs {
     /// A pod's own failure ends the job with its exit code. After a deletion the job waits for new
     /// pods.
     private void end(ClusterState state, Gang gang, Job job, List<Slot> lost, boolean othersRun) {
-        gang.shortSince = 0;
         for (Slot slot : lost) {
             if (!slot.deleted() && slot.status().phase() == Pod.Phase.FAILED) {
                 cache.exit(slot.as(), slot.status().exit().orElseThrow());
@@ -180,35 +186,36 @@ final class RunningGangs {
             cache.cancel(job.id(), why);
             return;
         }
-        boolean keepsTurn =
-                othersRun || !gang.waiting.isEmpty() && lost.size() == job.spec().workers();
-        if (keepsTurn) {
-            boolean scales =
-                    gang.name.startsWith(Needs.Member.OF_JOB)
-                            && othersRun
-                            && GangJobs.canChange(state);
-            long since = cache.now + (scales ? SCALE_DOWN_MILLIS : 0);
-            gang.restart =
-                    new Gang.Restart(Objects.requireNonNull(job.liveAttempt()).epoch(), since, why);
-            cache.markAt(since, gang);
+        if (othersRun || !gang.waiting.isEmpty() && lost.size() == job.spec().workers()) {
+            long at = cache.now + (othersRun && mayScaleDown(state, gang) ? SCALE_DOWN_MILLIS : 0);
+            gang.startRestarting(at, why);
+            cache.markAt(at, gang);
         } else {
             cache.requeue(state, job, why, false);
         }
     }
 
+    private static boolean mayScaleDown(ClusterState state, Gang gang) {
+        return gang.name.startsWith(Needs.Member.OF_JOB) && GangJobs.canChange(state);
+    }
+
     /// The attempt ends only after its pods, because younger jobs may claim the room of one that is
     /// stopping.
     private void restart(
-            ClusterState state, Gang gang, Job job, List<Slot> slots, Gang.Restart restart) {
+            ClusterState state,
+            Gang gang,
+            Job job,
+            List<Slot> slots,
+            GangPhase.Restarting restart) {
         gang.problem = new Waits("the old pods of gang %s are still stopping".formatted(gang.name));
-        gang.waiting.forEach(Tracked::unplace);
+        gang.unplace();
         List<Slot> occupied = slots.stream().filter(Slot::occupied).toList();
         occupied.forEach(slot ->
                 calls.stop(
                         Objects.requireNonNull(slot.tracked()),
                         false,
                         "job %d restarts: %s".formatted(job.id(), restart.why())));
-        if (!occupied.isEmpty() && !cache.expired(gang, restart.since(), STOP_MILLIS)) {
+        if (!occupied.isEmpty() && !cache.checkTimeout(gang, restart.timeout())) {
             return;
         }
         // No plan is to see only some of the following commands, but restarts must not stop
@@ -220,8 +227,9 @@ final class RunningGangs {
         // A Job waits 10 s, doubled for each further failed pod. For more pods that is too long to
         // hold GPUs.
         boolean backsOff = gang.traits != null && gang.traits.owner().isJob() && slots.size() <= 3;
-        gang.expectedUntil =
-                cache.now + (backsOff ? 5_000 + (5_000L << slots.size()) : EXPECTED_MILLIS);
+        gang.keepTurn(
+                restart,
+                cache.now + (backsOff ? 5_000 + (5_000L << slots.size()) : EXPECTED_MILLIS));
         cache.requeue(state, job, restart.why(), true);
         slots.stream()
                 .filter(slot -> !slot.occupied())
@@ -254,10 +262,25 @@ final class RunningGangs {
                                         && cache.nodes.get(slot.node()) instanceof KubeNode node
                                         && node.closed().isEmpty())
                         .toList();
-        if (gang.shortSince == 0) {
+        boolean replacing = gang.phase() instanceof GangPhase.Replacing;
+        if (!replacing) {
             binder.recall(state, gang, job, kept);
         }
         Map<Tracked, Slot> joining = binder.join(state, gang, job, kept);
+        separateLatecomers(gang, job, group, joining);
+        for (Slot slot : unneeded(gang, lost, kept, joining)) {
+            release(state, slot, slot.exit(below ? Cause.REQUEUED : Cause.RESIZED));
+        }
+        if (!below || lost.isEmpty() && !replacing && !hasLostPods(job, group, unseen)) {
+            gang.startRunning(cache.now);
+        } else if (cache.checkTimeout(gang, awaitReplacements(state, gang, lost))
+                && !cache.proposing.containsKey(job.id())
+                && joining.keySet().stream().noneMatch(Tracked::usesNode)) {
+            end(state, gang, job, lost, true);
+        }
+    }
+
+    private void separateLatecomers(Gang gang, Job job, Group group, Map<Tracked, Slot> joining) {
         for (Tracked one : List.copyOf(gang.waiting)) {
             if (joining.containsKey(one)) {
                 gang.problem = new Waits("the pod that it replaces is still stopping");
@@ -271,25 +294,21 @@ final class RunningGangs {
                 cache.separate(one);
             }
         }
+    }
+
+    /// {@return the vacant places that are not kept for a replacement}
+    private List<Slot> unneeded(
+            Gang gang, List<Slot> lost, List<Slot> kept, Map<Tracked, Slot> joining) {
         // A replacement with other needs may need the room.
         boolean othersWait =
                 !lost.isEmpty()
                         && cache.group(gang).stream()
                                 .anyMatch(one -> one.gang != null && one.gang != gang);
-        for (Slot slot : lost) {
-            if ((!slot.occupied() || !cache.nodes.containsKey(slot.node()))
-                    && !joining.containsValue(slot)
-                    && (othersWait || !kept.contains(slot))) {
-                release(state, slot, slot.exit(below ? Cause.REQUEUED : Cause.RESIZED));
-            }
-        }
-        if (!below || lost.isEmpty() && gang.shortSince == 0 && !hasLostPods(job, group, unseen)) {
-            gang.shortSince = 0;
-        } else if (isOverdue(state, gang, lost)
-                && !cache.proposing.containsKey(job.id())
-                && joining.keySet().stream().noneMatch(Tracked::usesNode)) {
-            end(state, gang, job, lost, true);
-        }
+        return lost.stream()
+                .filter(slot -> !slot.occupied() || !cache.nodes.containsKey(slot.node()))
+                .filter(slot ->
+                        !joining.containsValue(slot) && (othersWait || !kept.contains(slot)))
+                .toList();
     }
 
     /// A minimum that was raised is no loss.
@@ -298,7 +317,7 @@ final class RunningGangs {
                 && exits(job).anyMatch(cause -> cause != Cause.SUCCESS && cause != Cause.RESIZED);
     }
 
-    private boolean isOverdue(ClusterState state, Gang gang, List<Slot> lost) {
+    private GangPhase.Timeout awaitReplacements(ClusterState state, Gang gang, List<Slot> lost) {
         // Many owners make the replacement only when the old pod is gone, which takes a ready node.
         boolean stopping =
                 lost.stream()
@@ -316,13 +335,10 @@ final class RunningGangs {
                                                 && own != gang
                                                 && state.jobs().get(own.jobId) instanceof Job job
                                                 && (job.claimed() || job.holds()));
-        if (gang.shortSince == 0 || stopping) {
-            gang.shortSince = cache.now;
-        }
+
         if (stopping || arriving) {
             cache.markAt(cache.now + 1_000, gang);
         }
-        return cache.expired(
-                gang, gang.shortSince, arriving ? Places.PREPARE_MILLIS : REPLACEMENT_MILLIS);
+        return gang.startReplacing(cache.now, stopping).timeout(arriving);
     }
 }

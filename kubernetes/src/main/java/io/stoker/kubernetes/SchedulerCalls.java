@@ -1,6 +1,10 @@
 package io.stoker.kubernetes;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.GangPhase;
+import io.stoker.kubernetes.gang.Tracked;
+import io.stoker.kubernetes.gang.Tracked.Filter;
 import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Extender.Answer;
 import io.stoker.kubernetes.object.ParkedPods;
@@ -41,9 +45,6 @@ public final class SchedulerCalls {
     private final PodNodes nodes;
     private final Explanations explanations;
     private final List<Filter> open = new ArrayList<>();
-
-    /// An open `filter` call.
-    record Filter(String key, String uid, List<String> nodes, long since, Consumer<Answer> done) {}
 
     SchedulerCalls(Cache cache, PodNodes nodes, Explanations explanations) {
         this.cache = cache;
@@ -102,7 +103,10 @@ public final class SchedulerCalls {
         cache.at(
                 time,
                 () -> {
-                    long end = Math.min(latest, gang.progressAt + HOLD_MILLIS);
+                    long end =
+                            gang.phase() instanceof GangPhase.Placed placed
+                                    ? Math.min(latest, placed.since() + HOLD_MILLIS)
+                                    : cache.now;
                     if (cache.now < end) {
                         expire(gang, end, latest, drop);
                     } else {
@@ -157,47 +161,63 @@ public final class SchedulerCalls {
 
     private Optional<Answer> decide(
             ClusterState state, Gang gang, Tracked one, Filter call, boolean late) {
-        Optional<Answer> undecided = late ? Optional.of(UNPLANNED) : Optional.empty();
         if (one.place instanceof Tracked.Place place) {
-            if (call.nodes().contains(place.node)) {
-                gang.progressAt = place.accepted ? gang.progressAt : cache.now;
-                place.accepted = true;
-                return Optional.of(new Answer(Extender.Kind.NODE, place.node));
-            }
-            place.accepted = false;
-            cache.mark(gang);
-            return undecided;
+            return offerPlace(gang, place, call)
+                    .or(() -> late ? Optional.of(UNPLANNED) : Optional.empty());
         }
-        gang.firstFilterAt = gang.firstFilterAt == 0 ? cache.now : gang.firstFilterAt;
+        boolean gathering = cache.now < gang.recordFilter(cache.now) + GATHER_MILLIS;
+        // Only a pod's first call waits for a decision.
         boolean first = one.answered == null && !late;
+        Optional<Answer> undecided = first ? Optional.empty() : Optional.of(UNPLANNED);
         Waits why = explanations.reason(state, gang);
-        boolean gathering =
-                why != null
-                        && why.code.equals(Waits.INCOMPLETE)
-                        && cache.now < gang.firstFilterAt + GATHER_MILLIS;
         // A plain pod is being planned already, and its offer matters only if it has to wait.
-        if (first
-                && GangJobs.isPlain(one)
-                && (why == null || gathering || cache.dirtyGangs.contains(gang))) {
+        if (first && GangJobs.isPlain(one) && isBeingPlanned(gang, why, gathering)) {
             return undecided;
         }
-        if (nodes.offered(state, gang, one, call.nodes())) {
+        if (nodes.recordOffer(state, gang, one, call.nodes())) {
             // A large gang's job is not rebuilt for each of its pods.
             if (gang.waiting.size() > SMALL_GANG) {
                 cache.markAt(cache.now + GATHER_MILLIS, gang);
                 return Optional.of(UNPLANNED);
             }
             cache.mark(gang);
-            // The offer may let it start or preempt, so no autoscaler is to act yet.
-            if (why == null
-                    || why.code.equals(Waits.UNFILTERED)
-                    || why.nodesHelp && GangJobs.preempts(state)) {
-                return first && !GangJobs.isPlain(one) ? undecided : Optional.of(UNPLANNED);
+            if (offerMayHelp(state, why)) {
+                return GangJobs.isPlain(one) ? Optional.of(UNPLANNED) : undecided;
             }
         }
-        if (why == null || first && cache.dirtyGangs.contains(gang)) {
-            return first ? undecided : Optional.of(UNPLANNED);
+        return why == null || first && cache.dirtyGangs.contains(gang)
+                ? undecided
+                : Optional.of(refuseOrPark(state, gang, one, call, why));
+    }
+
+    private Optional<Answer> offerPlace(Gang gang, Tracked.Place place, Filter call) {
+        if (!call.nodes().contains(place.node)) {
+            place.accepted = false;
+            cache.mark(gang);
+            return Optional.empty();
         }
+        if (!place.accepted) {
+            gang.recordProgress(cache.now);
+        }
+        place.accepted = true;
+        return Optional.of(new Answer(Extender.Kind.NODE, place.node));
+    }
+
+    private boolean isBeingPlanned(Gang gang, @Nullable Waits why, boolean gathering) {
+        return why == null
+                || gathering && why.code.equals(Waits.INCOMPLETE)
+                || cache.dirtyGangs.contains(gang);
+    }
+
+    /// A new offer may let a gang start or preempt, so no autoscaler is to act yet.
+    private static boolean offerMayHelp(ClusterState state, @Nullable Waits why) {
+        return why == null
+                || why.code.equals(Waits.UNFILTERED)
+                || why.nodesHelp && GangJobs.preempts(state);
+    }
+
+    private Answer refuseOrPark(
+            ClusterState state, Gang gang, Tracked one, Filter call, Waits why) {
         // kube-scheduler tries a pod again when its message changes, so the message changes rarely.
         explanations.tell(one, why);
         if (!why.nodesHelp
@@ -207,18 +227,11 @@ public final class SchedulerCalls {
                 && cache.parked.add(one.pod)) {
             // kube-scheduler writes no condition for a pod that it is binding.
             one.toldCode = one.answered == Extender.Kind.NODE ? one.toldCode : "";
-            return Optional.of(
-                    new Answer(
-                            Extender.Kind.NODE,
-                            call.nodes()
-                                    .get(
-                                            Math.floorMod(
-                                                    call.uid().hashCode(), call.nodes().size()))));
+            int any = Math.floorMod(call.uid().hashCode(), call.nodes().size());
+            return new Answer(Extender.Kind.NODE, call.nodes().get(any));
         }
-        return Optional.of(
-                new Answer(
-                        why.nodesHelp ? Extender.Kind.UNSCHEDULABLE : Extender.Kind.ERROR,
-                        one.told));
+        return new Answer(
+                why.nodesHelp ? Extender.Kind.UNSCHEDULABLE : Extender.Kind.ERROR, one.told);
     }
 
     void answer(Tracked one, Answer answer) {

@@ -58,14 +58,14 @@ final class DeviceSelectors {
             } else if (c == '\'' || c == '"') {
                 term.append('\'');
                 quote = c;
-            } else if (c == '/' || depth == 0 && (c == '|' || c == '?')) {
+            } else if (isUnsupported(c, depth)) {
                 return List.of("");
             } else if (c == '&' && depth == 0) {
                 terms.add(term.toString());
                 term.setLength(0);
             } else if (!Character.isWhitespace(c)) {
                 term.append(c);
-                depth += "([{".indexOf(c) >= 0 ? 1 : ")]}".indexOf(c) >= 0 ? -1 : 0;
+                depth += nesting(c);
             }
         }
         terms.add(term.toString());
@@ -73,5 +73,14 @@ final class DeviceSelectors {
         return terms.isEmpty() || terms.stream().anyMatch(one -> one.contains("'''"))
                 ? List.of("")
                 : terms;
+    }
+
+    /// A comment, or an operator that binds less tightly than `&&`.
+    private static boolean isUnsupported(char c, int depth) {
+        return c == '/' || depth == 0 && (c == '|' || c == '?');
+    }
+
+    private static int nesting(char c) {
+        return "([{".indexOf(c) >= 0 ? 1 : ")]}".indexOf(c) >= 0 ? -1 : 0;
     }
 }

@@ -1,4 +1,4 @@
-package io.stoker.kubernetes;
+package io.stoker.kubernetes.gang;
 
 import io.stoker.kubernetes.object.Call;
 import io.stoker.kubernetes.object.Extender;
@@ -10,94 +10,113 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A pod, and what is under way for it.
-final class Tracked {
+public final class Tracked {
     /// As it is, or as it will be after [#unconfirmed].
-    Pod pod;
+    public Pod pod;
 
     /// As the watch last showed it.
-    Pod seen;
+    public Pod seen;
 
     /// A bind or a creation that the watch has not shown yet; it may have happened.
-    @Nullable Call unconfirmed;
+    public @Nullable Call unconfirmed;
 
-    @Nullable Gang gang;
-    boolean gone;
+    public @Nullable Gang gang;
+    public boolean gone;
 
     /// Whether it was deleted before it had ended.
-    boolean interrupted;
+    public boolean interrupted;
 
-    boolean calling;
-    long callAt;
-    @Nullable Class<?> lastCall;
-    int failures;
-    String told = "";
-    String toldCode = "";
-    long toldAt;
+    public boolean calling;
+    public long callAt;
+    public @Nullable Class<?> lastCall;
+    public int failures;
+    public String told = "";
+    public String toldCode = "";
+    public long toldAt;
 
     /// Whether another scheduler's pod is to be preempted, so that its room counts as free.
-    boolean displaced;
-
-    /// Whether it must be in its gang's domain.
-    boolean inDomain;
+    public boolean displaced;
 
     /// Where the plan puts this waiting pod.
-    @Nullable Place place;
+    public @Nullable Place place;
 
     /// What kube-scheduler last said of it; null until it has offered nodes.
-    @Nullable Offer offer;
+    public @Nullable Offer offer;
 
     /// kube-scheduler's open `filter` call.
-    SchedulerCalls.@Nullable Filter filter;
+    public @Nullable Filter filter;
 
     /// kube-scheduler's open `bind` call.
-    @Nullable Consumer<Extender.Answer> held;
+    public @Nullable Consumer<Extender.Answer> held;
 
     /// The last answer to `filter`; null before the first.
-    Extender.@Nullable Kind answered;
+    public Extender.@Nullable Kind answered;
 
     /// Whether kube-scheduler was told to try it again since that answer.
-    boolean woken;
+    public boolean woken;
 
     /// When parked pods were released because its filters depend on them.
-    long unparkedAt;
+    public long unparkedAt;
 
     /// A worker that is to get this pod.
-    static final class Place {
-        final Placement as;
-        final String node;
-        long since;
+    public static final class Place {
+        public final Placement as;
+        public final String node;
+        public long since;
 
         /// Whether kube-scheduler got this node as an answer.
-        boolean accepted;
+        public boolean accepted;
 
         /// Whether kube-scheduler has found no node at all for the pod since it has this place.
-        boolean rejected;
+        public boolean rejected;
 
-        Place(Placement as, String node, long since) {
+        public Place(Placement as, String node, long since) {
             this.since = since;
             this.as = as;
             this.node = node;
         }
     }
 
+    /// An open `filter` call.
+    public record Filter(
+            String key,
+            String uid,
+            List<String> nodes,
+            long since,
+            Consumer<Extender.Answer> done) {}
+
     /// @param fingerprint of the offered nodes and of the cluster's nodes
     /// @param refused the nodes that suit its labels and tolerations, but were not offered
-    record Offer(long fingerprint, List<String> refused, boolean empty) {}
+    public record Offer(long fingerprint, List<String> refused, boolean empty) {}
 
-    Tracked(Pod pod) {
+    public Tracked(Pod pod) {
         this.pod = pod;
         this.seen = pod;
     }
 
-    boolean usesNode() {
+    /// Takes the pod from the watch, which may not show a bind yet.
+    public void see(Pod watched) {
+        seen = watched;
+        if (unconfirmed != null && watched.node().isEmpty()) {
+            pod = watched.boundTo(pod.node(), pod.placement());
+            return;
+        }
+        // Editing its annotations does not take a pod out of its job.
+        boolean known =
+                unconfirmed == null && pod.placement().isPresent() && !watched.node().isEmpty();
+        pod = known ? watched.boundTo(watched.node(), pod.placement()) : watched;
+        unconfirmed = null;
+    }
+
+    public boolean usesNode() {
         return !gone && !pod.node().isEmpty() && !pod.finished();
     }
 
-    boolean alive() {
+    public boolean alive() {
         return usesNode() && !pod.deleting();
     }
 
-    void release(Extender.Answer answer) {
+    public void release(Extender.Answer answer) {
         if (held != null) {
             held.accept(answer);
             held = null;
@@ -105,18 +124,18 @@ final class Tracked {
     }
 
     /// {@return whether two waiting pods ask for the same nodes and spread}
-    boolean isLike(Tracked other) {
+    public boolean isLike(Tracked other) {
         return needs().selector().equals(other.needs().selector())
                 && needs().tolerations().equals(other.needs().tolerations())
                 && needs().filters().spreads().equals(other.needs().filters().spreads());
     }
 
-    void unplace() {
+    public void unplace() {
         place = null;
         release(Extender.Answer.error("the pod is placed again"));
     }
 
-    Needs needs() {
+    public Needs needs() {
         return pod.needs().orElseThrow();
     }
 }

@@ -1,4 +1,4 @@
-package io.stoker.kubernetes;
+package io.stoker.kubernetes.gang;
 
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.KubeNode;
@@ -25,20 +25,20 @@ import java.util.stream.Stream;
 /// @param together the level of a domain that must hold all pods
 /// @param near pods that must share the value of a node label that is no such level
 /// @param planned whether a plan meets all rules; else the gang must not preempt
-record MemberRules(
+public record MemberRules(
         boolean onePerNode, Optional<Level> together, Optional<Near> near, boolean planned) {
-    static final MemberRules NONE =
+    public static final MemberRules NONE =
             new MemberRules(false, Optional.empty(), Optional.empty(), true);
 
-    static final MemberRules LAID_OUT =
+    public static final MemberRules LAID_OUT =
             new MemberRules(false, Optional.empty(), Optional.empty(), false);
 
     private static final int MAX_CHAIN = 3;
 
-    record Near(String label, List<Tracked> pods) {}
+    public record Near(String label, List<Tracked> pods) {}
 
     /// @param nodes those that any of the pods may use
-    static MemberRules of(List<Tracked> members, Supplier<List<KubeNode>> nodes) {
+    public static MemberRules of(List<Tracked> members, Supplier<List<KubeNode>> nodes) {
         if (members.size() == 1
                 || members.stream()
                         .allMatch(one -> one.needs().filters().unsupported().isEmpty())) {
@@ -50,8 +50,7 @@ record MemberRules(
                         .allMatch(term ->
                                 spreadsAnyway(term.getKey(), term.getValue(), members, allowed));
         boolean onePerNode = false;
-        Optional<Level> together = Optional.empty();
-        Optional<Near> near = Optional.empty();
+
         for (var port : holders(members, one -> one.pod.traits().exclusive()).entrySet()) {
             if (!port.getKey().equals(Traits.DEVICES) && mayShare(port.getValue(), allowed)) {
                 onePerNode |= port.getValue().size() == members.size();
@@ -70,6 +69,17 @@ record MemberRules(
                 planned &= all && byNode;
             }
         }
+        return withAffinity(members, allowed, onePerNode, planned);
+    }
+
+    private static MemberRules withAffinity(
+            List<Tracked> members,
+            List<KubeNode> allowed,
+            boolean onePerNode,
+            boolean othersPlanned) {
+        boolean planned = othersPlanned;
+        Optional<Level> together = Optional.empty();
+        Optional<Near> near = Optional.empty();
         for (var term : holders(members, one -> one.needs().filters().seeks()).entrySet()) {
             if (!meant(members, term.getKey()).isEmpty()
                     && !sameDomains(allowed, term.getKey(), _ -> "all")) {
@@ -95,7 +105,7 @@ record MemberRules(
         return new MemberRules(onePerNode, together, near, planned);
     }
 
-    JobSpec applyTo(JobSpec job) {
+    public JobSpec applyTo(JobSpec job) {
         JobSpec placed =
                 together.isPresent() && job.topology().required().isEmpty()
                         ? job.withTopology(job.topology().withRequired(together.get()))
@@ -115,7 +125,7 @@ record MemberRules(
     }
 
     /// {@return whether no node passes for a pod before another of its gang is bound}
-    static boolean follows(Tracked one, Collection<Tracked> members) {
+    public static boolean follows(Tracked one, Collection<Tracked> members) {
         return follows(one, members, MAX_CHAIN);
     }
 

@@ -1,4 +1,4 @@
-package io.stoker.kubernetes;
+package io.stoker.kubernetes.gang;
 
 import io.stoker.control.state.Worker;
 import io.stoker.kubernetes.object.Placement;
@@ -6,42 +6,48 @@ import io.stoker.kubernetes.object.Pod;
 import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerState;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A worker that holds room on a Kubernetes node, and its pod if it has one.
-record Slot(Worker worker, String node, @Nullable Tracked tracked) {
+public record Slot(Worker worker, String node, @Nullable Tracked tracked) {
     /// A pod that exits with 0 because it was deleted has not done its work.
-    static boolean succeeded(Tracked one) {
+    public static boolean succeeded(Tracked one) {
         return one.pod.status().phase() == Pod.Phase.SUCCEEDED && !one.interrupted;
     }
 
-    Placement as() {
+    public Placement as() {
         return Placement.of(worker);
     }
 
-    Pod.Status status() {
+    /// {@return a waiting pod as it will be in this place}
+    public Pod bound(Tracked waiting) {
+        return waiting.pod.boundTo(node, Optional.of(as()));
+    }
+
+    public Pod.Status status() {
         return tracked == null ? Pod.Status.PENDING : tracked.pod.status();
     }
 
-    boolean unplaced() {
+    public boolean unplaced() {
         return tracked == null && worker.state() == WorkerState.ORDERED;
     }
 
-    boolean occupied() {
+    public boolean occupied() {
         return tracked != null && tracked.usesNode();
     }
 
-    boolean deleted() {
+    public boolean deleted() {
         return tracked == null || tracked.gone || tracked.pod.deleting();
     }
 
     /// {@return its pod's own failure, or else an exit with this cause}
-    WorkerExit exit(Cause cause) {
+    public WorkerExit exit(Cause cause) {
         return status().exit().filter(_ -> !deleted()).orElse(new WorkerExit(143, cause, loss()));
     }
 
     /// {@return why it has no running pod}
-    String loss() {
+    public String loss() {
         return tracked == null
                 ? "the pod of rank %d is gone".formatted(worker.rank())
                 : "pod %s %s"
