@@ -14,6 +14,7 @@ import io.stoker.scheduler.defrag.Defragmentation;
 import io.stoker.scheduler.elastic.ElasticGrowth;
 import io.stoker.scheduler.elastic.ElasticShrink;
 import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.placement.ClaimedPlaces;
 import io.stoker.scheduler.placement.IdleFit;
 import io.stoker.scheduler.placement.PlaceShape;
@@ -22,6 +23,7 @@ import io.stoker.scheduler.placement.StartSizes;
 import io.stoker.scheduler.preemption.Preemption;
 import io.stoker.scheduler.queue.JobCursor;
 import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.queue.Promises;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Reasons;
 import io.stoker.scheduler.queue.Shape;
@@ -35,6 +37,7 @@ import io.stoker.scheduler.state.Policies;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -153,7 +156,26 @@ final class Cycle {
                         refusals,
                         blockedBy,
                         reasons),
-                goesOn ? now : preemption.map(Preemption::againAt).orElse(0L));
+                goesOn ? now : againAt());
+    }
+
+    /// A promised start needs a cycle of its own when no gang ends by then: the gangs that it
+    /// waited for may have moved forward.
+    private long againAt() {
+        long at = preemption.map(Preemption::againAt).orElse(0L);
+        for (Realm realm : Realm.values()) {
+            List<Promises.Promise> promises = queue.promises().all(realm);
+            long startAt = promises.isEmpty() ? 0 : promises.getFirst().startAt();
+            if (startAt > now && (at == 0 || startAt < at) && startAt < firstExpectedEndAt()) {
+                at = startAt;
+            }
+        }
+        return at;
+    }
+
+    private long firstExpectedEndAt() {
+        Iterator<RunningGang> gangs = state.running().byExpectedEnd().iterator();
+        return gangs.hasNext() ? gangs.next().expectedEndAt() : RunningGang.UNKNOWN_END;
     }
 
     /// {@return whether running gangs may grow}

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
 
 /// What backfilling promises, over random clusters of nodes with several GPUs, in racks, and random
 /// gangs: whole GPUs and shares, with and without topology rules, exact run times.
@@ -129,6 +130,11 @@ class BackfillPropertyTest {
         if (Seeds.areFixed()) {
             assertThat(heads[0]).isPositive();
         }
+    }
+
+    @Test
+    void underConservativeAJobStartsAtItsPromisedTimeAlthoughNothingEndsThen() {
+        underConservativePromisesOnlyMoveForwardAndAreKept(552946461);
     }
 
     @SeededRange(last = 12)

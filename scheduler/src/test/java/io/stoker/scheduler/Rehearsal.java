@@ -59,6 +59,9 @@ final class Rehearsal {
             }
             CyclePlan plan = Planner.plan(state, policy, _ -> false, now, 1_000);
             watcher.planned(this, plan);
+            if (plan.againAt() > now) {
+                times.add(plan.againAt());
+            }
             for (GangPlacement gang : plan.plan().placements()) {
                 times.add(start(gang, realPercent));
             }
