@@ -113,8 +113,9 @@ class Job:
             if not running:
                 # Nodes need a moment to reconnect to a restarted controller.
                 deadline = min(deadline, time.monotonic() + _RECONNECT_SECONDS)
-                final = ("its node has no log", "at most")
-                if time.monotonic() > deadline or all(one["message"].startswith(final) for one in page["missing"]):
+                # Servers before 0.3.0 send no code.
+                may_pass = any(one.get("code", "unavailable") == "unavailable" for one in page["missing"])
+                if time.monotonic() > deadline or not may_pass:
                     break
             time.sleep(_POLL_SECONDS)
         yield from unfinished.values()

@@ -130,7 +130,8 @@ public final class Agent implements AutoCloseable {
                         gpus,
                         config,
                         directory.path(),
-                        (gpu, message) -> tell(new AgentInput.GpuFailed(gpu, message)));
+                        (gpu, source, message) ->
+                                tell(new AgentInput.GpuFailed(gpu, message, source)));
         WorkerListener listener = new Ears();
         this.directories =
                 Directories.below(directory.path(), config.outputs(), config.confinement().user());

@@ -10,6 +10,8 @@ import io.stoker.model.CheckpointReport;
 import io.stoker.model.Timeline.Fork;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.edge.AtomicFile;
+import io.stoker.model.reason.DrainSource;
+import io.stoker.model.reason.LegacyCodes;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.MalformedException;
 import java.io.IOException;
@@ -281,13 +283,7 @@ final class AgentJournal implements AutoCloseable {
             case Message.Exited end -> exitLine(end.key(), end.exit(), end.report());
             case Message.Checkpoint one ->
                     checkpointLine(one.key(), one.checkpoint(), one.report());
-            case Message.GpuFault fault ->
-                    "fault "
-                            + fault.report()
-                            + ' '
-                            + fault.gpu()
-                            + ' '
-                            + fault.message().replace('\n', ' ').replace('\r', ' ');
+            case Message.GpuFault fault -> faultLine(fault);
             case Message.Hello _,
                     Message.Heartbeat _,
                     Message.Started _,
@@ -412,7 +408,14 @@ final class AgentJournal implements AutoCloseable {
             case "fault" -> {
                 String[] all = line.split(" ", 4);
                 long report = Long.parseLong(all[1]);
-                unseen.put(report, new Message.GpuFault(Integer.parseInt(all[2]), all[3], report));
+                String[] place = all[2].split("/", 2);
+                DrainSource source =
+                        place.length == 1
+                                ? LegacyCodes.nodeProblem(all[3])
+                                : DrainSource.parse(place[1]);
+                unseen.put(
+                        report,
+                        new Message.GpuFault(Integer.parseInt(place[0]), all[3], report, source));
                 nextReport = Math.max(nextReport, report + 1);
             }
             case "read" -> readTo.put(key(words), Long.parseLong(words[4]));
@@ -424,6 +427,16 @@ final class AgentJournal implements AutoCloseable {
             case "next" -> nextReport = Math.max(nextReport, Long.parseLong(words[1]));
             default -> throw new IllegalArgumentException("unknown fact " + words[0]);
         }
+    }
+
+    private static String faultLine(Message.GpuFault fault) {
+        boolean implied = fault.source().equals(LegacyCodes.nodeProblem(fault.message()));
+        return "fault "
+                + fault.report()
+                + ' '
+                + fault.gpu()
+                + (implied ? " " : "/" + fault.source().code() + " ")
+                + fault.message().replace('\n', ' ').replace('\r', ' ');
     }
 
     private static WorkerKey key(String[] words) {

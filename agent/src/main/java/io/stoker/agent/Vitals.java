@@ -13,6 +13,7 @@ import io.stoker.agent.os.DiskSpace;
 import io.stoker.model.edge.Periodic;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.NodeCheck;
+import io.stoker.model.reason.DrainSource;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +65,7 @@ final class Vitals implements AutoCloseable {
                         health,
                         config.nodeName(),
                         uptime,
-                        why -> listener.failed(Finding.NODE, why));
+                        why -> listener.failed(Finding.NODE, DrainSource.HOOK, why));
         // The host's own log says nothing about virtual GPUs.
         this.kernelLog =
                 health.kernelLog()
@@ -123,7 +124,10 @@ final class Vitals implements AutoCloseable {
                         disk.problem().isEmpty() ? problem : disk.problem(),
                         site.passedAt() >= 0,
                         site.hooksCleared(),
-                        judge.verdicts(uptime.millis(), site.passedAt())));
+                        judge.verdicts(uptime.millis(), site.passedAt()),
+                        disk.problem().isEmpty()
+                                ? DrainSource.HEALTH_CHECK
+                                : DrainSource.DISK_FULL));
     }
 
     /// {@return what the next heartbeat should carry} Only the agent's own thread asks.

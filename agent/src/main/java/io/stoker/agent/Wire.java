@@ -123,6 +123,7 @@ final class Wire {
                             FaultSeen.newBuilder()
                                     .setKind(FaultKind.GPU_ERROR.name())
                                     .setGpu(fault.gpu())
+                                    .setSource(fault.source().code())
                                     .setMessage(fault.message())
                                     .setReport(fault.report()));
             case Message.AcceptWitnesses m ->
@@ -181,6 +182,7 @@ final class Wire {
                 .setPort(one.port())
                 .setReady(one.ready())
                 .setDead(one.dead())
+                .setTimedOut(one.timedOut())
                 .setMessage(one.message())
                 .build();
     }

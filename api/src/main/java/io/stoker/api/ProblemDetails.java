@@ -4,6 +4,7 @@ import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.SchemaName;
 import io.stoker.api.schema.Timestamp;
+import io.stoker.api.schema.Values;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,39 @@ public record ProblemDetails(
         @Doc("the earliest deadline that can be guaranteed") @Timestamp @Omitted
                 @Nullable String earliestFeasibleEnd,
         @Doc("seconds") @Omitted @Nullable Integer retryAfter,
-        @Omitted @Nullable List<FieldError> errors) {
+        @Omitted @Nullable List<FieldError> errors,
+        @Doc("with `not_admitted`: the rule that refuses the job")
+                @Values({"USER_DISABLED", "QUEUE_MEMBERS", "MAX_PRIORITY", "MAX_TIME", "OTHER"})
+                @Omitted
+                @Nullable String rule) {
+    public ProblemDetails(
+            String type,
+            String title,
+            int status,
+            String detail,
+            String instance,
+            String code,
+            String requestId,
+            String help,
+            @Nullable Long jobId,
+            @Nullable String earliestFeasibleEnd,
+            @Nullable Integer retryAfter,
+            @Nullable List<FieldError> errors) {
+        this(
+                type,
+                title,
+                status,
+                detail,
+                instance,
+                code,
+                requestId,
+                help,
+                jobId,
+                earliestFeasibleEnd,
+                retryAfter,
+                errors,
+                null);
+    }
 
     public record FieldError(
             @Doc("JSON pointer to the field") String pointer,

@@ -99,7 +99,8 @@ final class AgentSession implements AgentProtocol.Agent {
             case Message.GpuFault m ->
                     protocol.fault(
                             m.report(),
-                            new FaultReport(FaultKind.GPU_ERROR, m.gpu(), false, m.message()));
+                            new FaultReport(FaultKind.GPU_ERROR, m.gpu(), false, m.message()),
+                            m.source());
             case Message.AcceptWitnesses m ->
                     protocol.acceptWitnesses(m.replaces(), m.contact(), m.witnesses());
             case Message.WitnessAnswer m ->

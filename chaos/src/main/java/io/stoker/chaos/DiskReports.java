@@ -3,6 +3,7 @@ package io.stoker.chaos;
 import io.stoker.control.replica.AgentProtocol;
 import io.stoker.model.NodeImage;
 import io.stoker.model.health.NodeCheck;
+import io.stoker.model.reason.DrainSource;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -23,7 +24,7 @@ final class DiskReports {
     void heartbeat(Replica leader, AgentProtocol protocol, NodeImage node) {
         boolean isFull = full.getAsBoolean();
         boolean obeyed =
-                isFull ? node.drained() : !node.drainReason().contains(NodeCheck.DISK_FULL);
+                isFull ? node.drained() : !node.drainSource().equals(DrainSource.DISK_FULL);
         long index = leader.state().appliedIndex();
         if (obeyed || isFull != wasFull) {
             ignored = 0;

@@ -23,7 +23,7 @@ public record Verdict(
 
     public static Verdict invalid(String why) {
         return new Verdict(
-                Optional.of(why.startsWith(INVALID) ? why : INVALID + ": " + why),
+                Optional.of(kindOf(why).equals(INVALID) ? why : INVALID + ": " + why),
                 0,
                 0,
                 "",
@@ -32,7 +32,11 @@ public record Verdict(
 
     /// {@return the violation up to its first colon; empty without one}
     public String kind() {
-        return violation.orElse("").split(":", 2)[0];
+        return kindOf(violation.orElse(""));
+    }
+
+    private static String kindOf(String violation) {
+        return violation.split(":", 2)[0];
     }
 
     /// {@return the verdict on both trials of a seed}

@@ -1,7 +1,7 @@
 package io.stoker.embedded;
 
-import io.stoker.cli.output.Plural;
 import io.stoker.model.JobState;
+import io.stoker.model.reason.Plural;
 import java.time.Duration;
 import java.util.Locale;
 

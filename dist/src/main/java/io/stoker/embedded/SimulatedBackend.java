@@ -1,6 +1,5 @@
 package io.stoker.embedded;
 
-import io.stoker.cli.output.Plural;
 import io.stoker.control.Outcome;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
@@ -17,8 +16,8 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.ReplacementEvent;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.Workload;
+import io.stoker.model.reason.Plural;
 import io.stoker.scheduler.CycleReport;
-import io.stoker.server.http.StoredText;
 import io.stoker.simulator.edge.experiment.Experiment;
 import io.stoker.simulator.edge.experiment.ExperimentException;
 import io.stoker.simulator.edge.experiment.Experiments;
@@ -177,8 +176,7 @@ final class SimulatedBackend implements Backend, Observer {
         return switch (cluster.ask(command)) {
             case Outcome.Done done -> done.subject();
             case Outcome.Refused refused ->
-                    throw new IllegalArgumentException(
-                            StoredText.plain(refused.rejection().message()));
+                    throw new IllegalArgumentException(refused.rejection().message());
             case Outcome other ->
                     throw new IllegalStateException("the simulation answered " + other);
         };
@@ -205,7 +203,7 @@ final class SimulatedBackend implements Backend, Observer {
                 job.attemptCount(),
                 time.held() / MILLI_MILLIS_PER_GPU_HOUR,
                 (time.held() - time.useful()) / MILLI_MILLIS_PER_GPU_HOUR,
-                StoredText.plain(job.message()),
+                job.message(),
                 true);
     }
 
@@ -274,9 +272,7 @@ final class SimulatedBackend implements Backend, Observer {
                             "attempt %d ended: %s".formatted(e.attempt(), e.message());
                     case ReplacementEvent.ReplacementRequested e ->
                             "replaces rank %d: %s"
-                                    .formatted(
-                                            e.replacement().rank(),
-                                            StoredText.plain(e.replacement().reason()));
+                                    .formatted(e.replacement().rank(), e.replacement().reason());
                     case ReplacementEvent.WorkerReplaced e ->
                             "rank %d has joined".formatted(e.replacement().rank());
                     case Event.GangShrunk e when job(e.jobId()).spec().elastic().active() ->

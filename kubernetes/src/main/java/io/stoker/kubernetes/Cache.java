@@ -25,6 +25,7 @@ import io.stoker.model.PodCommand;
 import io.stoker.model.Rejection;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.feature.PodJob;
+import io.stoker.model.reason.CancelSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -41,7 +42,7 @@ import java.util.function.LongFunction;
 /// The Kubernetes objects with their indexes, and what must be looked at again. Each change marks
 /// only the nodes, jobs and gangs that it can affect.
 final class Cache {
-    static final String ACTOR = "kubernetes";
+    static final String ACTOR = CancelSource.KUBERNETES_ACTOR;
 
     final Map<String, KubeNode> nodes = new LinkedHashMap<>();
     final Map<String, Tracked> pods = new LinkedHashMap<>();

@@ -12,6 +12,7 @@ import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Traits;
 import io.stoker.model.JobState;
 import io.stoker.model.Workload;
+import io.stoker.model.reason.CancelSource;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,7 +39,7 @@ final class Cancellations {
     static boolean isFinal(Job job) {
         return job.state() == JobState.TIMED_OUT
                 || job.state() == JobState.CANCELLED
-                        && !job.message().startsWith("cancelled by " + Cache.ACTOR + ":");
+                        && job.cancelSource() != CancelSource.KUBERNETES;
     }
 
     void follow(Job job) {

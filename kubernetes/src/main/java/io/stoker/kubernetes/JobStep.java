@@ -192,7 +192,8 @@ final class JobStep {
                                     status.ready(),
                                     false,
                                     status.ready() ? "" : "its pod is not ready",
-                                    status.address())));
+                                    status.address(),
+                                    false)));
         }
     }
 }

@@ -21,6 +21,7 @@ import io.stoker.model.NodeState;
 import io.stoker.model.PodCommand;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.feature.Capability;
+import io.stoker.model.reason.DrainSource;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +32,6 @@ import java.util.function.LongFunction;
 
 /// Brings one node of the brain in line with its Kubernetes node, one command at a time.
 final class NodeStep {
-    private static final String DRAINED = "Kubernetes: ";
-
     private final Cache cache;
     private final Set<String> connected = new LinkedHashSet<>();
     private final Set<String> warned = new LinkedHashSet<>();
@@ -102,8 +101,13 @@ final class NodeStep {
             cache.effects.tell(new Input.Connected(id));
         }
         if (!real.closed().isEmpty() && !node.drained()) {
-            return Optional.of(
-                    at -> new Command.DrainNode(at, id, Cache.ACTOR, DRAINED + real.closed()));
+            return Optional.of(at ->
+                    new Command.DrainNode(
+                            at,
+                            id,
+                            Cache.ACTOR,
+                            "Kubernetes: " + real.closed(),
+                            DrainSource.KUBERNETES));
         }
         // This comes first, or the growth of a pod would be withheld as another scheduler's use.
         Optional<LongFunction<Command>> resize =
@@ -118,7 +122,7 @@ final class NodeStep {
                 .isEmpty()) {
             return Optional.of(foreign);
         }
-        return real.closed().isEmpty() && node.drainReason().startsWith(DRAINED)
+        return real.closed().isEmpty() && node.drainSource().equals(DrainSource.KUBERNETES)
                 ? Optional.of(at -> new Command.UndrainNode(at, id, Cache.ACTOR))
                 : Optional.empty();
     }

@@ -1,6 +1,8 @@
 package io.stoker.model;
 
 import io.stoker.model.key.UsageRow;
+import io.stoker.model.reason.DrainSource;
+import io.stoker.model.reason.LegacyCodes;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -261,7 +263,13 @@ public sealed interface Command
     }
 
     /// Keeps new work off a node; its workers run on.
-    record DrainNode(long at, int nodeId, String by, String reason) implements NodeCommand {}
+    record DrainNode(long at, int nodeId, String by, String reason, DrainSource source)
+            implements NodeCommand {
+        /// Derives the code from the message, as releases before 0.3.0 wrote it.
+        public DrainNode(long at, int nodeId, String by, String reason) {
+            this(at, nodeId, by, reason, LegacyCodes.drain(by, reason));
+        }
+    }
 
     /// Lets new work onto a drained node again.
     record UndrainNode(long at, int nodeId, String by) implements NodeCommand {}

@@ -1,5 +1,8 @@
 package io.stoker.model;
 
+import io.stoker.model.reason.CancelSource;
+import io.stoker.model.reason.DrainSource;
+import io.stoker.model.reason.LegacyCodes;
 import io.stoker.model.recovery.Recovery;
 import java.util.List;
 import java.util.Optional;
@@ -235,7 +238,13 @@ public sealed interface Event
     }
 
     /// A place is not kept for a gang any more; its job waits in its queue like others.
-    record ClaimDropped(long jobId, String reason) implements JobEvent {}
+    ///
+    /// @param reordered whether the claim is kept again at once, with other ranks
+    record ClaimDropped(long jobId, String reason, boolean reordered) implements JobEvent {
+        public ClaimDropped(long jobId, String reason) {
+            this(jobId, reason, false);
+        }
+    }
 
     /// A job will end before its deadline: a place is kept for it. Also when the place moves, and
     /// when a promise that was at risk can be kept again.
@@ -331,8 +340,18 @@ public sealed interface Event
             implements JobEvent {}
 
     /// A job reached a terminal state.
-    record JobFinished(long jobId, JobState state, Cause cause, int exitCode, String message)
-            implements JobEvent {}
+    record JobFinished(
+            long jobId,
+            JobState state,
+            Cause cause,
+            int exitCode,
+            String message,
+            CancelSource cancelSource)
+            implements JobEvent {
+        public JobFinished(long jobId, JobState state, Cause cause, int exitCode, String message) {
+            this(jobId, state, cause, exitCode, message, CancelSource.OTHER);
+        }
+    }
 
     /// A finished job left the state to bound its size.
     record JobForgotten(long jobId) implements JobEvent {}
@@ -361,7 +380,13 @@ public sealed interface Event
     record NodeLost(int nodeId, String reason) implements NodeEvent {}
 
     /// A node takes no new work.
-    record NodeDrained(int nodeId, String by, String reason) implements NodeEvent {}
+    record NodeDrained(int nodeId, String by, String reason, DrainSource source)
+            implements NodeEvent {
+        /// Derives the code from the message, as releases before 0.3.0 wrote it.
+        public NodeDrained(int nodeId, String by, String reason) {
+            this(nodeId, by, reason, LegacyCodes.drain(reason));
+        }
+    }
 
     /// A node takes new work again.
     record NodeUndrained(int nodeId, String by) implements NodeEvent {}

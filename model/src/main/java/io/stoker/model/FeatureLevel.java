@@ -2,6 +2,7 @@ package io.stoker.model;
 
 import io.stoker.model.cost.WaitFor;
 import io.stoker.model.route.Adapters;
+import io.stoker.model.reason.LegacyCodes;
 import io.stoker.model.route.EngineKey;
 import io.stoker.model.route.RouteOptions;
 import java.util.List;
@@ -93,6 +94,16 @@ public final class FeatureLevel {
     private static int of(Command command) {
         return switch (command) {
             case Command.SubmitJob _, Command.SubmitWorkflow _, Command.PutSchedule _ -> FIRST;
+            case Command.DrainNode c
+                    when !c.source().equals(LegacyCodes.drain(c.by(), c.reason())) ->
+                    RELEASE_0_3;
+            case RecoveryCommand.ReplaceWorkers c
+                    when c.moveCause() != LegacyCodes.move(c.moveReason()) ->
+                    RELEASE_0_3;
+            case ServiceCommand.UpdateReplicas c
+                    when c.status().replicas().stream()
+                            .anyMatch(ServiceStatus.Replica::needsCode) ->
+                    RELEASE_0_3;
             case Command.SetNodeSelector _, Command.StartTimeline _, Command.StepClock _ -> RULES;
             case Command.UpdateJob _,
                     UserCommand.SetUserGroups _,

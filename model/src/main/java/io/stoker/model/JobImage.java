@@ -1,6 +1,8 @@
 package io.stoker.model;
 
 import io.stoker.model.cost.Cost;
+import io.stoker.model.reason.CancelSource;
+import io.stoker.model.reason.LegacyCodes;
 import java.util.List;
 import java.util.Optional;
 
@@ -55,11 +57,66 @@ public record JobImage(
         Optional<Promise> promise,
         Checkpoints checkpoints,
         long retriesSince,
-        Cost cost) {
+        Cost cost,
+        CancelSource cancelSource) {
     public JobImage {
         claim = List.copyOf(claim);
         attempts = List.copyOf(attempts);
         avoidNodes = List.copyOf(avoidNodes);
+    }
+
+    /// Derives the code from the message, as releases before 0.3.0 wrote it.
+    public JobImage(
+            long id,
+            JobSpec spec,
+            JobState state,
+            String heldBy,
+            long submittedAt,
+            long queuedAt,
+            long pausedUntil,
+            int retries,
+            int requeues,
+            List<AttemptImage> attempts,
+            List<Integer> avoidNodes,
+            long firstStartedAt,
+            long finishedAt,
+            Optional<Cause> cause,
+            int exitCode,
+            String message,
+            GpuTime account,
+            long keptMillis,
+            List<Allocation> claim,
+            Optional<ArrayImage> tasks,
+            Optional<Promise> promise,
+            Checkpoints checkpoints,
+            long retriesSince,
+            Cost cost) {
+        this(
+                id,
+                spec,
+                state,
+                heldBy,
+                submittedAt,
+                queuedAt,
+                pausedUntil,
+                retries,
+                requeues,
+                attempts,
+                avoidNodes,
+                firstStartedAt,
+                finishedAt,
+                cause,
+                exitCode,
+                message,
+                account,
+                keptMillis,
+                claim,
+                tasks,
+                promise,
+                checkpoints,
+                retriesSince,
+                cost,
+                LegacyCodes.cancel(state == JobState.CANCELLED, message));
     }
 
     /// A job without a booked cost.
@@ -166,7 +223,8 @@ public record JobImage(
                 promise,
                 checkpoints,
                 retriesSince,
-                cost);
+                cost,
+                cancelSource);
     }
 
     /// The state's digest is made of this text, so a job without a cost keeps the text that it had
@@ -220,6 +278,9 @@ public record JobImage(
                 + ", retriesSince="
                 + retriesSince
                 + (cost.equals(Cost.ZERO) ? "" : ", cost=" + cost)
+                + (cancelSource == LegacyCodes.cancel(state == JobState.CANCELLED, message)
+                        ? ""
+                        : ", cancelSource=" + cancelSource)
                 + "]";
     }
 }

@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.stoker.model.reason.DrainSource;
+import io.stoker.model.reason.LegacyCodes;
 import java.util.List;
 
 /// One node, as it stood when the image was taken.
@@ -32,8 +34,67 @@ public record NodeImage(
         int heldCpuMilli,
         long heldMemoryMib,
         int heldNetworkMbps,
-        long heldScratchMib) {
+        long heldScratchMib,
+        DrainSource drainSource) {
     public NodeImage {
         heldMilli = List.copyOf(heldMilli);
+    }
+
+    /// Derives the code from the message, as releases before 0.3.0 wrote it.
+    public NodeImage(
+            int id,
+            NodeSpec spec,
+            NodeState state,
+            long stateSince,
+            String stateReason,
+            boolean drained,
+            String drainReason,
+            String incarnation,
+            long faultyGpus,
+            List<Integer> heldMilli,
+            int heldCpuMilli,
+            long heldMemoryMib,
+            int heldNetworkMbps,
+            long heldScratchMib) {
+        this(
+                id,
+                spec,
+                state,
+                stateSince,
+                stateReason,
+                drained,
+                drainReason,
+                incarnation,
+                faultyGpus,
+                heldMilli,
+                heldCpuMilli,
+                heldMemoryMib,
+                heldNetworkMbps,
+                heldScratchMib,
+                LegacyCodes.drain(drainReason));
+    }
+
+    /// Part of the state's digest, so a code that the message implies is left out.
+    @Override
+    public String toString() {
+        return "NodeImage[id=%s, spec=%s, state=%s, stateSince=%s, stateReason=%s, drained=%s, drainReason=%s, incarnation=%s, faultyGpus=%s, heldMilli=%s, heldCpuMilli=%s, heldMemoryMib=%s, heldNetworkMbps=%s, heldScratchMib=%s%s]"
+                .formatted(
+                        id,
+                        spec,
+                        state,
+                        stateSince,
+                        stateReason,
+                        drained,
+                        drainReason,
+                        incarnation,
+                        faultyGpus,
+                        heldMilli,
+                        heldCpuMilli,
+                        heldMemoryMib,
+                        heldNetworkMbps,
+                        heldScratchMib,
+                        drainSource.equals(LegacyCodes.drain(drainReason))
+                                ? ""
+                                : ", drainSource=" + drainSource);
     }
 }

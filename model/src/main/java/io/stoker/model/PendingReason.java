@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.stoker.model.reason.Plural;
+import io.stoker.model.reason.ReasonText;
 import java.util.List;
 
 /// Why a job waits, with the number that would change it.
@@ -79,7 +81,7 @@ public sealed interface PendingReason {
 
         public String message() {
             return "its last attempt is still stopping: %s left"
-                    .formatted(ReasonWords.count(workers, "worker"));
+                    .formatted(Plural.of(workers, "worker"));
         }
     }
 
@@ -199,7 +201,7 @@ public sealed interface PendingReason {
 
         public String message() {
             return "array %d has %s running; its limit is %d"
-                    .formatted(arrayId, ReasonWords.count(running, "task"), most);
+                    .formatted(arrayId, Plural.of(running, "task"), most);
         }
     }
 
@@ -493,8 +495,7 @@ public sealed interface PendingReason {
 
         public String message() {
             return "resources are reserved for it (%s on %s); it starts when the preempted jobs have stopped"
-                    .formatted(
-                            ReasonWords.count(workers, "worker"), ReasonWords.count(nodes, "node"));
+                    .formatted(Plural.of(workers, "worker"), Plural.of(nodes, "node"));
         }
     }
 
@@ -549,8 +550,8 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "room is kept by reservation %s %s; a job that ends before it begins may start: say `time.limit` or `time.expected`"
-                    .formatted(name, ReasonWords.span(from, until));
+            return "nodes are held by reservation %s %s; a job that ends before it begins may start: set `time.limit` or `time.expected`"
+                    .formatted(name, ReasonText.span(from, until));
         }
     }
 
@@ -565,8 +566,8 @@ public sealed interface PendingReason {
         }
 
         public String message() {
-            return "room is in maintenance (%s) %s; a job that ends before it begins may start: say `time.limit` or `time.expected`"
-                    .formatted(name, ReasonWords.span(from, until));
+            return "nodes are in maintenance (%s) %s; a job that ends before it begins may start: set `time.limit` or `time.expected`"
+                    .formatted(name, ReasonText.span(from, until));
         }
     }
 

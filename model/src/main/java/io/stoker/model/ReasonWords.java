@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.stoker.model.reason.Plural;
+import io.stoker.model.reason.ReasonText;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -12,9 +14,11 @@ final class ReasonWords {
     static String limit(
             int jobs, int maxJobs, long gpuMilli, long wantedGpuMilli, long maxGpuMilli) {
         return maxJobs > 0 && jobs >= maxJobs
-                ? "has %d jobs at work and may have %d".formatted(jobs, maxJobs)
-                : "holds %s GPUs and may hold %s; this job wants %s"
-                        .formatted(gpus(gpuMilli), gpus(maxGpuMilli), gpus(wantedGpuMilli));
+                ? "has %s; the limit is %d".formatted(Plural.of(jobs, "running job"), maxJobs)
+                : ReasonText.limit(
+                        amount(maxGpuMilli, "GPU"),
+                        ReasonText.gpus(gpuMilli),
+                        ReasonText.gpus(wantedGpuMilli));
     }
 
     static String shortened(DependencyRules rules) {
@@ -24,20 +28,6 @@ final class ReasonWords {
         return more == 0 ? text : "%s and %d more".formatted(text, more);
     }
 
-    static String gpus(long milli) {
-        return milli % 1_000 == 0
-                ? Long.toString(milli / 1_000)
-                : String.format(java.util.Locale.ROOT, "%.3f", milli / 1_000.0);
-    }
-
-    static String count(int count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
-    }
-
-    static String hours(long gpuMillis) {
-        return String.format(java.util.Locale.ROOT, "%.2f", gpuMillis / 3_600_000.0);
-    }
-
     static String jobs(List<Long> ids) {
         String some = ids.stream().limit(5).map(String::valueOf).collect(Collectors.joining(", "));
         return (ids.size() == 1 ? "job " : "jobs ")
@@ -45,37 +35,33 @@ final class ReasonWords {
                 + (ids.size() > 5 ? " and %d more".formatted(ids.size() - 5) : "");
     }
 
-    static String span(long from, long until) {
-        return "from %s %s"
-                .formatted(
-                        java.time.Instant.ofEpochMilli(from),
-                        until == Long.MAX_VALUE
-                                ? "on"
-                                : "to " + java.time.Instant.ofEpochMilli(until));
-    }
-
     static String message(PendingReason.QueueQuota why) {
-        return "queue %s holds %s GPUs of its quota of %s%s and may take %s more now; this job wants %s"
+        String borrowing =
+                why.borrowGpuMilli() == 0
+                        ? " and may not borrow"
+                        : " and may borrow " + ReasonText.gpus(why.borrowGpuMilli());
+        return "queue %s has %s%s, with %s%s available now; this job needs %s"
                 .formatted(
                         why.queue(),
-                        gpus(why.gpuMilli()),
-                        gpus(why.quotaGpuMilli()),
-                        why.borrowGpuMilli() < 0
-                                ? ""
-                                : ", may borrow up to %s".formatted(gpus(why.borrowGpuMilli())),
-                        gpus(why.availableGpuMilli()),
-                        gpus(why.wantedGpuMilli()));
+                        why.quotaGpuMilli() == 0
+                                ? "no quota"
+                                : "a quota of " + amount(why.quotaGpuMilli(), "GPU"),
+                        why.borrowGpuMilli() < 0 ? "" : borrowing,
+                        why.gpuMilli() == 0 ? "" : amount(why.gpuMilli(), "GPU") + " in use and ",
+                        why.availableGpuMilli() == 0
+                                ? "no GPUs"
+                                : amount(why.availableGpuMilli(), "GPU"),
+                        ReasonText.gpus(why.wantedGpuMilli()));
     }
 
     static String message(PendingReason.BudgetExhausted why) {
-        return "queue %s has spent %s of its %s GPU-hours and runs jobs for %s more; this job wants %s; the next budget begins at %s"
-                .formatted(
-                        why.queue(),
-                        hours(why.spentGpuMillis()),
-                        hours(why.budgetGpuMillis()),
-                        hours(why.committedGpuMillis()),
-                        hours(why.wantedGpuMillis()),
-                        java.time.Instant.ofEpochMilli(why.refillsAt()));
+        return new ReasonText.Budget(
+                        why.budgetGpuMillis(),
+                        why.spentGpuMillis(),
+                        why.committedGpuMillis(),
+                        why.wantedGpuMillis(),
+                        why.refillsAt())
+                .message(why.queue(), ReasonText::hours, " GPU-hours");
     }
 
     static String message(PendingReason.UserLimit why) {
@@ -124,7 +110,9 @@ final class ReasonWords {
         return "it needs %s, and %s free on the nodes it may use%s"
                 .formatted(
                         amount(why.wantedGpuMilli(), "GPU"),
-                        free == 0 ? "none are" : gpus(free) + (free == 1_000 ? " is" : " are"),
+                        free == 0
+                                ? "none are"
+                                : ReasonText.gpus(free) + (free == 1_000 ? " is" : " are"),
                         obvious ? "" : fitting(why.fittingWorkers(), why.wantedWorkers()));
     }
 
@@ -147,13 +135,13 @@ final class ReasonWords {
     }
 
     private static String amount(long milli, String unit) {
-        return gpus(milli) + " " + unit + (milli == 1_000 ? "" : "s");
+        return Plural.of(ReasonText.gpus(milli), unit);
     }
 
     private static String fitting(int fitting, int wanted) {
         return fitting == 0
                 ? "; no worker would fit now"
-                : "; %d of %s would fit now".formatted(fitting, count(wanted, "worker"));
+                : "; %d of %s would fit now".formatted(fitting, Plural.of(wanted, "worker"));
     }
 
     static String message(PendingReason.NodesResuming why) {

@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.stoker.model.reason.LegacyCodes;
+import io.stoker.model.reason.MoveCause;
 import io.stoker.model.recovery.Recovery;
 import java.util.List;
 
@@ -31,12 +33,33 @@ public sealed interface RecoveryCommand extends Command {
             List<Integer> members,
             List<Allocation> places,
             List<Integer> reused,
-            String moveReason)
+            String moveReason,
+            MoveCause moveCause)
             implements RecoveryCommand {
         public ReplaceWorkers {
             members = List.copyOf(members);
             places = List.copyOf(places);
             reused = List.copyOf(reused);
+        }
+
+        /// Derives the code from the message, as releases before 0.3.0 wrote it.
+        public ReplaceWorkers(
+                long at,
+                long jobId,
+                long epoch,
+                List<Integer> members,
+                List<Allocation> places,
+                List<Integer> reused,
+                String moveReason) {
+            this(
+                    at,
+                    jobId,
+                    epoch,
+                    members,
+                    places,
+                    reused,
+                    moveReason,
+                    LegacyCodes.move(moveReason));
         }
     }
 

@@ -1,6 +1,8 @@
 package io.stoker.model;
 
+import io.stoker.model.reason.Plural;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /// A value that says no, and why. Expected, never logged as an error.
@@ -159,14 +161,28 @@ public sealed interface Rejection {
     }
 
     /// The gang could not run even on an empty cluster.
-    record GangTooLarge(long jobId, int workers, int mostWorkers, String why) implements Rejection {
+    ///
+    /// @param why the text of `request`
+    record GangTooLarge(
+            long jobId, int workers, int mostWorkers, String why, Optional<GangRequest> request)
+            implements Rejection {
+        public GangTooLarge(long jobId, int workers, int mostWorkers, String why) {
+            this(jobId, workers, mostWorkers, why, Optional.empty());
+        }
+
         public String code() {
             return "gang_too_large";
         }
 
         public String message() {
-            return "workers: %d asked for, but at most %d such workers fit on this cluster even when it is empty (%s)"
-                    .formatted(workers, mostWorkers, why);
+            String fit =
+                    mostWorkers == 0
+                            ? "no such worker fits"
+                            : "at most "
+                                    + Plural.of(
+                                            mostWorkers, "such worker fits", "such workers fit");
+            return "workers: %d requested, but %s on this cluster even when it is empty (%s)"
+                    .formatted(workers, fit, why);
         }
     }
 
@@ -437,7 +453,7 @@ public sealed interface Rejection {
         public String message() {
             String wayOut =
                     earliestEndAt == 0
-                            ? "no end can be promised: %s; say `admission: best-effort`"
+                            ? "no end can be promised: %s; set `admission: best-effort`"
                                     .formatted(why)
                             : "the earliest end that can be promised is %s: %s"
                                     .formatted(java.time.Instant.ofEpochMilli(earliestEndAt), why);
@@ -521,9 +537,21 @@ public sealed interface Rejection {
     }
 
     /// The queue does not accept this job, or its user is disabled.
-    record NotAdmitted(String message) implements Rejection {
+    record NotAdmitted(String message, Rule rule) implements Rejection {
+        public NotAdmitted(String message) {
+            this(message, Rule.OTHER);
+        }
+
         public String code() {
             return "not_admitted";
+        }
+
+        public enum Rule {
+            USER_DISABLED,
+            QUEUE_MEMBERS,
+            MAX_PRIORITY,
+            MAX_TIME,
+            OTHER
         }
     }
 

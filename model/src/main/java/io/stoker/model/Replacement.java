@@ -1,5 +1,8 @@
 package io.stoker.model;
 
+import io.stoker.model.reason.LegacyCodes;
+import io.stoker.model.reason.MoveCause;
+
 /// One worker that is replaced while its gang keeps running.
 ///
 /// @param member the worker's member number
@@ -18,9 +21,32 @@ public record Replacement(
         long requestedAt,
         int successor,
         long closedAt,
-        long lostGpuMillis) {
+        long lostGpuMillis,
+        MoveCause moveCause) {
 
     private static final int MAX_REASON_LENGTH = 300;
+
+    /// Derives the code from the message, as releases before 0.3.0 wrote it.
+    public Replacement(
+            int member,
+            int rank,
+            WorkerExit exit,
+            int failures,
+            long requestedAt,
+            int successor,
+            long closedAt,
+            long lostGpuMillis) {
+        this(
+                member,
+                rank,
+                exit,
+                failures,
+                requestedAt,
+                successor,
+                closedAt,
+                lostGpuMillis,
+                legacyCause(exit));
+    }
 
     /// {@return a replacement that has no successor yet}
     public static Replacement requested(
@@ -29,7 +55,28 @@ public record Replacement(
         if (reason.codePointCount(0, reason.length()) > MAX_REASON_LENGTH) {
             reason = reason.substring(0, reason.offsetByCodePoints(0, MAX_REASON_LENGTH)) + "...";
         }
-        return new Replacement(member, rank, exit, failures, at, -1, 0, 0).withReason(reason);
+        return new Replacement(
+                member,
+                rank,
+                new WorkerExit(exit.code(), exit.cause(), reason),
+                failures,
+                at,
+                -1,
+                0,
+                0);
+    }
+
+    public Replacement withMoveCause(MoveCause value) {
+        return new Replacement(
+                member,
+                rank,
+                exit,
+                failures,
+                requestedAt,
+                successor,
+                closedAt,
+                lostGpuMillis,
+                value);
     }
 
     /// {@return whether the old worker is healthy, and stays until its successor has joined}
@@ -54,15 +101,17 @@ public record Replacement(
                 requestedAt,
                 successor,
                 closedAt,
-                lostGpuMillis);
+                lostGpuMillis,
+                moveCause);
     }
 
     public Replacement withSuccessor(int value) {
-        return new Replacement(member, rank, exit, failures, requestedAt, value, 0, 0);
+        return new Replacement(member, rank, exit, failures, requestedAt, value, 0, 0, moveCause);
     }
 
     public Replacement closed(long at, long cost) {
-        return new Replacement(member, rank, exit, failures, requestedAt, successor, at, cost);
+        return new Replacement(
+                member, rank, exit, failures, requestedAt, successor, at, cost, moveCause);
     }
 
     Replacement shifted(long millis) {
@@ -74,6 +123,28 @@ public record Replacement(
                 requestedAt + millis,
                 successor,
                 closedAt == 0 ? 0 : closedAt + millis,
-                lostGpuMillis);
+                lostGpuMillis,
+                moveCause);
+    }
+
+    /// {@return the cause that releases before 0.3.0 meant by this exit}
+    public static MoveCause legacyCause(WorkerExit exit) {
+        return exit.cause() == Cause.MIGRATED ? LegacyCodes.move(exit.message()) : MoveCause.NONE;
+    }
+
+    /// Part of the state's digest, so a code that the message implies is left out.
+    @Override
+    public String toString() {
+        return "Replacement[member=%s, rank=%s, exit=%s, failures=%s, requestedAt=%s, successor=%s, closedAt=%s, lostGpuMillis=%s%s]"
+                .formatted(
+                        member,
+                        rank,
+                        exit,
+                        failures,
+                        requestedAt,
+                        successor,
+                        closedAt,
+                        lostGpuMillis,
+                        moveCause == legacyCause(exit) ? "" : ", moveCause=" + moveCause);
     }
 }

@@ -15,7 +15,13 @@ public sealed interface ServiceEvent extends Event {
     /// A service is new or changed.
     ///
     /// @param by who asked, empty for the cluster itself
-    record ServiceChanged(Service service, String summary, String by) implements ServiceEvent {}
+    /// @param failure whether a replica, a rollout or a submission has failed
+    record ServiceChanged(Service service, String summary, String by, boolean failure)
+            implements ServiceEvent {
+        public ServiceChanged(Service service, String summary, String by) {
+            this(service, summary, by, false);
+        }
+    }
 
     /// Jobs were submitted as replicas.
     ///

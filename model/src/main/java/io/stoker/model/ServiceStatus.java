@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.stoker.model.reason.LegacyCodes;
+import io.stoker.model.reason.ReplicaProblem;
 import java.util.List;
 
 /// What the leader last observed and decided about a service's replicas.
@@ -41,7 +43,29 @@ public record ServiceStatus(
             int nodeId,
             String address,
             long sinceAt,
-            String message) {
+            String message,
+            ReplicaProblem problem) {
+        /// Derives the code from the message, as releases before 0.3.0 wrote it.
+        public Replica(
+                long jobId,
+                int revision,
+                Phase phase,
+                long epoch,
+                int nodeId,
+                String address,
+                long sinceAt,
+                String message) {
+            this(
+                    jobId,
+                    revision,
+                    phase,
+                    epoch,
+                    nodeId,
+                    address,
+                    sinceAt,
+                    message,
+                    legacyProblem(phase, message));
+        }
 
         /// {@return a replica that waits for a place}
         public static Replica pending(long jobId, int revision, long at) {
@@ -50,10 +74,15 @@ public record ServiceStatus(
 
         /// {@return whether it is ready, and gateways have not ejected it}
         public boolean answers() {
-            return phase == Phase.READY && message.isEmpty();
+            return phase == Phase.READY && problem == ReplicaProblem.NONE;
         }
 
+        /// Derives the code from the message, as releases before 0.3.0 wrote it.
         public Replica in(Phase next, long at, String why) {
+            return in(next, at, legacyProblem(next, why), why);
+        }
+
+        public Replica in(Phase next, long at, ReplicaProblem why, String text) {
             return new Replica(
                     jobId,
                     revision,
@@ -62,7 +91,34 @@ public record ServiceStatus(
                     nodeId,
                     address,
                     next == phase ? sinceAt : at,
+                    text,
                     why);
+        }
+
+        /// {@return the problem that releases before 0.3.0 meant by this message}
+        public static ReplicaProblem legacyProblem(Phase phase, String message) {
+            return LegacyCodes.replica(phase == Phase.READY, phase == Phase.UNREADY, message);
+        }
+
+        /// {@return whether its problem must be stored, which takes feature level 15}
+        public boolean needsCode() {
+            return problem != legacyProblem(phase, message);
+        }
+
+        /// Part of the state's digest, so a code that the message implies is left out.
+        @Override
+        public String toString() {
+            return "Replica[jobId=%s, revision=%s, phase=%s, epoch=%s, nodeId=%s, address=%s, sinceAt=%s, message=%s%s]"
+                    .formatted(
+                            jobId,
+                            revision,
+                            phase,
+                            epoch,
+                            nodeId,
+                            address,
+                            sinceAt,
+                            message,
+                            needsCode() ? ", problem=" + problem : "");
         }
     }
 

@@ -7,7 +7,7 @@ package io.stoker.model;
 public record SuspendedNode(NodeImage node, boolean described) implements Resource {
     public static final String KIND = "suspended-node";
 
-    /// The `stateReason` of its image, whose state is `LOST`.
+    /// The `stateReason` of its image, whose state is `LOST`. This is a code: it never changes.
     public static final String REASON = "suspended";
 
     public static boolean is(NodeImage node) {

@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.stoker.model.reason.ReasonText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -65,7 +66,7 @@ public record WorkerSize(int cpuMilli, long memoryMib, int gpuMilli) {
             parts.add(
                     "cpus %s to %s"
                             .formatted(
-                                    ReasonWords.gpus(before.cpuMilli), ReasonWords.gpus(cpuMilli)));
+                                    ReasonText.gpus(before.cpuMilli), ReasonText.gpus(cpuMilli)));
         }
         if (memoryMib != before.memoryMib) {
             parts.add("memory %d to %d MiB".formatted(before.memoryMib, memoryMib));
@@ -74,7 +75,7 @@ public record WorkerSize(int cpuMilli, long memoryMib, int gpuMilli) {
             parts.add(
                     "gpus %s to %s"
                             .formatted(
-                                    ReasonWords.gpus(before.gpuMilli), ReasonWords.gpus(gpuMilli)));
+                                    ReasonText.gpus(before.gpuMilli), ReasonText.gpus(gpuMilli)));
         }
         return String.join(", ", parts);
     }

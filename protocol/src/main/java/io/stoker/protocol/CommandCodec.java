@@ -17,6 +17,7 @@ import io.stoker.model.RunningWorker;
 import io.stoker.model.SecretCommand;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.UserCommand;
+import io.stoker.model.reason.LegacyCodes;
 import io.stoker.protocol.cost.CostCodec;
 import io.stoker.protocol.proto.BatchRecord;
 import io.stoker.protocol.proto.CommandRecord;
@@ -265,7 +266,11 @@ public final class CommandCodec {
                             CommandRecord.DrainNode.newBuilder()
                                     .setNodeId(c.nodeId())
                                     .setBy(c.by())
-                                    .setReason(c.reason()));
+                                    .setReason(c.reason())
+                                    .setSource(
+                                            ReasonCodes.encode(
+                                                    c.source(),
+                                                    LegacyCodes.drain(c.by(), c.reason()))));
             case Command.UndrainNode c ->
                     record.setUndrainNode(
                             CommandRecord.UndrainNode.newBuilder()
@@ -528,7 +533,14 @@ public final class CommandCodec {
                             record.getLoseNode().getSeen());
             case DRAIN_NODE -> {
                 var body = record.getDrainNode();
-                yield new Command.DrainNode(at, body.getNodeId(), body.getBy(), body.getReason());
+                yield new Command.DrainNode(
+                        at,
+                        body.getNodeId(),
+                        body.getBy(),
+                        body.getReason(),
+                        ReasonCodes.decode(
+                                body.getSource(),
+                                LegacyCodes.drain(body.getBy(), body.getReason())));
             }
             case UNDRAIN_NODE ->
                     new Command.UndrainNode(

@@ -16,6 +16,8 @@ import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
 import io.stoker.model.cost.Cost;
+import io.stoker.model.reason.CancelSource;
+import io.stoker.model.reason.LegacyCodes;
 import io.stoker.protocol.cost.CostCodec;
 import io.stoker.protocol.proto.AttemptRecord;
 import io.stoker.protocol.proto.FaultRecord;
@@ -54,6 +56,10 @@ final class ImageCodec {
                         .setFinishedAt(job.finishedAt())
                         .setExitCode(job.exitCode())
                         .setMessage(job.message())
+                        .setCancelSource(
+                                ReasonCodes.encode(
+                                        job.cancelSource(),
+                                        legacySource(job.state(), job.message())))
                         .setAccount(encode(job.account()))
                         .setKeptMillis(job.keptMillis())
                         .setRetriesSince(job.retriesSince());
@@ -109,7 +115,14 @@ final class ImageCodec {
                 record.hasPromise() ? Optional.of(decode(record.getPromise())) : Optional.empty(),
                 CheckpointCodec.decode(record.getCheckpoints()),
                 record.getRetriesSince(),
-                record.hasCost() ? CostCodec.decode(record.getCost()) : Cost.ZERO);
+                record.hasCost() ? CostCodec.decode(record.getCost()) : Cost.ZERO,
+                ReasonCodes.decode(
+                        record.getCancelSource(),
+                        legacySource(decode(record.getState()), record.getMessage())));
+    }
+
+    private static CancelSource legacySource(JobState state, String message) {
+        return LegacyCodes.cancel(state == JobState.CANCELLED, message);
     }
 
     private static PromiseRecord encode(Promise promise) {
@@ -139,6 +152,9 @@ final class ImageCodec {
                 .setStateReason(node.stateReason())
                 .setDrained(node.drained())
                 .setDrainReason(node.drainReason())
+                .setDrainSource(
+                        ReasonCodes.encode(
+                                node.drainSource(), LegacyCodes.drain(node.drainReason())))
                 .setIncarnation(node.incarnation())
                 .setFaultyGpus(node.faultyGpus())
                 .addAllHeldMilli(node.heldMilli())
@@ -165,7 +181,9 @@ final class ImageCodec {
                 record.getHeldCpuMilli(),
                 record.getHeldMemoryMib(),
                 record.getHeldNetworkMbps(),
-                record.getHeldScratchMib());
+                record.getHeldScratchMib(),
+                ReasonCodes.decode(
+                        record.getDrainSource(), LegacyCodes.drain(record.getDrainReason())));
     }
 
     static FaultRecord encode(FaultImage fault) {

@@ -9,6 +9,7 @@ import io.stoker.model.RecoveryCommand.ReportWorkerJoined;
 import io.stoker.model.Replacement;
 import io.stoker.model.Roster;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.reason.LegacyCodes;
 import io.stoker.protocol.proto.CommandRecord;
 import io.stoker.protocol.proto.ReplacementCommandRecord;
 import io.stoker.protocol.proto.RosterRecord;
@@ -28,7 +29,10 @@ final class ReplacementCodec {
                             .addAllMembers(c.members())
                             .addAllPlaces(c.places().stream().map(WordsCodec::encode).toList())
                             .addAllReused(c.reused())
-                            .setMoveReason(c.moveReason());
+                            .setMoveReason(c.moveReason())
+                            .setMoveCause(
+                                    ReasonCodes.encode(
+                                            c.moveCause(), LegacyCodes.move(c.moveReason())));
             case ReportWorkerJoined c -> begin(record, c.jobId(), c.epoch()).setJoined(c.member());
             case ExcludeSilentWorkers c ->
                     begin(record, c.jobId(), c.epoch()).setSilentNode(c.nodeId());
@@ -62,7 +66,10 @@ final class ReplacementCodec {
                             replace.getMembersList(),
                             PlanCodec.allocations(replace.getPlacesList()),
                             replace.getReusedList(),
-                            replace.getMoveReason());
+                            replace.getMoveReason(),
+                            ReasonCodes.decode(
+                                    replace.getMoveCause(),
+                                    LegacyCodes.move(replace.getMoveReason())));
             case JOINED -> new ReportWorkerJoined(at, jobId, epoch, record.getJoined());
             case SILENT_NODE -> new ExcludeSilentWorkers(at, jobId, epoch, record.getSilentNode());
             case EXPIRE ->
@@ -101,6 +108,8 @@ final class ReplacementCodec {
                 .setCode(one.exit().code())
                 .setCause(RecordCodec.encode(one.exit().cause()))
                 .setReason(one.reason())
+                .setMoveCause(
+                        ReasonCodes.encode(one.moveCause(), Replacement.legacyCause(one.exit())))
                 .setFailures(one.failures())
                 .setRequestedAt(one.requestedAt())
                 .setSuccessor(one.successor())
@@ -125,7 +134,9 @@ final class ReplacementCodec {
                                     one.getRequestedAt(),
                                     one.getSuccessor(),
                                     one.getClosedAt(),
-                                    one.getLostGpuMillis()));
+                                    one.getLostGpuMillis(),
+                                    ReasonCodes.decode(
+                                            one.getMoveCause(), Replacement.legacyCause(exit))));
         }
         return new Roster(
                 record.getJoinersList().stream()

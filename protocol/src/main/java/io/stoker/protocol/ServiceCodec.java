@@ -115,9 +115,26 @@ final class ServiceCodec {
                     .setNodeId(one.nodeId())
                     .setAddress(one.address())
                     .setSinceAt(one.sinceAt())
-                    .setMessage(one.message());
+                    .setMessage(one.message())
+                    .setProblem(one.needsCode() ? one.problem().name() : "");
         }
         return record;
+    }
+
+    private static ServiceStatus.Replica decode(ServiceStatusRecord.Replica record) {
+        var phase = ServiceStatus.Phase.valueOf(record.getPhase());
+        return new ServiceStatus.Replica(
+                record.getJobId(),
+                record.getRevision(),
+                phase,
+                record.getEpoch(),
+                record.getNodeId(),
+                record.getAddress(),
+                record.getSinceAt(),
+                record.getMessage(),
+                ReasonCodes.decode(
+                        record.getProblem(),
+                        ServiceStatus.Replica.legacyProblem(phase, record.getMessage())));
     }
 
     private static ServiceStatus decode(ServiceStatusRecord record) {
@@ -125,18 +142,7 @@ final class ServiceCodec {
                 record.getTarget(),
                 record.getStable(),
                 record.getRolloutError(),
-                record.getReplicasList().stream()
-                        .map(one ->
-                                new ServiceStatus.Replica(
-                                        one.getJobId(),
-                                        one.getRevision(),
-                                        ServiceStatus.Phase.valueOf(one.getPhase()),
-                                        one.getEpoch(),
-                                        one.getNodeId(),
-                                        one.getAddress(),
-                                        one.getSinceAt(),
-                                        one.getMessage()))
-                        .toList(),
+                record.getReplicasList().stream().map(ServiceCodec::decode).toList(),
                 record.getFailures(),
                 record.getRetryAt(),
                 record.getLastError(),

@@ -11,6 +11,7 @@ import io.stoker.model.Event;
 import io.stoker.model.StateImage;
 import io.stoker.raft.api.JournalException;
 import io.stoker.raft.storage.SnapshotFiles;
+import io.stoker.raft.storage.StoredMessages;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -217,7 +218,11 @@ public final class JournalReplay {
                 return;
             }
             StateImage replayed = machine.state().image();
-            Optional<String> difference = stuck.or(() -> StateDifference.of(image, replayed));
+            Optional<String> difference =
+                    stuck.or(() ->
+                            StateDifference.of(
+                                    StoredMessages.without(image),
+                                    StoredMessages.without(replayed)));
             compared.add(
                     new Compared(
                             "snapshot",

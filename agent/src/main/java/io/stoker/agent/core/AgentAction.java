@@ -6,6 +6,7 @@ import io.stoker.model.Order;
 import io.stoker.model.SaveReason;
 import io.stoker.model.Timeline.Fork;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.reason.DrainSource;
 import java.util.List;
 
 /// What the agent's shell must do, in the order given.
@@ -143,6 +144,7 @@ public sealed interface AgentAction {
                 implements Message {}
 
         /// A GPU failed.
-        record GpuFault(int gpu, String message, long report) implements Message {}
+        record GpuFault(int gpu, String message, long report, DrainSource source)
+                implements Message {}
     }
 }

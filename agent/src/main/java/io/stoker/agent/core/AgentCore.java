@@ -404,10 +404,13 @@ public final class AgentCore {
             long number =
                     out.report(
                             now,
-                            next -> new Message.GpuFault(failed.gpu(), failed.message(), next));
+                            next ->
+                                    new Message.GpuFault(
+                                            failed.gpu(), failed.message(), next, failed.source()));
             out.add(
                     new AgentAction.RememberFault(
-                            new Message.GpuFault(failed.gpu(), failed.message(), number)));
+                            new Message.GpuFault(
+                                    failed.gpu(), failed.message(), number, failed.source())));
         }
     }
 

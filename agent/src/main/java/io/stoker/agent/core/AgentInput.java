@@ -6,6 +6,7 @@ import io.stoker.model.Order;
 import io.stoker.model.SaveReason;
 import io.stoker.model.Timeline.Fork;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.reason.DrainSource;
 import java.util.List;
 
 /// What may happen to an agent.
@@ -161,7 +162,11 @@ public sealed interface AgentInput {
     }
 
     /// A GPU of this node failed.
-    record GpuFailed(int gpu, String message) implements AgentInput {}
+    record GpuFailed(int gpu, String message, DrainSource source) implements AgentInput {
+        public GpuFailed(int gpu, String message) {
+            this(gpu, message, DrainSource.HEALTH_CHECK);
+        }
+    }
 
     /// Time passed.
     record Tick() implements AgentInput {}

@@ -11,6 +11,7 @@ import io.stoker.model.health.Finding;
 import io.stoker.model.health.GpuSample;
 import io.stoker.model.health.NodeCheck;
 import io.stoker.model.health.NodeDetector;
+import io.stoker.model.reason.DrainSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -25,7 +26,8 @@ public final class GpuJudge {
     /// Hears of faults.
     public interface FaultListener {
         /// @param gpu its index, or [Finding#NODE]
-        void failed(int gpu, String message);
+        /// @param source of the drain, if the whole node has failed
+        void failed(int gpu, DrainSource source, String message);
     }
 
     private record Noted(Finding finding, long at) {}
@@ -74,9 +76,12 @@ public final class GpuJudge {
         for (int i = 0; i < records.size(); i++) {
             int gpu = i;
             records.get(i).memoryErrors(now, readings.get(i).eccUncorrected());
-            records.get(i).take(now).forEach(message -> listener.failed(gpu, message));
+            records.get(i)
+                    .take(now)
+                    .forEach(message -> listener.failed(gpu, DrainSource.HEALTH_CHECK, message));
         }
-        node.take(now).forEach(message -> listener.failed(Finding.NODE, message));
+        node.take(now)
+                .forEach(message -> listener.failed(Finding.NODE, DrainSource.KERNEL_LOG, message));
         noted.values().removeIf(one -> now - one.at() > XID_FINDING_MILLIS);
         if (now >= detectAt) {
             detectAt = now + NodeDetector.STEP_MILLIS;

@@ -19,10 +19,12 @@ final class PortCheck {
     private static final Pattern STATUS =
             Pattern.compile("HTTP/1\\.[01] (\\d{3})\\b.*", Pattern.DOTALL);
 
+    record Failure(String message, boolean timedOut) {}
+
     private PortCheck() {}
 
     /// {@return why the probe fails; empty when it passes}
-    static Optional<String> failure(String host, int port, Probe probe, String engineKey) {
+    static Optional<Failure> failure(String host, int port, Probe probe, String engineKey) {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(probe.timeoutMillis());
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(host, port), (int) probe.timeoutMillis());
@@ -42,22 +44,28 @@ final class PortCheck {
                                     .getBytes(StandardCharsets.US_ASCII));
             Matcher status = STATUS.matcher(firstLine(socket, deadline));
             if (!status.matches()) {
-                return Optional.of("GET %s got an answer that is not HTTP".formatted(probe.path()));
+                return failed("GET %s got an answer that is not HTTP".formatted(probe.path()));
             }
             discardRest(socket);
             int code = Integer.parseInt(status.group(1));
             return code >= 200 && code < 400
                     ? Optional.empty()
-                    : Optional.of("GET %s answered %d".formatted(probe.path(), code));
+                    : failed("GET %s answered %d".formatted(probe.path(), code));
         } catch (ConnectException refused) {
-            return Optional.of(
+            return failed(
                     "nothing listens on %s:%d; the program must use $PORT, on $STOKER_HOST or on all addresses"
                             .formatted(host, port));
         } catch (SocketTimeoutException late) {
-            return Optional.of("%s %d ms".formatted(Probe.TIMED_OUT, probe.timeoutMillis()));
+            return Optional.of(
+                    new Failure(
+                            "%s %d ms".formatted(Probe.TIMED_OUT, probe.timeoutMillis()), true));
         } catch (IOException failed) {
-            return Optional.of("the connection failed: " + failed.getMessage());
+            return failed("the connection failed: " + failed.getMessage());
         }
+    }
+
+    private static Optional<Failure> failed(String message) {
+        return Optional.of(new Failure(message, false));
     }
 
     private static String firstLine(Socket socket, long deadline) throws IOException {

@@ -26,7 +26,13 @@ public final class ReplicaProbes implements AutoCloseable {
     ///
     /// @param dead whether its liveness probe has failed
     /// @param message why a probe fails
-    public record Result(WorkerKey key, int port, boolean ready, boolean dead, String message) {}
+    public record Result(
+            WorkerKey key,
+            int port,
+            boolean ready,
+            boolean dead,
+            String message,
+            boolean timedOut) {}
 
     /// @param host the address at which gateways reach this node
     public ReplicaProbes(String host) {

@@ -23,7 +23,7 @@ final class ReplicaWatch {
     private final List<Thread> threads = new ArrayList<>();
     private volatile ReplicaNote note;
     private volatile Optional<ReplicaProbes.Result> readiness = Optional.empty();
-    private volatile Optional<String> death = Optional.empty();
+    private volatile Optional<PortCheck.Failure> death = Optional.empty();
 
     ReplicaWatch(WorkerKey key, String host, Path directory, ReplicaNote note) {
         this.key = key;
@@ -45,7 +45,9 @@ final class ReplicaWatch {
     }
 
     Optional<ReplicaProbes.Result> result() {
-        return death.map(why -> new ReplicaProbes.Result(key, note.port(), false, true, why))
+        return death.map(why ->
+                        new ReplicaProbes.Result(
+                                key, note.port(), false, true, why.message(), why.timedOut()))
                 .or(() -> readiness);
     }
 
@@ -53,7 +55,7 @@ final class ReplicaWatch {
         Probe probe = note.readiness();
         int failures = 0;
         do {
-            Optional<String> failure =
+            Optional<PortCheck.Failure> failure =
                     PortCheck.failure(host, note.port(), probe, note.engineKey());
             failures = failure.isEmpty() ? 0 : failures + 1;
             if (failure.isEmpty() || !note.wasReady() || failures >= probe.failures()) {
@@ -64,7 +66,8 @@ final class ReplicaWatch {
                                         note.port(),
                                         failure.isEmpty(),
                                         false,
-                                        failure.orElse("")));
+                                        failure.map(PortCheck.Failure::message).orElse(""),
+                                        failure.filter(PortCheck.Failure::timedOut).isPresent()));
             }
             if (failure.isEmpty() && !note.wasReady()) {
                 rememberReady();
@@ -88,7 +91,7 @@ final class ReplicaWatch {
         int failures = 0;
         // The controller may spare an overloaded replica, which can then recover.
         while (sleep(probe.periodMillis())) {
-            Optional<String> failure =
+            Optional<PortCheck.Failure> failure =
                     note.wasReady()
                             ? PortCheck.failure(host, note.port(), probe, note.engineKey())
                             : Optional.empty();

@@ -141,7 +141,7 @@ class NvmlTest {
                 "fabric 4 0 3 999");
         try (Gpus gpus = driver.open()) {
             List<String> faults = new ArrayList<>();
-            var judge = new GpuJudge(gpus.specs(), (_, message) -> faults.add(message));
+            var judge = new GpuJudge(gpus.specs(), (_, _, message) -> faults.add(message));
             judge.sampled(0, gpus.read(), gpus.status(), List.of());
             assertThat(judge.findings())
                     .extracting(one -> one.gpu() + " " + one.evidence())

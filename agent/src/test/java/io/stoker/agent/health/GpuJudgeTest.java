@@ -31,7 +31,7 @@ class GpuJudgeTest {
         // GPU 0 has an older driver's events.
         driver = new StandIn(directory).say("uncorrected 0 0 3", "eventTypes 0 0 8");
         gpus = driver.open();
-        judge = new GpuJudge(gpus.specs(), (gpu, message) -> faults.add(gpu + " " + message));
+        judge = new GpuJudge(gpus.specs(), (gpu, _, message) -> faults.add(gpu + " " + message));
         log = new Incidents((event, incident) -> judge.logged(now, event, incident));
         after(1);
     }

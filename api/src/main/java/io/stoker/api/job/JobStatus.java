@@ -168,7 +168,36 @@ public record JobStatus(
             String message,
             @Timestamp @Nullable String requestedAt,
             double seconds,
-            @Doc("null while in progress") @Nullable Double lostGpuSeconds) {}
+            @Doc("null while in progress") @Nullable Double lostGpuSeconds,
+            @Doc("of a move") @Values({"DRAINED", "AT_RISK", "STRAGGLER"}) @Omitted
+                    @Nullable String moveCause) {
+        public Replacement(
+                int rank,
+                String state,
+                int memberNumber,
+                String node,
+                @Nullable Integer successor,
+                @Nullable String successorNode,
+                String cause,
+                String message,
+                @Nullable String requestedAt,
+                double seconds,
+                @Nullable Double lostGpuSeconds) {
+            this(
+                    rank,
+                    state,
+                    memberNumber,
+                    node,
+                    successor,
+                    successorNode,
+                    cause,
+                    message,
+                    requestedAt,
+                    seconds,
+                    lostGpuSeconds,
+                    null);
+        }
+    }
 
     public record Checkpoint(
             @Nullable Long step,

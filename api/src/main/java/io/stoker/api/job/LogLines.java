@@ -3,6 +3,7 @@ package io.stoker.api.job;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.Timestamp;
+import io.stoker.api.schema.Values;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -38,5 +39,16 @@ public record LogLines(
         }
     }
 
-    public record MissingRank(int rank, String node, String message) {}
+    public record MissingRank(
+            int rank,
+            String node,
+            String message,
+            @Doc("only `unavailable` is temporary")
+                    @Values({"unavailable", "no_log", "too_many_ranks", "omitted"})
+                    @Omitted
+                    @Nullable String code) {
+        public MissingRank(int rank, String node, String message) {
+            this(rank, node, message, null);
+        }
+    }
 }

@@ -1,7 +1,9 @@
 package io.stoker.api.node;
 
 import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.Timestamp;
+import io.stoker.api.schema.Values;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +49,62 @@ public record Node(String apiVersion, String kind, Metadata metadata, Spec spec,
             @Nullable Double powerWatts,
             @Doc("jobs that hold something on it") List<Long> jobs,
             @Doc("named resources") Map<String, Count> resources,
-            @Doc("of the agent's directory; null where no agent reports it") @Nullable Disk disk) {
+            @Doc("of the agent's directory; null where no agent reports it") @Nullable Disk disk,
+            @Doc("who drained it")
+                    @Values({
+                        "OPERATOR",
+                        "HEALTH_CHECK",
+                        "DISK_FULL",
+                        "KERNEL_LOG",
+                        "HOOK",
+                        "POOL",
+                        "KUBERNETES"
+                    })
+                    @Omitted
+                    @Nullable String drainSource) {
+        public Status(
+                String state,
+                String display,
+                @Nullable String stateSince,
+                String stateReason,
+                boolean drained,
+                String drainReason,
+                @Nullable String lastHeardAt,
+                @Nullable Double lastHeardSeconds,
+                GpuCounts gpus,
+                Cpu cpu,
+                Storage memory,
+                Bandwidth bandwidth,
+                Storage scratch,
+                @Nullable Double utilizationRatio,
+                @Nullable Double maxTemperatureCelsius,
+                @Nullable Double powerWatts,
+                List<Long> jobs,
+                Map<String, Count> resources,
+                @Nullable Disk disk) {
+            this(
+                    state,
+                    display,
+                    stateSince,
+                    stateReason,
+                    drained,
+                    drainReason,
+                    lastHeardAt,
+                    lastHeardSeconds,
+                    gpus,
+                    cpu,
+                    memory,
+                    bandwidth,
+                    scratch,
+                    utilizationRatio,
+                    maxTemperatureCelsius,
+                    powerWatts,
+                    jobs,
+                    resources,
+                    disk,
+                    null);
+        }
+
         public Status(
                 String state,
                 String display,

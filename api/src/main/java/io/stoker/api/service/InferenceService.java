@@ -239,7 +239,28 @@ public record InferenceService(
             @Nullable String node,
             @Nullable String address,
             @Timestamp @Nullable String since,
-            String message) {}
+            String message,
+            @Doc("why a replica that has been ready gets no requests")
+                    @Values({
+                        "EJECTED",
+                        "READINESS_FAILED",
+                        "READINESS_TIMED_OUT",
+                        "LIVENESS_FAILED",
+                        "LIVENESS_TIMED_OUT"
+                    })
+                    @Omitted
+                    @Nullable String problem) {
+        public Replica(
+                long job,
+                int revision,
+                String phase,
+                @Nullable String node,
+                @Nullable String address,
+                @Nullable String since,
+                String message) {
+            this(job, revision, phase, node, address, since, message, null);
+        }
+    }
 
     public record Revision(
             int number,

@@ -10,6 +10,7 @@ import io.stoker.model.Event;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Pool;
 import io.stoker.model.ServiceEvent;
+import io.stoker.model.reason.DrainSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -96,7 +97,11 @@ final class QuietCheck implements Check {
                             "retry-without-backoff");
             case Event.NodeJoined e -> joined(e.spec(), state);
             case Event.NodeReturned e -> joined(e.spec(), state);
-            case Event.NodeLost e when e.reason().contains("went down") -> sinceProgress.clear();
+            // A node that its pool switches off is no fault.
+            case Event.NodeLost e
+                    when state.node(e.nodeId()) instanceof Node node
+                            && node.drainSource().kind() != DrainSource.Kind.POOL ->
+                    sinceProgress.clear();
             default -> {}
         }
     }

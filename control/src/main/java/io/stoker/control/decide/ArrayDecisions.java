@@ -16,6 +16,7 @@ import io.stoker.model.DependencyRules.Kind;
 import io.stoker.model.Event;
 import io.stoker.model.JobState;
 import io.stoker.model.Rejection;
+import io.stoker.model.reason.CancelSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,7 +83,13 @@ public final class ArrayDecisions {
     }
 
     /// Ends an array: its tasks with records one by one, the rest with it.
-    static Decision end(ClusterState state, Job array, JobState end, Cause cause, String message) {
+    static Decision end(
+            ClusterState state,
+            Job array,
+            JobState end,
+            Cause cause,
+            CancelSource source,
+            String message) {
         var events = new ArrayList<Event>();
         forEachOpen(
                 state,
@@ -92,9 +99,9 @@ public final class ArrayDecisions {
                     if (live != null) {
                         events.addAll(JobEnds.endAttempt(task, live, cause, message));
                     }
-                    events.add(new Event.JobFinished(task.id(), end, cause, 0, message));
+                    events.add(new Event.JobFinished(task.id(), end, cause, 0, message, source));
                 });
-        events.add(new Event.JobFinished(array.id(), end, cause, 0, message));
+        events.add(new Event.JobFinished(array.id(), end, cause, 0, message, source));
         return Decision.done(events, array.id());
     }
 

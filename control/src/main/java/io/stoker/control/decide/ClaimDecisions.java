@@ -41,10 +41,6 @@ import org.jspecify.annotations.Nullable;
 /// only if it is kept (invariant I8).
 public final class ClaimDecisions {
 
-    /// Why a claim is dropped that is kept again at once, with other ranks.
-    public static final String REORDERED =
-            "a spare with less failure risk replaces the lost worker";
-
     private ClaimDecisions() {}
 
     /// What stands and falls together: the place of one job, those who are stopped for it, and the

@@ -2,8 +2,8 @@ package io.stoker.control.decide;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.GangRequest;
 import io.stoker.model.GpuRequest;
-import io.stoker.model.Isolation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.Realm;
@@ -18,7 +18,6 @@ import io.stoker.scheduler.placement.EmptyCluster;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.Shape;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -112,15 +111,14 @@ public final class GangSizes {
             return null;
         }
         TopologyRules rules = spec.topology();
-        return new Rejection.GangTooLarge(
+        String segments =
+                "in segments of %d, each in one %s, "
+                        .formatted(rules.segmentWorkers(), rules.segmentLevel().word());
+        return refusal(
                 jobId,
                 spec.workers(),
                 outcome.fitted(),
-                "in segments of %d, each in one %s, %s"
-                        .formatted(
-                                rules.segmentWorkers(),
-                                rules.segmentLevel().word(),
-                                describe(spec.realm(), spec.worker(), rules.required())));
+                new GangRequest(segments, spec.realm(), spec.worker(), rules.required()));
     }
 
     private static @Nullable Rejection check(
@@ -140,8 +138,16 @@ public final class GangSizes {
         }
         return noSuchGpus(free, jobId, realm, worker.gpus())
                 .orElseGet(() ->
-                        new Rejection.GangTooLarge(
-                                jobId, workers, most, which + describe(realm, worker, together)));
+                        refusal(
+                                jobId,
+                                workers,
+                                most,
+                                new GangRequest(which, realm, worker, together)));
+    }
+
+    private static Rejection refusal(long jobId, int workers, int most, GangRequest request) {
+        return new Rejection.GangTooLarge(
+                jobId, workers, most, request.text(), Optional.of(request));
     }
 
     /// {@return what no GPU of the realm is, if that alone keeps the job from ever starting}
@@ -169,44 +175,5 @@ public final class GangSizes {
 
     private static boolean has(FreeIndex free, Realm realm, GpuRequest gpus) {
         return free.mostWorkers(realm, new WorkerRequest(gpus, 0, 0)) > 0;
-    }
-
-    private static String describe(Realm realm, WorkerRequest worker, Optional<Level> together) {
-        var gpus = worker.gpus();
-        String share =
-                gpus.wantsMig()
-                        ? "a MIG slice %s of".formatted(gpus.mig())
-                        : gpus.fractional()
-                                ? "0." + String.format(Locale.ROOT, "%03d", gpus.milliEach())
-                                : "" + gpus.count();
-        String type =
-                (gpus.types().isEmpty() ? "" : " of type " + String.join("|", gpus.types()))
-                        + (gpus.memoryMib() == 0
-                                ? ""
-                                : " with at least %d MiB of GPU memory"
-                                        .formatted(gpus.memoryMib()));
-        String near = together.map(level -> "all in one " + level.word() + ", ").orElse("");
-        String apart =
-                gpus.fractional() && !gpus.wantsMig() && gpus.isolation() != Isolation.NONE
-                        ? " with %s isolation".formatted(gpus.isolation().word())
-                        : "";
-        String io =
-                (worker.networkMbps() == 0 ? "" : ", %d Mbit/s".formatted(worker.networkMbps()))
-                        + (worker.scratchMib() == 0
-                                ? ""
-                                : ", %d MiB of scratch space".formatted(worker.scratchMib()))
-                        + (worker.named().isEmpty()
-                                ? ""
-                                : ", %s (see --node-resources)".formatted(worker.named()));
-        return "%seach wants %s GPUs%s%s, %d thousandths of a core, %d MiB%s on one %s node"
-                .formatted(
-                        near,
-                        share,
-                        type,
-                        apart,
-                        worker.cpuMilli(),
-                        worker.memoryMib(),
-                        io,
-                        realm.name().toLowerCase(Locale.ROOT));
     }
 }

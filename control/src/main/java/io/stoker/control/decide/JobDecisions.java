@@ -9,9 +9,12 @@ import io.stoker.control.state.Job;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Rejection;
+import io.stoker.model.reason.CancelSource;
+import io.stoker.model.reason.LegacyCodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +52,13 @@ final class JobDecisions {
         if (tooLarge == null) {
             return PromiseDecisions.admit(state, c.at(), id, spec, events);
         }
-        JobEnds.finish(id, JobState.REJECTED, Cause.UNSCHEDULABLE, 0, tooLarge.message(), events);
+        JobEnds.finish(
+                id,
+                JobState.REJECTED,
+                Cause.UNSCHEDULABLE,
+                0,
+                LegacyWording.stored(state, tooLarge),
+                events);
         return new Decision(events, Optional.of(tooLarge), id, false);
     }
 
@@ -62,7 +71,14 @@ final class JobDecisions {
             return wrongState(job, "only a job that has not ended can be cancelled");
         }
         String message = "cancelled by " + c.by() + (c.reason().isEmpty() ? "" : ": " + c.reason());
-        return end(state, job, JobState.CANCELLED, Cause.CANCELLED, message);
+        CancelSource source =
+                c.by().equals(CancelSource.KUBERNETES_ACTOR)
+                        ? CancelSource.KUBERNETES
+                        : CancelSource.OTHER;
+        if (state.featureLevel() < FeatureLevel.RELEASE_0_3) {
+            source = LegacyCodes.cancel(true, message);
+        }
+        return end(state, job, JobState.CANCELLED, Cause.CANCELLED, source, message);
     }
 
     static Decision missDeadline(ClusterState state, Command.MissDeadline c) {
@@ -79,20 +95,26 @@ final class JobDecisions {
                 job,
                 JobState.DEADLINE_MISSED,
                 Cause.DEADLINE,
+                CancelSource.OTHER,
                 "did not end before its deadline");
     }
 
     private static Decision end(
-            ClusterState state, Job job, JobState end, Cause cause, String message) {
+            ClusterState state,
+            Job job,
+            JobState end,
+            Cause cause,
+            CancelSource source,
+            String message) {
         if (job.tasks() != null) {
-            return ArrayDecisions.end(state, job, end, cause, message);
+            return ArrayDecisions.end(state, job, end, cause, source, message);
         }
         var events = new ArrayList<Event>();
         Attempt live = job.liveAttempt();
         if (live != null) {
             events.addAll(JobEnds.endAttempt(job, live, cause, message));
         }
-        JobEnds.finish(job.id(), end, cause, 0, message, events);
+        events.add(new Event.JobFinished(job.id(), end, cause, 0, message, source));
         return ArrayDecisions.withRecord(state, job.id(), Decision.done(events, job.id()));
     }
 

@@ -27,6 +27,8 @@ import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerState;
 import io.stoker.model.feature.KubeNodes;
+import io.stoker.model.reason.DrainSource;
+import io.stoker.model.reason.LegacyCodes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -242,7 +244,7 @@ final class NodeDecisions {
         boolean takesOver =
                 repairs
                         && Quarantine.automatic(node)
-                        && (!automatic || Repairs.needsPerson(c.reason()));
+                        && (!automatic || Repairs.needsPerson(c.source()));
         // A pool's own drain ends with the suspend; anybody else's has to outlast it.
         takesOver |=
                 NodeIdentity.kept(state)
@@ -253,16 +255,22 @@ final class NodeDecisions {
             return Decision.nothing("node %s is drained already".formatted(node.spec().name()));
         }
         if (automatic
-                && (!node.drained() || Quarantine.exempt(state, node.drainReason()))
-                && !Quarantine.exempt(state, c.reason())
+                && (!node.drained() || Quarantine.exempt(state, node.drainSource()))
+                && !Quarantine.exempt(state, c.source())
                 && !Quarantine.mayDrain(state)) {
             return Decision.nothing("automation has drained its share of the nodes");
         }
+        // Older controllers read the source from the reason, so an operator's must not imitate one.
         String reason =
-                repairs && !automatic && c.reason().startsWith(Quarantine.AUTOMATIC)
+                repairs && !automatic && LegacyCodes.drain(c.reason()).isAutomatic()
                         ? c.by() + ": " + c.reason()
                         : c.reason();
-        return Decision.done(List.of(new Event.NodeDrained(node.id(), c.by(), reason)), node.id());
+        DrainSource source =
+                state.featureLevel() >= FeatureLevel.RELEASE_0_3
+                        ? c.source()
+                        : LegacyCodes.drain(reason);
+        return Decision.done(
+                List.of(new Event.NodeDrained(node.id(), c.by(), reason, source)), node.id());
     }
 
     static Decision undrain(ClusterState state, Command.UndrainNode c) {
@@ -272,7 +280,7 @@ final class NodeDecisions {
         }
         if (state.featureLevel() >= FeatureLevel.SERVICES
                 && c.by().equals(Quarantine.ACTOR)
-                && (!Quarantine.automatic(node) || Repairs.needsPerson(node.drainReason()))) {
+                && (!Quarantine.automatic(node) || Repairs.needsPerson(node.drainSource()))) {
             return Decision.nothing(
                     "node %s is not automation's to return".formatted(node.spec().name()));
         }
@@ -313,7 +321,8 @@ final class NodeDecisions {
                 new Event.NodeDrained(
                         node.id(),
                         c.by(),
-                        "decommission" + (c.reason().isEmpty() ? "" : ": " + c.reason())));
+                        "decommission" + (c.reason().isEmpty() ? "" : ": " + c.reason()),
+                        DrainSource.OPERATOR));
         return Decision.done(events, node.id());
     }
 

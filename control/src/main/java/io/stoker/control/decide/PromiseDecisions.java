@@ -9,7 +9,6 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Level;
-import io.stoker.model.PendingReason;
 import io.stoker.model.Promise;
 import io.stoker.model.Rejection;
 import io.stoker.model.TimeRules;
@@ -48,7 +47,7 @@ final class PromiseDecisions {
             return Decision.done(events, id);
         }
         long now = Math.max(at, state.lastAt());
-        Optional<String> impossible = impossible(now, time);
+        Optional<String> impossible = impossible(state, now, time);
         if (impossible.isPresent()) {
             return refuse(
                     state, id, new Rejection.DeadlineImpossible(id, impossible.get()), events);
@@ -91,7 +90,13 @@ final class PromiseDecisions {
 
     private static Decision refuse(
             ClusterState state, long id, Rejection rejection, List<Event> events) {
-        JobEnds.finish(id, JobState.REJECTED, Cause.DEADLINE, 0, rejection.message(), events);
+        JobEnds.finish(
+                id,
+                JobState.REJECTED,
+                Cause.DEADLINE,
+                0,
+                LegacyWording.stored(state, rejection),
+                events);
         return new Decision(events, Optional.of(rejection), id, false);
     }
 
@@ -102,7 +107,6 @@ final class PromiseDecisions {
                 id, spec.time().deadlineAt(), found.promise().map(Promise::endAt).orElse(0L), why);
     }
 
-    /// The text is stored with the job, so older feature levels keep theirs.
     private static String obstacle(ClusterState state, JobSpec spec, PromiseSearch.Found found) {
         if (found.expired()) {
             return "the search for a place gave up";
@@ -113,19 +117,22 @@ final class PromiseDecisions {
             return "the nodes that are up have no certain place for it, and suspended nodes guarantee none; raise the --min of their pool";
         }
         return found.obstacle()
-                .map(PendingReason::message)
+                .map(reason -> LegacyWording.stored(state, reason))
                 .orElse(
                         found.promise().isPresent()
-                                ? "until then running jobs and promises to others hold its place"
+                                ? LegacyWording.choose(
+                                        state,
+                                        "until then running jobs and other guaranteed deadlines take what it needs",
+                                        "until then running jobs and promises to others hold its place")
                                 : "jobs without a time limit hold what it needs");
     }
 
     /// {@return why the deadline of a job of a workflow can not be; nothing is promised to one}
-    static Optional<Rejection> refusesInWorkflow(long now, JobSpec spec) {
+    static Optional<Rejection> refusesInWorkflow(ClusterState state, long now, JobSpec spec) {
         if (spec.time().deadlineAt() == 0) {
             return Optional.empty();
         }
-        Optional<String> why = impossible(now, spec.time());
+        Optional<String> why = impossible(state, now, spec.time());
         if (why.isEmpty() && spec.time().admission() == Admission.GUARANTEED) {
             why =
                     Optional.of(
@@ -135,12 +142,14 @@ final class PromiseDecisions {
     }
 
     /// {@return what the deadline contradicts}
-    private static Optional<String> impossible(long now, TimeRules time) {
+    private static Optional<String> impossible(ClusterState state, long now, TimeRules time) {
         long deadline = time.deadlineAt();
         if (deadline <= now) {
             return Optional.of(
-                    "time.deadline: expected a time to come, found %s, which has passed"
-                            .formatted(Instant.ofEpochMilli(deadline)));
+                    "time.deadline: expected a time %s, found %s, which has passed"
+                            .formatted(
+                                    LegacyWording.choose(state, "in the future", "to come"),
+                                    Instant.ofEpochMilli(deadline)));
         }
         long begin = Math.max(now, time.beginAt());
         boolean promised = time.admission() == Admission.GUARANTEED;
@@ -169,8 +178,8 @@ final class PromiseDecisions {
         String with = beside(spec);
         if (!with.isEmpty()) {
             return Optional.of(
-                    "time.deadline.admission: expected best-effort beside %s, found guaranteed; leave one of them out"
-                            .formatted(with));
+                    "time.deadline.admission: expected best-effort %s %s, found guaranteed; leave one of them out"
+                            .formatted(LegacyWording.choose(state, "with", "beside"), with));
         }
         return state.scheduling().promised().size() >= MOST_PROMISES
                 ? Optional.of(

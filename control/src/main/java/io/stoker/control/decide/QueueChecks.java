@@ -6,6 +6,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.PriorityClass;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.Rejection.NotAdmitted.Rule;
 import io.stoker.model.Rejection;
 import io.stoker.model.TimeRules;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ final class QueueChecks {
     static Optional<Rejection> disabledUser(ClusterState state, JobSpec job) {
         return state.users().isDisabled(job.user())
                 ? refusal(
+                        Rule.USER_DISABLED,
                         "user: %s is disabled; an administrator can run `stoker user enable`",
                         job.user())
                 : Optional.empty();
@@ -36,8 +38,10 @@ final class QueueChecks {
         return rules.members().isEmpty() || rules.hasMember(job.user(), state.users()::named)
                 ? Optional.empty()
                 : refusal(
+                        Rule.QUEUE_MEMBERS,
                         "queue: %s is not a member of %s; choose another queue, or ask an operator for membership",
-                        job.user(), job.queue());
+                        job.user(),
+                        job.queue());
     }
 
     static Optional<Rejection> priorityTooHigh(ClusterState state, JobSpec job) {
@@ -45,8 +49,11 @@ final class QueueChecks {
         return job.priority() <= maximum
                 ? Optional.empty()
                 : refusal(
+                        Rule.MAX_PRIORITY,
                         "priority: expected at most %s in queue %s, found %s; lower it",
-                        priorityText(maximum), job.queue(), priorityText(job.priority()));
+                        priorityText(maximum),
+                        job.queue(),
+                        priorityText(job.priority()));
     }
 
     private static String priorityText(int priority) {
@@ -62,8 +69,11 @@ final class QueueChecks {
         return maximum == 0 || limit > 0 && limit <= maximum
                 ? Optional.empty()
                 : refusal(
+                        Rule.MAX_TIME,
                         "time.limit: expected at most %s, the maximum time of queue %s, found %s; shorten it, or choose another queue",
-                        TimeRules.limitText(maximum), job.queue(), TimeRules.limitText(limit));
+                        TimeRules.limitText(maximum),
+                        job.queue(),
+                        TimeRules.limitText(limit));
     }
 
     /// {@return how many more jobs of this queue and user may wait}
@@ -125,7 +135,7 @@ final class QueueChecks {
         return warnings;
     }
 
-    private static Optional<Rejection> refusal(String format, Object... values) {
-        return Optional.of(new Rejection.NotAdmitted(format.formatted(values)));
+    private static Optional<Rejection> refusal(Rule rule, String format, Object... values) {
+        return Optional.of(new Rejection.NotAdmitted(format.formatted(values), rule));
     }
 }

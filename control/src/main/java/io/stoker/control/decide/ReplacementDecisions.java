@@ -23,6 +23,7 @@ import io.stoker.model.ReplacementEvent.ReplacementPlaced;
 import io.stoker.model.ReplacementEvent.ReplacementRequested;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerState;
+import io.stoker.model.reason.MoveCause;
 import io.stoker.scheduler.placement.PlaceShape;
 import io.stoker.scheduler.rule.Rules;
 import io.stoker.scheduler.rule.Run;
@@ -82,11 +83,12 @@ public final class ReplacementDecisions {
             if (one == null) {
                 one =
                         Replacement.requested(
-                                member,
-                                attempt.roster().rankOf(member),
-                                new WorkerExit(0, Cause.MIGRATED, c.moveReason()),
-                                0,
-                                state.lastAt());
+                                        member,
+                                        attempt.roster().rankOf(member),
+                                        new WorkerExit(0, Cause.MIGRATED, c.moveReason()),
+                                        0,
+                                        state.lastAt())
+                                .withMoveCause(c.moveCause());
                 events.add(new ReplacementRequested(c.jobId(), c.epoch(), one));
             }
             int successor = attempt.nextRank() + joining.size();
@@ -107,7 +109,7 @@ public final class ReplacementDecisions {
                                 replaceable(
                                         attempt,
                                         c.members().getFirst(),
-                                        !c.moveReason().isEmpty()))) {
+                                        c.moveCause() != MoveCause.NONE))) {
             return Optional.of("these workers cannot be replaced now");
         }
         List<Integer> kept = kept(attempt, c.members());

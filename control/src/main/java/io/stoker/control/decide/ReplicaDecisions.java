@@ -50,15 +50,20 @@ final class ReplicaDecisions {
         Optional<Rejection> refusal =
                 c.additions().count() == 0 ? Optional.empty() : refuses(state, job);
         if (refusal.isPresent()) {
-            String why = "no replica can be submitted: " + refusal.get().message();
+            String why =
+                    "no replica can be submitted: " + LegacyWording.stored(state, refusal.get());
             events.add(
                     new ServiceEvent.ServiceChanged(
-                            service.withStatus(status.failed(c.at(), why)), why, ""));
+                            service.withStatus(status.failed(c.at(), why)), why, "", true));
             return Decision.done(events, 0);
         }
         if (!c.summary().isEmpty() || c.additions().count() == 0) {
             events.add(
-                    new ServiceEvent.ServiceChanged(service.withStatus(status), c.summary(), ""));
+                    new ServiceEvent.ServiceChanged(
+                            service.withStatus(status),
+                            c.summary(),
+                            "",
+                            hasNewFailure(service.status(), status)));
         }
         if (c.additions().count() > 0) {
             var replicas = new ArrayList<>(status.replicas());
@@ -108,5 +113,10 @@ final class ReplicaDecisions {
                 0,
                 stop.reason(),
                 events);
+    }
+
+    private static boolean hasNewFailure(ServiceStatus before, ServiceStatus after) {
+        return after.failures() > before.failures()
+                || before.rolloutError().isEmpty() && !after.rolloutError().isEmpty();
     }
 }

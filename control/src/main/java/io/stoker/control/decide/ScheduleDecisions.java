@@ -93,7 +93,6 @@ public final class ScheduleDecisions {
         var wish = new Command.SubmitJob(c.at(), schedule.spec().job(), Optional.empty());
         Decision made = JobDecisions.submit(state, wish);
         if (made.events().isEmpty()) {
-            // Stored, so rewording a refusal of a submission changes what a journal replays to.
             String why = made.rejection().map(Rejection::message).orElse("no job was made");
             return skipped(c, nextAt, false, why);
         }

@@ -89,7 +89,11 @@ final class SpareDecisions {
         var events = new ArrayList<Event>();
         events.add(new Event.RecoveryChosen(job.id(), c.epoch(), c.recovery()));
         if (state.featureLevel() >= FeatureLevel.SIXTH && reorders(state, c)) {
-            events.add(new Event.ClaimDropped(job.id(), ClaimDecisions.REORDERED));
+            events.add(
+                    new Event.ClaimDropped(
+                            job.id(),
+                            "a spare with less failure risk replaces the lost worker",
+                            true));
             events.add(new Event.GangClaimed(job.id(), c.workers()));
         } else if (!c.workers().isEmpty()) {
             var place = new GangPlacement(job.id(), c.workers());

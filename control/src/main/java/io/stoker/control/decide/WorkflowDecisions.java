@@ -42,7 +42,7 @@ final class WorkflowDecisions {
                     JobAdmission.refuses(state, job)
                             .or(() -> QueueChecks.tooManyWaiting(state, job, tasks));
             long now = Math.max(c.at(), state.lastAt());
-            refusal = refusal.or(() -> PromiseDecisions.refusesInWorkflow(now, job));
+            refusal = refusal.or(() -> PromiseDecisions.refusesInWorkflow(state, now, job));
             for (Workflow.Need need : steps.get(i).needs()) {
                 refusal = refusal.or(() -> mismatch(job, steps.get(need.step()).job(), need));
             }

@@ -17,6 +17,7 @@ import io.stoker.model.NodeState;
 import io.stoker.model.Realm;
 import io.stoker.model.SaveReason;
 import io.stoker.model.feature.PodJob;
+import io.stoker.model.reason.MoveCause;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.LostWork;
 import io.stoker.scheduler.job.RunningGang;
@@ -139,7 +140,7 @@ final class RiskActions {
                         && !worker.spare()
                         && !worker.exited()
                         && !worker.left()
-                        && !moves.request(now, worker, WorkerMoves.Why.AT_RISK, actions)) {
+                        && !moves.request(now, worker, MoveCause.AT_RISK, actions)) {
                     Exposure one =
                             exposed.computeIfAbsent(
                                     worker.job().id(),

@@ -1,6 +1,7 @@
 package io.stoker.control.loop;
 
 import io.stoker.model.PendingReason;
+import io.stoker.model.reason.Plural;
 
 /// The nodes that a job would start on pull its image.
 public record PullingImage(String image, int nodes) implements PendingReason.Further {
@@ -11,7 +12,7 @@ public record PullingImage(String image, int nodes) implements PendingReason.Fur
 
     @Override
     public String message() {
-        return "image %s is being pulled on %d %s; the job holds no GPUs meanwhile"
-                .formatted(image, nodes, nodes == 1 ? "node" : "nodes");
+        return "image %s is being pulled on %s; the job holds no GPUs meanwhile"
+                .formatted(image, Plural.of(nodes, "node"));
     }
 }

@@ -92,7 +92,7 @@ final class PoolDemand {
                             || member.phase() != PoolStatus.Phase.RESUMING)) {
                 poolOf.put(node.id(), pool.name());
                 if (member.phase() == PoolStatus.Phase.DRAINING && step.allows(member.node())) {
-                    if (PoolDecisions.drainReason(pool.name()).equals(node.drainReason())) {
+                    if (PoolDecisions.drainedBy(pool.name(), node)) {
                         Evolver.evolve(fork, now, new Event.NodeUndrained(node.id(), ""));
                     }
                 }

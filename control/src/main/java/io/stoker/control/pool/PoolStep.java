@@ -424,9 +424,7 @@ final class PoolStep {
                         && node.drained()) {
                     commands.addAll(DecommissionLoop.removal(now, state, node, by));
                 } else if (leaves && !node.drained()) {
-                    commands.add(
-                            new Command.DrainNode(
-                                    now, node.id(), by, PoolDecisions.drainReason(pool.name())));
+                    commands.add(PoolDecisions.drain(now, node.id(), pool.name()));
                 } else if (!leaves && node.drained() && !drainedByOperator(node)) {
                     commands.add(new Command.UndrainNode(now, node.id(), by));
                 }
@@ -453,7 +451,7 @@ final class PoolStep {
     }
 
     private boolean drainedByOperator(Node node) {
-        return node.drained() && !node.drainReason().equals(PoolDecisions.drainReason(pool.name()));
+        return node.drained() && !PoolDecisions.drainedBy(pool.name(), node);
     }
 
     private @Nullable Node node(String name) {

@@ -1,6 +1,5 @@
 package io.stoker.control.recovery;
 
-import io.stoker.control.decide.ClaimDecisions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
@@ -53,9 +52,7 @@ public final class Interruptions {
                             && interrupted(state, e.jobId()) != null
                             && jobs.add(e.jobId());
             case Event.ClaimDropped e ->
-                    !e.reason().equals(ClaimDecisions.REORDERED)
-                            && interrupted(state, e.jobId()) != null
-                            && jobs.add(e.jobId());
+                    !e.reordered() && interrupted(state, e.jobId()) != null && jobs.add(e.jobId());
             default -> false;
         };
     }

@@ -5,7 +5,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FeatureLevel;
-import io.stoker.model.health.NodeCheck;
+import io.stoker.model.reason.DrainSource;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -14,9 +14,6 @@ public final class Quarantine {
 
     /// Who gives the commands that follow from an agent's verdict.
     public static final String ACTOR = "health check";
-
-    /// The start of the reason of a drain that automation owns.
-    public static final String AUTOMATIC = "automatic: ";
 
     private Quarantine() {}
 
@@ -48,22 +45,21 @@ public final class Quarantine {
         return drained(state) < maxDrained(state.knownNodes().size());
     }
 
-    /// {@return whether a drain with this reason is outside the limit} Nothing can start on a full
+    /// {@return whether a drain from this source is outside the limit} Nothing can start on a full
     /// disk, so leaving such a node in service would only fail jobs.
-    public static boolean exempt(ClusterState state, String reason) {
-        return state.featureLevel() >= FeatureLevel.RULES
-                && reason.startsWith(AUTOMATIC + NodeCheck.DISK_FULL);
+    public static boolean exempt(ClusterState state, DrainSource source) {
+        return state.featureLevel() >= FeatureLevel.RULES && source.equals(DrainSource.DISK_FULL);
     }
 
     /// {@return how many nodes automation keeps drained within its limit}
     public static long drained(ClusterState state) {
         return state.knownNodes().stream()
-                .filter(node -> automatic(node) && !exempt(state, node.drainReason()))
+                .filter(node -> automatic(node) && !exempt(state, node.drainSource()))
                 .count();
     }
 
     /// {@return whether automation, and no person, keeps the node drained}
     public static boolean automatic(Node node) {
-        return node.drained() && node.drainReason().startsWith(AUTOMATIC);
+        return node.drained() && node.drainSource().isAutomatic();
     }
 }

@@ -9,6 +9,7 @@ import io.stoker.model.FaultReport;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeImage;
 import io.stoker.model.health.NodeCheck;
+import io.stoker.model.reason.DrainSource;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -39,10 +40,10 @@ public final class Repairs {
         }
         boolean repairs = state.featureLevel() >= FeatureLevel.SERVICES;
         boolean sound = check.problem().isEmpty() && check.checked();
-        boolean full = Quarantine.exempt(state, Quarantine.AUTOMATIC + check.problem());
+        boolean full = !check.problem().isEmpty() && Quarantine.exempt(state, check.source());
         // Any other problem needs a drain of its own, within the limit.
         boolean hasRoomAgain =
-                !full && node.drained() && Quarantine.exempt(state, node.drainReason());
+                !full && node.drained() && Quarantine.exempt(state, node.drainSource());
         if (hasRoomAgain && !check.problem().isEmpty()) {
             commands.add(new Command.UndrainNode(now, nodeId, Quarantine.ACTOR));
         }
@@ -50,11 +51,11 @@ public final class Repairs {
                 && !check.problem().isEmpty()
                 && (!node.drained() || hasRoomAgain)
                 && (full || Quarantine.mayDrain(state))) {
-            commands.add(drain(now, nodeId, check.problem()));
+            commands.add(drain(now, nodeId, check.source(), check.problem()));
         } else if (repairs
                 && sound
                 && Quarantine.automatic(node)
-                && ended(node.drainReason(), check)) {
+                && ended(node.drainSource(), check)) {
             commands.add(new Command.UndrainNode(now, nodeId, Quarantine.ACTOR));
         }
         List<FaultImage> open =
@@ -88,20 +89,17 @@ public final class Repairs {
     }
 
     /// {@return the command by which automation drains a node}
-    public static Command drain(long at, int nodeId, String problem) {
-        return new Command.DrainNode(at, nodeId, Quarantine.ACTOR, Quarantine.AUTOMATIC + problem);
+    public static Command drain(long at, int nodeId, DrainSource source, String problem) {
+        return new Command.DrainNode(at, nodeId, Quarantine.ACTOR, "automatic: " + problem, source);
     }
 
-    /// {@return whether only a person may end a drain with this reason}
-    public static boolean needsPerson(String reason) {
-        return reason.startsWith(Quarantine.AUTOMATIC + NodeCheck.KERNEL_LOG);
+    /// {@return whether only a person may end a drain from this source}
+    public static boolean needsPerson(DrainSource source) {
+        return source.equals(DrainSource.KERNEL_LOG);
     }
 
-    private static boolean ended(String reason, NodeCheck check) {
-        boolean hook =
-                reason.startsWith(Quarantine.AUTOMATIC + NodeCheck.PROLOG)
-                        || reason.startsWith(Quarantine.AUTOMATIC + NodeCheck.EPILOG);
-        return hook ? check.hooksCleared() : !needsPerson(reason);
+    private static boolean ended(DrainSource source, NodeCheck check) {
+        return source.equals(DrainSource.HOOK) ? check.hooksCleared() : !needsPerson(source);
     }
 
     private static boolean real(FaultImage fault, int nodeId) {

@@ -20,6 +20,7 @@ import io.stoker.model.ReplacementEvent;
 import io.stoker.model.ReplacementEvent.ReplacementCancelled;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerRetries;
+import io.stoker.model.reason.MoveCause;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -109,8 +110,7 @@ public final class ReplacementLoop implements Loop, SchedulingLoop.Urgent {
     private void moveIfDrained(long now, @Nullable Node node, Actions actions) {
         if (node != null && node.drained()) {
             node.holders()
-                    .forEach(
-                            worker -> moves.request(now, worker, WorkerMoves.Why.DRAINED, actions));
+                    .forEach(worker -> moves.request(now, worker, MoveCause.DRAINED, actions));
         }
     }
 
@@ -274,8 +274,9 @@ public final class ReplacementLoop implements Loop, SchedulingLoop.Urgent {
                 planAt = Math.min(planAt, backoffEndAt(attempt, one));
             } else if (!group.isEmpty()) {
                 List<Integer> avoided = avoided(attempt, one, state);
-                if (!planner.place(attempt, group, avoided, "") && !avoided.isEmpty()) {
-                    planner.place(attempt, group, List.of(), "");
+                if (!planner.place(attempt, group, avoided, MoveCause.NONE, "")
+                        && !avoided.isEmpty()) {
+                    planner.place(attempt, group, List.of(), MoveCause.NONE, "");
                 }
             }
         }

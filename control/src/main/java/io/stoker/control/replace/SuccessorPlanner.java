@@ -10,6 +10,7 @@ import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.RecoveryCommand.ReplaceWorkers;
+import io.stoker.model.reason.MoveCause;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.Target;
 import io.stoker.scheduler.elastic.ElasticGrowth;
@@ -101,7 +102,11 @@ final class SuccessorPlanner {
     /// @param avoided nodes that no successor may use
     /// @return whether there is room
     boolean place(
-            Attempt attempt, List<Integer> members, List<Integer> avoided, String moveReason) {
+            Attempt attempt,
+            List<Integer> members,
+            List<Integer> avoided,
+            MoveCause cause,
+            String moveReason) {
         JobSpec spec = attempt.job().spec();
         Run run = ReplacementDecisions.growth(state, attempt, members.size(), now);
         Exclusions excluded = view.rules().exclusions(run);
@@ -148,7 +153,8 @@ final class SuccessorPlanner {
                         members,
                         places,
                         List.copyOf(released),
-                        moveReason);
+                        moveReason,
+                        cause);
         if (places.stream().anyMatch(one -> avoided.contains(one.nodeId()))
                 || ReplacementDecisions.refusal(state, view.rules(), attempt, command)
                         .isPresent()) {

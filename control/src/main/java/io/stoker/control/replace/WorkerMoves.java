@@ -8,6 +8,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Roster;
+import io.stoker.model.reason.MoveCause;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -23,20 +24,8 @@ public final class WorkerMoves {
     private static final long FIRST_BACKOFF_MILLIS = 60_000;
     private static final int MAX_DOUBLINGS = 6;
 
-    public enum Why {
-        DRAINED("is drained"),
-        AT_RISK("may fail"),
-        SLOW("makes it a straggler");
-
-        private final String text;
-
-        Why(String text) {
-            this.text = text;
-        }
-    }
-
     private static final class Move {
-        Why why = Why.SLOW;
+        MoveCause why = MoveCause.STRAGGLER;
         int failures;
         long notBefore;
     }
@@ -64,7 +53,7 @@ public final class WorkerMoves {
     /// Asks for a worker to be moved as soon as there is room.
     ///
     /// @return whether its gang can move workers
-    public boolean request(long now, Worker worker, Why why, Actions actions) {
+    public boolean request(long now, Worker worker, MoveCause why, Actions actions) {
         Attempt attempt = worker.attempt();
         if (attempt.workerRetries().isEmpty()
                 || !attempt.live()
@@ -85,11 +74,8 @@ public final class WorkerMoves {
         Roster roster = worker.attempt().roster();
         int rank = roster.rankOf(worker.rank());
         if (roster.closed().stream()
-                .noneMatch(one ->
-                        one.isMove()
-                                && one.rank() == rank
-                                && one.reason().endsWith(Why.SLOW.text))) {
-            request(now, worker, Why.SLOW, actions);
+                .noneMatch(one -> one.rank() == rank && one.moveCause() == MoveCause.STRAGGLER)) {
+            request(now, worker, MoveCause.STRAGGLER, actions);
         }
     }
 
@@ -106,7 +92,7 @@ public final class WorkerMoves {
 
         moves.forEach((worker, move) -> {
             Attempt attempt = worker.attempt();
-            if (move.why == Why.AT_RISK && !planner.mayFitWithoutRisk(attempt)) {
+            if (move.why == MoveCause.AT_RISK && !planner.mayFitWithoutRisk(attempt)) {
                 return;
             }
             List<Integer> group =
@@ -125,14 +111,14 @@ public final class WorkerMoves {
         });
     }
 
-    private static boolean isWanted(Worker worker, Why why, ClusterState state) {
+    private static boolean isWanted(Worker worker, MoveCause why, ClusterState state) {
         return worker.attempt().live()
                 && !worker.left()
                 && state.node(worker.allocation().nodeId()) instanceof Node node
                 && switch (why) {
                     case DRAINED -> node.drained();
                     case AT_RISK -> state.free().risky().contains(node.id());
-                    case SLOW -> true;
+                    case STRAGGLER, NONE -> true;
                 };
     }
 
@@ -155,17 +141,17 @@ public final class WorkerMoves {
 
     private static boolean place(
             Worker worker,
-            Why why,
+            MoveCause why,
             List<Integer> group,
             ClusterState state,
             SuccessorPlanner planner) {
         Node node = Objects.requireNonNull(state.node(worker.allocation().nodeId()));
-        String reason = "node %s %s".formatted(node.spec().name(), why.text);
+        String reason = why.message(node.spec().name());
         var avoided = new TreeSet<>(state.free().risky());
         avoided.add(node.id());
-        return planner.place(worker.attempt(), group, List.copyOf(avoided), reason)
-                || why == Why.DRAINED
+        return planner.place(worker.attempt(), group, List.copyOf(avoided), why, reason)
+                || why == MoveCause.DRAINED
                         && avoided.size() > 1
-                        && planner.place(worker.attempt(), group, List.of(), reason);
+                        && planner.place(worker.attempt(), group, List.of(), why, reason);
     }
 }

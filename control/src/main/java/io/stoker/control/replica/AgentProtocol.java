@@ -19,6 +19,7 @@ import io.stoker.model.Order;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.Timeline.Fork;
 import io.stoker.model.health.NodeCheck;
+import io.stoker.model.reason.DrainSource;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -267,7 +268,8 @@ public final class AgentProtocol {
                 });
     }
 
-    public void fault(long number, FaultReport fault) {
+    /// @param source of the drain, if the fault drains the node
+    public void fault(long number, FaultReport fault, DrainSource source) {
         int id = nodeId;
         if (id == NOT_REGISTERED) {
             return;
@@ -283,7 +285,7 @@ public final class AgentProtocol {
                     number,
                     at ->
                             drains
-                                    ? Repairs.drain(at, id, fault.message())
+                                    ? Repairs.drain(at, id, source, fault.message())
                                     : new Command.ReportFault(at, id, fault));
         });
     }

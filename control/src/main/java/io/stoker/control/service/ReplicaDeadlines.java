@@ -10,9 +10,6 @@ import io.stoker.model.ServiceStatus.Replica;
 /// How long a replica may stay in its phase. Each question that is answered with no has the service
 /// planned again when the answer changes.
 record ReplicaDeadlines(ClusterState state, Gateways gateways, ServiceStep step) {
-    /// Begins the message of a replica whose liveness probe fails.
-    static final String LIVENESS = "liveness probe: ";
-
     private static final long STALLED_MILLIS = 30_000;
     private static final long UNREADY_MILLIS = 300_000;
     private static final long OVERLOADED_MILLIS = 1_800_000;
@@ -37,8 +34,7 @@ record ReplicaDeadlines(ClusterState state, Gateways gateways, ServiceStep step)
 
     /// {@return whether it has been unready for so long that another should start beside it}
     boolean stalled(Replica replica) {
-        return unreadyFor(
-                replica, replica.message().startsWith(LIVENESS) ? REPORT_MILLIS : STALLED_MILLIS);
+        return unreadyFor(replica, replica.problem().isLiveness() ? REPORT_MILLIS : STALLED_MILLIS);
     }
 
     /// {@return whether it should end even without a successor}
@@ -55,9 +51,9 @@ record ReplicaDeadlines(ClusterState state, Gateways gateways, ServiceStep step)
     /// {@return whether open requests may explain why its probes time out} It gets no new ones, so
     /// no caller can prolong this.
     boolean overloaded(Replica replica) {
-        boolean dead = replica.message().startsWith(LIVENESS);
+        boolean dead = replica.problem().isLiveness();
         if (replica.phase() != Phase.UNREADY
-                || !replica.message().contains(ReplicaTemplate.Probe.TIMED_OUT)
+                || !replica.problem().isTimeout()
                 || lasted(replica, dead ? UNREADY_MILLIS : OVERLOADED_MILLIS)) {
             return false;
         }

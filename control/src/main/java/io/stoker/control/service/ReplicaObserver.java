@@ -7,6 +7,7 @@ import io.stoker.control.state.Node;
 import io.stoker.model.JobState;
 import io.stoker.model.ServiceStatus.Phase;
 import io.stoker.model.ServiceStatus.Replica;
+import io.stoker.model.reason.ReplicaProblem;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,7 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
             }
         }
         if (job != null && job.holds()) {
-            step.set(replica.in(Phase.DRAINING, step.now(), why));
+            step.set(replica.in(Phase.DRAINING, step.now(), ReplicaProblem.NONE, why));
             step.reached(step.now() + DRAIN_CHECK_MILLIS);
         } else {
             step.remove(replica);
@@ -97,7 +98,7 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
         ReplicaProbe probe = probes.get(replica.jobId());
         if (probe != null && probe.epoch() == live.epoch()) {
             if (probe.dead()) {
-                dead(step, replica, ReplicaDeadlines.LIVENESS + probe.message());
+                dead(step, replica, probe);
                 return;
             }
             replica = probed(step, replica, probe);
@@ -115,8 +116,14 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
         }
     }
 
-    private void dead(ServiceStep step, Replica replica, String why) {
-        Replica unready = replica.in(Phase.UNREADY, step.now(), why);
+    private void dead(ServiceStep step, Replica replica, ReplicaProbe probe) {
+        String why = "liveness probe: " + probe.message();
+        Replica unready =
+                replica.in(
+                        Phase.UNREADY,
+                        step.now(),
+                        ReplicaProblem.ofProbe(true, probe.timedOut()),
+                        why);
         if (!new ReplicaDeadlines(state, gateways, step).overloaded(unready)) {
             step.stop(replica, true, why);
         } else if (!unready.equals(replica)) {
@@ -132,10 +139,10 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
             step.reached(step.now() + GatewayReport.EXPIRY_MILLIS);
         }
         if (ejected && replica.answers()) {
-            step.set(replica.in(Phase.READY, step.now(), EJECTED));
+            step.set(replica.in(Phase.READY, step.now(), ReplicaProblem.EJECTED, EJECTED));
             step.note("replica %d: %s", replica.jobId(), EJECTED);
         } else if (!ejected && !replica.answers() && step.reached(gateways.completeAt())) {
-            step.set(replica.in(Phase.READY, step.now(), ""));
+            step.set(replica.in(Phase.READY, step.now(), ReplicaProblem.NONE, ""));
             step.note("replica %d is no longer ejected", replica.jobId());
         }
     }
@@ -153,7 +160,12 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
                 (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host)
                         + ":"
                         + probe.port();
-        String readyMessage = replica.phase() == Phase.READY ? replica.message() : "";
+        boolean staysReady = probe.ready() && replica.phase() == Phase.READY;
+        ReplicaProblem problem = staysReady ? replica.problem() : ReplicaProblem.NONE;
+        if (phase == Phase.UNREADY) {
+            problem = ReplicaProblem.ofProbe(false, probe.timedOut());
+        }
+        String readyMessage = staysReady ? replica.message() : "";
         Replica next =
                 new Replica(
                                 replica.jobId(),
@@ -164,7 +176,11 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
                                 address,
                                 replica.sinceAt(),
                                 "")
-                        .in(phase, step.now(), probe.ready() ? readyMessage : probe.message());
+                        .in(
+                                phase,
+                                step.now(),
+                                problem,
+                                probe.ready() ? readyMessage : probe.message());
         if (phase == Phase.READY && replica.phase() == Phase.STARTING) {
             step.started(step.now() - replica.sinceAt());
         }

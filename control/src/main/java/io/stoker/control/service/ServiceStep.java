@@ -6,6 +6,7 @@ import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceStatus;
 import io.stoker.model.ServiceStatus.Phase;
 import io.stoker.model.ServiceStatus.Replica;
+import io.stoker.model.reason.ReplicaProblem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -61,7 +62,7 @@ final class ServiceStep {
 
     void stop(Replica replica, boolean failure, String why) {
         stops.add(new ServiceCommand.Stop(replica.jobId(), failure, why));
-        set(replica.in(Phase.DRAINING, now, why));
+        set(replica.in(Phase.DRAINING, now, ReplicaProblem.NONE, why));
         if (failure) {
             fail(replica, why);
         } else {

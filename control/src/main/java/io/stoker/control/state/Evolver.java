@@ -21,6 +21,7 @@ import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.UserEvent;
 import io.stoker.model.WorkerState;
 import io.stoker.model.feature.RefusedNodes;
+import io.stoker.model.reason.DrainSource;
 import io.stoker.scheduler.reservation.Claims;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -194,8 +195,9 @@ public final class Evolver {
                 }
             }
             case Event.NodeLost e -> moveNode(state, at, e.nodeId(), NodeState.LOST, e.reason());
-            case Event.NodeDrained e -> setDrain(state, e.nodeId(), true, e.reason());
-            case Event.NodeUndrained e -> setDrain(state, e.nodeId(), false, "");
+            case Event.NodeDrained e -> setDrain(state, e.nodeId(), true, e.source(), e.reason());
+            case Event.NodeUndrained e ->
+                    setDrain(state, e.nodeId(), false, DrainSource.OPERATOR, "");
             case Event.NodeRemoved e -> removed(state, at, node(state, e.nodeId()));
             case Event.NodeSuspended e -> state.suspended.suspend(state, at, e);
             case Event.NodeForgotten e ->
@@ -365,6 +367,7 @@ public final class Evolver {
         job.cause = e.cause();
         job.exitCode = e.exitCode();
         job.message = e.message();
+        job.cancelSource = e.cancelSource();
         ArrayEvolver.finished(state, job, at);
         state.finished.addLast(job);
         state.scheduling.windows().selections().count(job.spec, -1);
@@ -435,11 +438,13 @@ public final class Evolver {
         }
     }
 
-    private static void setDrain(ClusterState state, int nodeId, boolean drained, String reason) {
+    private static void setDrain(
+            ClusterState state, int nodeId, boolean drained, DrainSource source, String reason) {
         Node node =
                 Invariant.present(
                         state.knownNode(nodeId), "node %d is not in the state", nodeId, 0);
         node.drained = drained;
+        node.drainSource = source;
         node.drainReason = reason;
         nodeChanged(state, node);
     }

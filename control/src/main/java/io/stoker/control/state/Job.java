@@ -15,6 +15,7 @@ import io.stoker.model.Promise;
 import io.stoker.model.Realm;
 import io.stoker.model.cost.Cost;
 import io.stoker.model.feature.PodJob;
+import io.stoker.model.reason.CancelSource;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.Progress;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ public final class Job {
     @Nullable Cause cause;
     int exitCode;
     String message = "";
+    CancelSource cancelSource = CancelSource.OTHER;
     GpuTime account = GpuTime.ZERO;
     Cost cost = Cost.ZERO;
     @Nullable Promise promise;
@@ -235,7 +237,8 @@ public final class Job {
                 Optional.ofNullable(promise),
                 checkpoints,
                 retriesSince,
-                cost);
+                cost,
+                cancelSource);
     }
 
     /// {@return whether a return to the queue is the first retry of a window}
@@ -322,6 +325,10 @@ public final class Job {
 
     public long pausedUntil() {
         return pausedUntil;
+    }
+
+    public CancelSource cancelSource() {
+        return cancelSource;
     }
 
     public String message() {

@@ -8,6 +8,7 @@ import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.feature.KubeNodes;
+import io.stoker.model.reason.DrainSource;
 import io.stoker.scheduler.capacity.FreeIndex;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,6 +25,7 @@ public final class Node {
     String stateReason = "";
     boolean drained;
     String drainReason = "";
+    DrainSource drainSource = DrainSource.OPERATOR;
     String incarnation;
     long faultyGpus;
 
@@ -46,6 +48,7 @@ public final class Node {
         stateReason = image.stateReason();
         drained = image.drained();
         drainReason = image.drainReason();
+        drainSource = image.drainSource();
         faultyGpus = image.faultyGpus();
     }
 
@@ -139,6 +142,10 @@ public final class Node {
         return drained;
     }
 
+    public DrainSource drainSource() {
+        return drainSource;
+    }
+
     public String drainReason() {
         return drainReason;
     }
@@ -174,6 +181,7 @@ public final class Node {
                 free.heldCpuMilli(id),
                 free.heldMemoryMib(id),
                 free.heldNetworkMbps(id),
-                free.heldScratchMib(id));
+                free.heldScratchMib(id),
+                drainSource);
     }
 }

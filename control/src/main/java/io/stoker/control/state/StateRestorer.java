@@ -127,6 +127,7 @@ public final class StateRestorer {
         job.cause = image.cause().orElse(null);
         job.exitCode = image.exitCode();
         job.message = image.message();
+        job.cancelSource = image.cancelSource();
         job.account = image.account();
         job.cost = image.cost();
         job.promise = image.promise().orElse(null);

@@ -77,7 +77,8 @@ public final class SuspendedNodes extends ResourceTable<Integer, SuspendedNode> 
                         0,
                         0,
                         0,
-                        0);
+                        0,
+                        node.drainSource);
         store(state, new SuspendedNode(image, described));
         if (described) {
             state.free.setFaulty(node.id, node.faultyGpus);
@@ -91,6 +92,7 @@ public final class SuspendedNodes extends ResourceTable<Integer, SuspendedNode> 
         NodeImage was = drop(state, node.id);
         node.drained = was.drained();
         node.drainReason = was.drainReason();
+        node.drainSource = was.drainSource();
         if (described && upgraded(was.spec(), node.spec)) {
             // A new image or instance type is likely to apply to the nodes that were like this one.
             for (Pool pool : state.pools.values()) {

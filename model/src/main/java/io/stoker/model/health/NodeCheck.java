@@ -1,5 +1,7 @@
 package io.stoker.model.health;
 
+import io.stoker.model.reason.DrainSource;
+import io.stoker.model.reason.LegacyCodes;
 import java.util.List;
 
 /// An agent's present verdict on its node. The leader compares it with drains and quarantines, and
@@ -9,9 +11,11 @@ import java.util.List;
 /// @param checked whether the site's health check, if there is one, has given a verdict
 /// @param hooksCleared whether it has passed since a prolog or an epilog last failed
 /// @param gpus real GPUs that are broken, or had no fault since they were last reset
-public record NodeCheck(String problem, boolean checked, boolean hooksCleared, List<Gpu> gpus) {
+/// @param source what found the problem
+public record NodeCheck(
+        String problem, boolean checked, boolean hooksCleared, List<Gpu> gpus, DrainSource source) {
 
-    /// The start of a reason that the kernel log gave; only a person ends such a drain.
+    /// The start of a reason that the kernel log gave.
     public static final String KERNEL_LOG = "kernel log";
 
     /// The start of a reason that the site's prolog gave.
@@ -20,7 +24,7 @@ public record NodeCheck(String problem, boolean checked, boolean hooksCleared, L
     /// The start of a reason that the site's epilog gave.
     public static final String EPILOG = "epilog";
 
-    /// The start of a reason that a full disk gave; such a drain is outside automation's limit.
+    /// The start of a reason that a full disk gave.
     public static final String DISK_FULL = "disk full";
 
     /// The maximum length of a problem.
@@ -30,6 +34,11 @@ public record NodeCheck(String problem, boolean checked, boolean hooksCleared, L
     public NodeCheck {
         problem = Finding.line(problem, MAX_PROBLEM_CHARS);
         gpus = List.copyOf(gpus);
+    }
+
+    /// Derives the code from the message, as releases before 0.3.0 wrote it.
+    public NodeCheck(String problem, boolean checked, boolean hooksCleared, List<Gpu> gpus) {
+        this(problem, checked, hooksCleared, gpus, LegacyCodes.nodeProblem(problem));
     }
 
     /// The verdict on one GPU.

@@ -1,7 +1,10 @@
 package io.stoker.protocol.health;
 
 import io.stoker.model.health.NodeCheck;
+import io.stoker.model.reason.DrainSource;
+import io.stoker.model.reason.LegacyCodes;
 import io.stoker.protocol.proto.NodeVerdict;
+import java.util.Arrays;
 
 /// An agent's verdict on its node as heartbeats carry it.
 public final class NodeCheckCodec {
@@ -13,6 +16,7 @@ public final class NodeCheckCodec {
         NodeVerdict.Builder out =
                 NodeVerdict.newBuilder()
                         .setProblem(check.problem())
+                        .setSource(check.problem().isEmpty() ? "" : check.source().code())
                         .setChecked(check.checked())
                         .setHooksCleared(check.hooksCleared());
         check.gpus()
@@ -41,6 +45,20 @@ public final class NodeCheckCodec {
                         .map(gpu ->
                                 new NodeCheck.Gpu(
                                         gpu.getIndex(), gpu.getProblem(), gpu.getResetMillisAgo()))
-                        .toList());
+                        .toList(),
+                source(verdict.getSource(), verdict.getProblem()));
+    }
+
+    /// {@return the source that an agent names for a problem of its node} An agent cannot drain in
+    /// another's name, and a newer one may know further sources.
+    public static DrainSource source(String code, String problem) {
+        if (code.isEmpty()) {
+            return LegacyCodes.nodeProblem(problem);
+        }
+        return Arrays.stream(DrainSource.Kind.values())
+                .map(kind -> new DrainSource(kind, ""))
+                .filter(source -> source.isAutomatic() && source.code().equals(code))
+                .findFirst()
+                .orElse(DrainSource.HEALTH_CHECK);
     }
 }

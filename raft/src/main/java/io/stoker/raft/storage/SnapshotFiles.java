@@ -1,5 +1,6 @@
 package io.stoker.raft.storage;
 
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.StateImage;
 import io.stoker.model.edge.AtomicFile;
 import io.stoker.model.edge.FileTree;
@@ -124,12 +125,16 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
     }
 
     /// {@return SHA-256 of a state as a snapshot has it, in hexadecimal. A later version gives the
-    /// same: what it adds takes no bytes in a state without it.}
+    /// same: what it adds takes no bytes in a state without it.} From feature level 15 on, it
+    /// leaves out the wording of messages.
     public static String hash(StateImage image) {
         MessageDigest digest = sha256();
         try {
             SnapshotCodec.write(
-                    image, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+                    image.featureLevel() < FeatureLevel.RELEASE_0_3
+                            ? image
+                            : StoredMessages.without(image),
+                    new DigestOutputStream(OutputStream.nullOutputStream(), digest));
         } catch (IOException impossible) {
             throw new IllegalStateException(impossible);
         }

@@ -4,7 +4,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.cost.QueueLimits;
-import java.time.Instant;
+import io.stoker.model.reason.ReasonText;
 import java.util.Locale;
 
 /// A job waits for one of its queue's [QueueLimits].
@@ -34,15 +34,9 @@ public sealed interface LimitReached extends PendingReason.Further {
 
         @Override
         public String message() {
-            return String.format(
-                    Locale.ROOT,
-                    "queue %s has spent $%.2f of its $%.2f and runs jobs for $%.2f more; this job wants $%.2f; the next budget begins at %s",
-                    queue,
-                    spent / 1e6,
-                    budget / 1e6,
-                    committed / 1e6,
-                    wanted / 1e6,
-                    Instant.ofEpochMilli(refillsAt));
+            return new ReasonText.Budget(budget, spent, committed, wanted, refillsAt)
+                    .message(
+                            queue, micros -> String.format(Locale.ROOT, "$%.2f", micros / 1e6), "");
         }
     }
 
@@ -74,8 +68,13 @@ public sealed interface LimitReached extends PendingReason.Further {
 
         @Override
         public String message() {
-            return "queue %s holds %d %s and may hold %d; this job wants %d"
-                    .formatted(queue, used, kind.words, max, wanted);
+            return "queue %s %s"
+                    .formatted(
+                            queue,
+                            ReasonText.limit(
+                                    max + " " + kind.words,
+                                    Long.toString(used),
+                                    Long.toString(wanted)));
         }
     }
 

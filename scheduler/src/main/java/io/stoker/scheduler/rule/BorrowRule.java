@@ -5,7 +5,6 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.running.Tenants;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -96,24 +95,6 @@ final class BorrowRule implements Rule {
         if (Tenants.isProtected(job)) {
             planned.merge(job.queue(), gpuMilli, Long::sum);
             left.clear();
-        }
-    }
-
-    record CannotBorrow(String queue, long leftGpuMilli, long wantedGpuMilli)
-            implements PendingReason.Further {
-        @Override
-        public String code() {
-            return "CannotBorrow";
-        }
-
-        @Override
-        public String message() {
-            return "a job that cannot be preempted does not borrow: queue %s has %s GPUs left for such jobs, and this job wants %s; raise the quota, or make the job preemptible with a minRun under 1h"
-                    .formatted(queue, gpus(leftGpuMilli), gpus(wantedGpuMilli));
-        }
-
-        private static String gpus(long milli) {
-            return BigDecimal.valueOf(milli, 3).stripTrailingZeros().toPlainString();
         }
     }
 }

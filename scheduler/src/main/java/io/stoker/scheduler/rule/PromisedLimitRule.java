@@ -105,16 +105,4 @@ final class PromisedLimitRule implements Rule {
             releasedEpochs.remove(gang.epoch());
         }
     }
-
-    record KeptForDeadline(PendingReason limit) implements PendingReason.Further {
-        @Override
-        public String code() {
-            return "KeptForDeadline";
-        }
-
-        @Override
-        public String message() {
-            return "counting the jobs with a promised deadline, " + limit.message();
-        }
-    }
 }

@@ -15,6 +15,7 @@ import io.stoker.model.Rejection;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.health.NodeCheck;
+import io.stoker.model.reason.DrainSource;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.Seal;
 import io.stoker.protocol.WordsCodec;
@@ -474,10 +475,11 @@ final class AgentSession implements StreamObserver<FromAgent> {
                         m.getGpu(),
                         m.getInjected(),
                         NodeLimits.brief(m.getMessage()));
+        DrainSource source = NodeCheckCodec.source(m.getSource(), m.getMessage());
         if (AgentProtocol.drainsNode(report)) {
-            shell.viewStore().drains().reported(protocol.nodeId(), report.message());
+            shell.viewStore().drains().reported(protocol.nodeId(), source, report.message());
         }
-        protocol.fault(m.getReport(), report);
+        protocol.fault(m.getReport(), report, source);
     }
 
     /// @param resume the parts of the checkpoint that a worker which is started goes on from

@@ -7,6 +7,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerSize;
 import io.stoker.model.health.Finding;
+import io.stoker.model.reason.LegacyCodes;
 import io.stoker.protocol.health.FindingCodec;
 import io.stoker.protocol.health.TelemetryCodec;
 import io.stoker.protocol.proto.Heartbeat;
@@ -102,7 +103,11 @@ final class NodeNews {
                                         one.getPort(),
                                         one.getReady(),
                                         one.getDead(),
-                                        NodeLimits.brief(one.getMessage()))));
+                                        NodeLimits.brief(one.getMessage()),
+                                        "",
+                                        one.hasTimedOut()
+                                                ? one.getTimedOut()
+                                                : LegacyCodes.probeTimedOut(one.getMessage()))));
             }
         }
         for (var use : message.getUseList()) {

@@ -1,10 +1,16 @@
 package io.stoker.server.http;
 
 import io.stoker.api.ProblemDetails;
+import io.stoker.model.GangRequest;
+import io.stoker.model.GpuRequest;
+import io.stoker.model.NodeImage;
 import io.stoker.model.Rejection;
+import io.stoker.model.reason.Plural;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.FileProblem;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// An error for the caller, in the words of RFC 9457.
 ///
@@ -14,13 +20,15 @@ import java.util.List;
 /// @param retryAfterSeconds when to come again, 0 when that would not help
 /// @param feasibleEndAt the earliest deadline that could be promised, epoch ms; 0 where none was
 ///   asked for or none can
+/// @param rule the queue's rule that refuses a job
 public record Problem(
         ProblemCode code,
         String detail,
         List<FileProblem> errors,
         long jobId,
         int retryAfterSeconds,
-        long feasibleEndAt) {
+        long feasibleEndAt,
+        Optional<Rejection.NotAdmitted.Rule> rule) {
 
     public Problem {
         errors = List.copyOf(errors);
@@ -32,7 +40,7 @@ public record Problem(
             List<FileProblem> errors,
             long jobId,
             int retryAfterSeconds) {
-        this(code, detail, errors, jobId, retryAfterSeconds, 0);
+        this(code, detail, errors, jobId, retryAfterSeconds, 0, Optional.empty());
     }
 
     public static Problem of(ProblemCode code, String detail) {
@@ -71,24 +79,58 @@ public record Problem(
                 rejection instanceof Rejection.DeadlineInfeasible no ? no.earliestEndAt() : 0;
         return new Problem(
                 ProblemCode.of(rejection),
-                StoredText.plain(rejection.message()),
+                rejection.message(),
                 List.of(),
                 jobOf(rejection),
                 0,
-                feasible);
+                feasible,
+                cause(rejection) instanceof Rejection.NotAdmitted refused
+                        ? Optional.of(refused.rule())
+                        : Optional.empty());
+    }
+
+    private static Rejection cause(Rejection rejection) {
+        return rejection instanceof Rejection.WorkflowRefused refused ? refused.why() : rejection;
     }
 
     /// {@return the brain's refusal, with the size of the largest node if a worker exceeds it}
     public static Problem of(Rejection rejection, Views views) {
         Problem plain = of(rejection);
-        String detail = LargestNode.noted(plain.detail, views);
-        return new Problem(plain.code, detail, List.of(), plain.jobId, 0, plain.feasibleEndAt);
+        String detail = plain.detail;
+        if (cause(rejection) instanceof Rejection.GangTooLarge tooLarge) {
+            detail += tooLarge.request().map(request -> largestNode(request, views)).orElse("");
+        }
+        return new Problem(
+                plain.code, detail, List.of(), plain.jobId, 0, plain.feasibleEndAt, plain.rule);
+    }
+
+    // Counts the nodes that a pool could start too.
+    private static String largestNode(GangRequest request, Views views) {
+        GpuRequest gpus = request.worker().gpus();
+        int largest =
+                Stream.concat(
+                                Stream.concat(
+                                                views.nodes().stream(),
+                                                views.suspendedNodes().stream())
+                                        .map(NodeImage::spec),
+                                views.pools().stream()
+                                        .flatMap(pool -> pool.shape(List.of()).stream()))
+                        .filter(node -> node.realm() == request.realm())
+                        .mapToInt(node -> node.gpus().size())
+                        .max()
+                        .orElse(0);
+        if (gpus.wantsMig() || gpus.fractional() || largest >= gpus.count()) {
+            return "";
+        }
+        return largest == 0
+                ? "; no node has a GPU"
+                : "; the largest node has " + Plural.of(largest, "GPU");
     }
 
     /// {@return the same without a job, because a dry run keeps none}
     static Problem ofDryRun(Rejection rejection, Views views) {
         Problem real = of(rejection, views);
-        return new Problem(real.code, real.detail, List.of(), 0, 0, real.feasibleEndAt);
+        return new Problem(real.code, real.detail, List.of(), 0, 0, real.feasibleEndAt, real.rule);
     }
 
     private static long jobOf(Rejection rejection) {
@@ -130,7 +172,8 @@ public record Problem(
                 jobId == 0 ? null : jobId,
                 Json.time(feasibleEndAt),
                 retryAfterSeconds > 0 ? retryAfterSeconds : null,
-                errors.isEmpty() ? null : errors.stream().map(Problem::json).toList());
+                errors.isEmpty() ? null : errors.stream().map(Problem::json).toList(),
+                rule.map(Enum::name).orElse(null));
     }
 
     private static ProblemDetails.FieldError json(FileProblem error) {

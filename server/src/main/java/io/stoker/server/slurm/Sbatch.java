@@ -8,12 +8,14 @@ import io.stoker.model.HostList;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.Rejection.NotAdmitted.Rule;
 import io.stoker.model.StateImage;
 import io.stoker.server.access.NotAllowedException;
 import io.stoker.server.http.AdmittedCommand;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Problem;
+import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.ScriptCommands.Question;
@@ -62,12 +64,15 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
         try {
             return submit(script, file);
         } catch (NotAllowedException denied) {
-            throw failed(script, String.valueOf(denied.getMessage()), SlurmText.DENIED);
+            throw failed(
+                    script,
+                    lines("error", String.valueOf(denied.getMessage()).lines().toList()),
+                    SlurmText.DENIED);
         } catch (ProblemException refused) {
             Problem problem = refused.problem();
             return switch (problem.code()) {
                 case NOT_LEADER, UNCERTAIN, OVERLOADED -> new Reply.Busy(problem.detail());
-                default -> throw failed(script, problem.detail(), reason(problem));
+                default -> throw failed(script, problem);
             };
         }
     }
@@ -240,7 +245,6 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
 
     /// Tools decide by these words whether to submit again.
     private static String reason(Problem problem) {
-        String detail = problem.detail();
         return switch (problem.code()) {
             case UNKNOWN_QUEUE -> "Invalid partition name specified";
             case GANG_TOO_LARGE -> "Requested node configuration is not available";
@@ -248,26 +252,33 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
             case UNKNOWN_DEPENDENCY, DEPENDENCY_CYCLE -> "Job dependency problem";
             case NOT_READY -> "Resource temporarily unavailable";
             case NOT_ADMITTED, SHARE_EXCEEDED ->
-                    detail.startsWith("time.limit")
-                            ? "Requested time limit is invalid (missing or exceeds some limit)"
-                            : detail.contains("not a member")
-                                    ? "User's group not permitted to use this partition"
-                                    : "Job violates accounting/QOS policy (job submit limit, user's size and/or time limits)";
+                    switch (problem.rule().orElse(Rule.OTHER)) {
+                        case MAX_TIME ->
+                                "Requested time limit is invalid (missing or exceeds some limit)";
+                        case QUEUE_MEMBERS -> "User's group not permitted to use this partition";
+                        case USER_DISABLED, MAX_PRIORITY, OTHER ->
+                                "Job violates accounting/QOS policy (job submit limit, user's size and/or time limits)";
+                    };
             default -> "Unspecified error";
         };
     }
 
     /// The cause comes first, where Slurm prints the messages of a site's plug-in.
-    private static SlurmError failed(SlurmScript.Job script, String cause, String reason) {
-        String causes = lines("error", cause.lines().toList());
-        if (reason.startsWith("Invalid partition")
-                && script.file().get("queue").orElse(null) instanceof Tree.Scalar queue) {
-            causes =
-                    lines("note", cause.lines().toList())
-                            + lines(
-                                    "error",
-                                    List.of("invalid partition specified: " + queue.text()));
-        }
+    private static SlurmError failed(SlurmScript.Job script, Problem problem) {
+        List<String> cause = problem.detail().lines().toList();
+        String causes =
+                problem.code() == ProblemCode.UNKNOWN_QUEUE
+                                && script.file().get("queue").orElse(null)
+                                        instanceof Tree.Scalar queue
+                        ? lines("note", cause)
+                                + lines(
+                                        "error",
+                                        List.of("invalid partition specified: " + queue.text()))
+                        : lines("error", cause);
+        return failed(script, causes, reason(problem));
+    }
+
+    private static SlurmError failed(SlurmScript.Job script, String causes, String reason) {
         return new SlurmError(
                 causes
                         + (script.manner().testOnly()

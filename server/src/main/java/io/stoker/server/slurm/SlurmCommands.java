@@ -100,10 +100,7 @@ public final class SlurmCommands implements ScriptCommands {
         if (misuse.complaint().isEmpty()) {
             return new Answer(1, "", command + ": error: " + misuse.words() + "\n");
         }
-        String hint =
-                misuse.words().contains("did you mean")
-                        ? command + ": note: " + misuse.words() + "\n"
-                        : "";
+        String hint = misuse.suggests() ? command + ": note: " + misuse.words() + "\n" : "";
         return new Answer(
                 command.equals("sbatch") ? 255 : 1,
                 "",

@@ -1,7 +1,9 @@
 package io.stoker.server.view;
 
+import io.stoker.control.repair.Repairs;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.NodeCheck;
+import io.stoker.model.reason.DrainSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,8 +12,10 @@ import java.util.stream.Stream;
 /// Why agents want their nodes drained. The journal has no trace of a drain that the limit refused,
 /// so the leader keeps the reason here. Any thread may call.
 public final class WantedDrains {
+    private record Reported(boolean needsOperator, String problem) {}
+
     private final Map<Integer, String> checked = new ConcurrentHashMap<>();
-    private final Map<Integer, String> reported = new ConcurrentHashMap<>();
+    private final Map<Integer, Reported> reported = new ConcurrentHashMap<>();
 
     /// Takes an agent's verdict, which replaces its last one.
     public void checked(int nodeId, NodeCheck check) {
@@ -21,22 +25,24 @@ public final class WantedDrains {
             checked.put(nodeId, check.problem());
         }
         if (check.hooksCleared()) {
-            reported.computeIfPresent(
-                    nodeId, (_, why) -> why.startsWith(NodeCheck.KERNEL_LOG) ? why : null);
+            reported.computeIfPresent(nodeId, (_, why) -> why.needsOperator() ? why : null);
         }
     }
 
     /// Takes a fault of a whole node, such as a failed prolog, which an agent reports only once.
-    public void reported(int nodeId, String problem) {
+    public void reported(int nodeId, DrainSource source, String problem) {
         reported.merge(
                 nodeId,
-                Finding.line(problem, NodeCheck.MAX_PROBLEM_CHARS),
-                (old, next) -> old.startsWith(NodeCheck.KERNEL_LOG) ? old : next);
+                new Reported(
+                        Repairs.needsPerson(source),
+                        Finding.line(problem, NodeCheck.MAX_PROBLEM_CHARS)),
+                (old, next) -> old.needsOperator() ? old : next);
     }
 
     List<String> of(int nodeId) {
-        return Stream.of(checked, reported)
-                .flatMap(some -> Stream.ofNullable(some.get(nodeId)))
+        return Stream.concat(
+                        Stream.ofNullable(checked.get(nodeId)),
+                        Stream.ofNullable(reported.get(nodeId)).map(Reported::problem))
                 .toList();
     }
 

@@ -9,6 +9,7 @@ import io.stoker.model.NodeState;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.StateImage;
+import io.stoker.model.reason.Plural;
 import io.stoker.scheduler.network.Weights;
 import io.stoker.simulator.failure.FailureProfile;
 import io.stoker.simulator.failure.MoreOften;
@@ -96,10 +97,9 @@ public sealed interface Change {
         @Override
         public String words() {
             String each = gpus.map(number -> " x " + number).orElse("");
-            return "+%d node%s%s%s"
+            return "+%s%s%s"
                     .formatted(
-                            count,
-                            count == 1 ? "" : "s",
+                            Plural.of(count, "node"),
                             each,
                             type.map(name -> " " + name).orElse(""));
         }

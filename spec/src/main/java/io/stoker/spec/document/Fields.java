@@ -310,9 +310,7 @@ public final class Fields {
         try {
             return maker.get();
         } catch (IllegalArgumentException refused) {
-            String message = String.valueOf(refused.getMessage());
-            int colon = message.indexOf(": ");
-            wrong(name, colon > 0 ? message.substring(colon + 2) : message);
+            wrong(name, FieldMessage.of(refused).text());
             return otherwise;
         }
     }

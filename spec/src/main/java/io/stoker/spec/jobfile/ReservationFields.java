@@ -4,6 +4,7 @@ import io.stoker.model.CronRule;
 import io.stoker.model.ReservationSpec;
 import io.stoker.model.ReservationSpec.Place;
 import io.stoker.spec.document.BeginTimes;
+import io.stoker.spec.document.FieldMessage;
 import io.stoker.spec.document.Fields;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -87,11 +88,8 @@ public final class ReservationFields {
         try {
             return Optional.of(maker.get());
         } catch (IllegalArgumentException refused) {
-            String message = String.valueOf(refused.getMessage());
-            int colon = message.indexOf(": ");
-            fields.wrong(
-                    colon > 0 ? message.substring(0, colon) : "name",
-                    colon > 0 ? message.substring(colon + 2) : message);
+            FieldMessage wrong = FieldMessage.of(refused);
+            fields.wrong(wrong.field().isEmpty() ? "name" : wrong.field(), wrong.text());
             return Optional.empty();
         }
     }

@@ -2,6 +2,7 @@ package io.stoker.spec.jobfile;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.WorkerRetries;
+import io.stoker.spec.document.FieldMessage;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.Quantities;
 import java.util.Map;
@@ -60,7 +61,8 @@ record WorkerRetryFields(Fields retries, OptionalLong group, long replaceMillis,
 
     JobSpec applyTo(JobSpec job) {
         var rules = new WorkerRetries(groupOf(job), replaceMillis, joinMillis);
-        boolean ofGroup = rules.problem(job).orElse("").startsWith("retries.group");
+        boolean ofGroup =
+                FieldMessage.of(rules.problem(job).orElse("")).field().equals("retries.group");
         return retries.made(ofGroup ? "group" : "scope", job, () -> rules.applyTo(job));
     }
 }

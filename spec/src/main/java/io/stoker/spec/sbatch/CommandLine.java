@@ -35,7 +35,7 @@ public record CommandLine(Map<String, String> options, List<String> rest) {
                 OptionWords.read(known, Word.of(words, "command line"), false, late);
         if (!read.unknown().isEmpty()) {
             OptionWords.Unknown first = read.unknown().getFirst();
-            throw new Misuse(first.message(), first.complaint());
+            throw new Misuse(first.message(), first.complaint(), !first.hint().isEmpty());
         }
         Map<String, String> options = new LinkedHashMap<>();
         for (GivenOption given : read.given()) {

@@ -6,6 +6,7 @@ public final class Misuse extends Exception {
     private static final long serialVersionUID = 1;
 
     private final String complaint;
+    private final boolean suggests;
 
     /// @param message what is wrong
     public Misuse(String message) {
@@ -13,13 +14,23 @@ public final class Misuse extends Exception {
     }
 
     Misuse(String message, String complaint) {
+        this(message, complaint, false);
+    }
+
+    Misuse(String message, String complaint, boolean suggests) {
         super(message);
+        this.suggests = suggests;
         this.complaint = complaint;
     }
 
     /// {@return what `getopt` says of it; empty when the options are well formed}
     public String complaint() {
         return complaint;
+    }
+
+    /// {@return whether the message suggests a similar option}
+    public boolean suggests() {
+        return suggests;
     }
 
     static Misuse of(GivenOption given, String expected) {

@@ -1,5 +1,6 @@
 package io.stoker.spec.sbatch;
 
+import io.stoker.model.reason.Plural;
 import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.document.MalformedException;
@@ -99,10 +100,9 @@ public final class SlurmScript {
             return near + ignored == 0
                     ? Optional.empty()
                     : Optional.of(
-                            "%d %s approximated, %d ignored: `stoker submit --explain %s` lists them"
+                            "%s approximated, %d ignored: `stoker submit --explain %s` lists them"
                                             .formatted(
-                                                    near,
-                                                    near == 1 ? "option" : "options",
+                                                    Plural.of(near, "option"),
                                                     ignored,
                                                     name)
                                     + warnings);

@@ -14,6 +14,7 @@ import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.edge.Frames.Type;
+import io.stoker.spec.document.FieldMessage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -71,7 +72,8 @@ public final class PortForwardVerb extends NamedVerb {
         // Refusals come now. The server in the job may still be starting.
         try (Frames probe = client.jobs().tunnel(id, "port", query)) {
             Frames.Frame first = probe.read();
-            if (first.type() == Type.FAILED && first.text().startsWith("port:")) {
+            if (first.type() == Type.FAILED
+                    && FieldMessage.of(first.text()).field().equals("port")) {
                 throw CliFailure.usage(first.text());
             } else if (first.type() == Type.FAILED) {
                 session.say("warning: " + first.text());

@@ -7,11 +7,11 @@ import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
-import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.job.JobRequest;
 import io.stoker.client.StokerClient;
+import io.stoker.model.reason.Plural;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 

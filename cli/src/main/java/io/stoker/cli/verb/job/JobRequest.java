@@ -219,12 +219,12 @@ public record JobRequest(
             return call.get();
         } catch (ClientException failed) {
             if (failed.kind() == ClientException.Kind.INVALID) {
-                String message = String.valueOf(failed.getMessage());
                 throw CliFailure.usage(
                         (origin.isEmpty() ? "" : origin + ": ")
                                 + (asWritten && sent.equals(body)
-                                        ? message
-                                        : message.replaceAll("line 1, column \\d+: ", "")));
+                                                ? failed
+                                                : failed.withoutPositions())
+                                        .getMessage());
             }
             throw failed;
         }

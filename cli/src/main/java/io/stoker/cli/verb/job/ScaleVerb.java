@@ -7,9 +7,9 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.cli.output.Plural;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
+import io.stoker.model.reason.Plural;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 

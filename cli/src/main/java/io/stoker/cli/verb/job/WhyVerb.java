@@ -105,7 +105,7 @@ public final class WhyVerb extends NamedVerb {
                             + Spans.age((long) why.waitingSeconds()));
         }
         for (WaitReason reason : why.all()) {
-            if (!why.summary().contains(reason.message())) {
+            if (!reason.equals(why.primary())) {
                 out.println("  and: " + reason.message());
             }
         }

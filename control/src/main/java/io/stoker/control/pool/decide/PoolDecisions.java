@@ -2,6 +2,7 @@ package io.stoker.control.pool.decide;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
+import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.HostList;
 import io.stoker.model.Pool;
@@ -12,6 +13,7 @@ import io.stoker.model.PoolStatus;
 import io.stoker.model.PoolStatus.Backoff;
 import io.stoker.model.PoolStatus.Member;
 import io.stoker.model.Rejection;
+import io.stoker.model.reason.DrainSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,10 +24,18 @@ import java.util.stream.Stream;
 public final class PoolDecisions {
     private PoolDecisions() {}
 
-    /// {@return the reason with which a pool drains its nodes; it tells them from those that a
-    /// person drained}
-    public static String drainReason(String pool) {
-        return "pool " + pool + " suspends it";
+    /// {@return the command by which a pool drains a node that it will suspend}
+    public static Command drain(long at, int nodeId, String pool) {
+        return new Command.DrainNode(
+                at,
+                nodeId,
+                actor(pool),
+                "pool %s suspends it".formatted(pool),
+                DrainSource.ofPool(pool));
+    }
+
+    public static boolean drainedBy(String pool, Node node) {
+        return node.drainSource().equals(DrainSource.ofPool(pool));
     }
 
     /// {@return who gives the commands of a pool}
@@ -38,8 +48,7 @@ public final class PoolDecisions {
     }
 
     public static boolean drainedByPool(ClusterState state, Node node) {
-        return state.pools().keySet().stream()
-                .anyMatch(pool -> drainReason(pool).equals(node.drainReason()));
+        return state.pools().keySet().stream().anyMatch(pool -> drainedBy(pool, node));
     }
 
     public static Optional<Rejection> refusal(ClusterState state, PoolCommand command) {
@@ -143,7 +152,7 @@ public final class PoolDecisions {
         var events = new ArrayList<Event>(List.of(new PoolEvent.PoolDeleted(pool, by)));
         for (String name : pool.status().nodes(PoolStatus.Phase.DRAINING)) {
             if (state.nodesByName().get(name) instanceof Node node
-                    && node.drainReason().equals(drainReason(pool.name()))) {
+                    && drainedBy(pool.name(), node)) {
                 events.add(new Event.NodeUndrained(node.id(), by));
             }
         }

@@ -39,7 +39,6 @@ import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
-import io.stoker.server.http.StoredText;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.Fields;
@@ -206,14 +205,12 @@ public final class ShortRoutes implements ResourceApi {
                 job.retries(),
                 List.copyOf(shape.nodeNames(job)),
                 shape.onVirtualGpu(job),
-                job.state() == JobState.PENDING
-                        ? StoredText.plain(Reasons.of(views, job).message())
-                        : null,
+                job.state() == JobState.PENDING ? Reasons.of(views, job).message() : null,
                 Json.time(job.submittedAt()),
                 Json.time(JobShape.newest(job).map(AttemptImage::startedAt).orElse(0L)),
                 Json.time(job.finishedAt()),
                 job.state().terminal() && !job.attempts().isEmpty() ? job.exitCode() : null,
-                StoredText.plain(job.message()));
+                job.message());
     }
 
     private Reply tasks(Request request) {

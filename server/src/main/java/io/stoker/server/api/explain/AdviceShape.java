@@ -7,7 +7,6 @@ import io.stoker.api.explain.WaitReason;
 import io.stoker.control.advice.Advice;
 import io.stoker.model.PendingReason;
 import io.stoker.server.http.Json;
-import io.stoker.server.http.StoredText;
 import java.util.List;
 
 /// What trying a job on a fork of the state found out, as JSON.
@@ -15,7 +14,7 @@ final class AdviceShape {
     private AdviceShape() {}
 
     static WaitReason reason(PendingReason reason) {
-        return new WaitReason(reason.code(), StoredText.plain(reason.message()));
+        return new WaitReason(reason.code(), reason.message());
     }
 
     static List<BlockingJob> blockers(Advice advice) {

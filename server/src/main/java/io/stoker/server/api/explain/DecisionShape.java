@@ -12,13 +12,12 @@ import io.stoker.model.Eviction;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.model.Rejection;
+import io.stoker.model.reason.Plural;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.explain.Choice;
 import io.stoker.scheduler.explain.PlanNotes;
-import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.http.Json;
-import io.stoker.server.http.StoredText;
 import io.stoker.server.view.DecisionId;
 import io.stoker.server.view.PlanRecord;
 import io.stoker.server.view.Views;
@@ -68,7 +67,6 @@ final class DecisionShape {
     private static @Nullable String refused(DecisionPart part) {
         return Optional.ofNullable(part.plan().refused().get(part.jobId()))
                 .map(Rejection::message)
-                .map(StoredText::plain)
                 .orElse(null);
     }
 
@@ -141,16 +139,14 @@ final class DecisionShape {
     }
 
     private static String freeGpus(Choice choice) {
-        return choice.freeGpus() == 0
-                ? "no idle GPU"
-                : EventText.count(choice.freeGpus(), "idle GPU");
+        return choice.freeGpus() == 0 ? "no idle GPU" : Plural.of(choice.freeGpus(), "idle GPU");
     }
 
     private String because(Choice choice, String first) {
         String room =
                 choice.room() == 0
                         ? ""
-                        : "; there was room for " + EventText.count(choice.room(), "such worker");
+                        : "; there was room for " + Plural.of(choice.room(), "such worker");
         return switch (choice.by()) {
             case CLAIM ->
                     "these resources were reserved for it by an earlier plan, and are free now";
@@ -237,7 +233,7 @@ final class DecisionShape {
                 refusal.headJobId(),
                 refusal.jobs(),
                 refusal.reason().code(),
-                StoredText.plain(refusal.reason().message()));
+                refusal.reason().message());
     }
 
     private String message(DecisionPart part) {

@@ -1,18 +1,16 @@
 package io.stoker.server.api.explain;
 
-import io.stoker.control.repair.Quarantine;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.HostList;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.PendingReason;
-import io.stoker.model.health.NodeCheck;
+import io.stoker.model.reason.DrainSource;
 import java.util.Collection;
 import java.util.List;
 
 /// Names the nodes that a waiting job could use if their disks were not full.
 final class FullDisks {
-    private static final String DRAIN_REASON = Quarantine.AUTOMATIC + NodeCheck.DISK_FULL;
     private static final int MAX_NAMES = 5;
 
     private FullDisks() {}
@@ -24,8 +22,7 @@ final class FullDisks {
         }
         List<String> full =
                 nodes.stream()
-                        .filter(node ->
-                                node.drained() && node.drainReason().startsWith(DRAIN_REASON))
+                        .filter(node -> node.drainSource().equals(DrainSource.DISK_FULL))
                         .filter(node -> suits(node, job))
                         .map(node -> node.spec().name())
                         .toList();

@@ -11,13 +11,13 @@ import io.stoker.model.AttemptImage;
 import io.stoker.model.JobImage;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
+import io.stoker.scheduler.cost.BetterHours;
 import io.stoker.scheduler.explain.Standing;
 import io.stoker.server.api.job.JobShape;
 import io.stoker.server.api.job.Reasons;
 import io.stoker.server.api.job.ReplacementShape;
 import io.stoker.server.history.JobTimes;
 import io.stoker.server.http.Json;
-import io.stoker.server.http.StoredText;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.DecisionId;
 import io.stoker.server.view.Views;
@@ -43,7 +43,8 @@ public final class WhyShape {
             Optional<Standing> standing,
             Optional<StartEstimate> start) {
         boolean waits = JobShape.waits(job);
-        List<WaitReason> all = waits ? reasons(job, advice) : List.of();
+        PendingReason primary = waits ? Reasons.of(views, job) : new PendingReason.NotEvaluated();
+        List<WaitReason> all = waits ? reasons(job, primary, advice) : List.of();
         return new Why(
                 V1,
                 "Why",
@@ -53,7 +54,7 @@ public final class WhyShape {
                 standing.map(WhyShape::position).orElse(waits ? position(job) : null),
                 waits ? all.getFirst() : null,
                 all,
-                waits ? summary(all.getFirst()) : summary(job),
+                waits ? summary(primary, all.getFirst().message()) : summary(job),
                 views.decision(job.id()).map(DecisionId::toString).orElse(null),
                 JobShape.deadline(job),
                 advice.map(tried -> !tried.startsNow().isEmpty()).orElse(null),
@@ -72,11 +73,8 @@ public final class WhyShape {
     }
 
     /// {@return the scheduler's reason, followed by the others that the fork found}
-    private List<WaitReason> reasons(JobImage job, Optional<Advice> advice) {
-        PendingReason primary = Reasons.of(views, job);
-        String message =
-                StoredText.plain(primary.message())
-                        + FullDisks.note(primary, job.spec(), views.nodes());
+    private List<WaitReason> reasons(JobImage job, PendingReason primary, Optional<Advice> advice) {
+        String message = primary.message() + FullDisks.note(primary, job.spec(), views.nodes());
         List<WaitReason> all = new ArrayList<>(List.of(new WaitReason(primary.code(), message)));
         advice.stream()
                 .flatMap(tried -> tried.reasons().stream())
@@ -131,10 +129,19 @@ public final class WhyShape {
         return new Why.Position(inQueue, overall, waiting);
     }
 
-    private static String summary(WaitReason reason) {
-        return reason.message().startsWith("waits")
-                ? reason.message()
-                : "waits: " + reason.message();
+    private static String summary(PendingReason reason, String message) {
+        boolean hasVerb =
+                switch (reason) {
+                    case PendingReason.Paused paused -> paused.backoff();
+                    case PendingReason.MigrationInProgress move -> !move.moving().isEmpty();
+                    case PendingReason.Dependency _,
+                            PendingReason.DependencyNeverSatisfied _,
+                            PendingReason.PreferredDomain _,
+                            BetterHours _ ->
+                            true;
+                    default -> false;
+                };
+        return hasVerb ? message : "waits: " + message;
     }
 
     private String summary(JobImage job) {
@@ -160,9 +167,7 @@ public final class WhyShape {
                     "ended as %s%s"
                             .formatted(
                                     job.state(),
-                                    job.message().isEmpty()
-                                            ? ""
-                                            : ": " + StoredText.plain(job.message()));
+                                    job.message().isEmpty() ? "" : ": " + job.message());
         };
     }
 }

@@ -15,11 +15,11 @@ import io.stoker.model.ReplacementEvent;
 import io.stoker.model.SaveReason;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.reason.Plural;
 import io.stoker.model.recovery.Recovery;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.http.Json;
-import io.stoker.server.http.StoredText;
 import io.stoker.server.view.Ranks;
 import io.stoker.server.view.Views;
 import java.time.Instant;
@@ -70,9 +70,7 @@ final class JobEvents {
             case Event.DependenciesChanged e -> dependencies(job, e);
             case Event.GangClaimed e -> claimed(job, e.workers());
             case Event.ClaimDropped e ->
-                    of(
-                                    "resources are no longer reserved for %s%s",
-                                    job, tail(StoredText.plain(e.reason())))
+                    of("resources are no longer reserved for %s%s", job, tail(e.reason()))
                             .with("reason", e.reason());
             case Event.DeadlinePromised e ->
                     promise("%s will end by %s: its deadline is guaranteed", job, e.promise());
@@ -165,7 +163,7 @@ final class JobEvents {
                         ? of("the scheduler chooses the size of %s again", job)
                         : of(
                                 "%s is scaled to %s, set by %s",
-                                job, EventText.count(e.workers(), "worker"), e.by());
+                                job, Plural.of(e.workers(), "worker"), e.by());
         return text.with("workers", e.workers()).by(e.by());
     }
 
@@ -182,7 +180,7 @@ final class JobEvents {
         return places(
                 of(
                         "room for %s is reserved for %s until other jobs have left it",
-                        EventText.count(workers.size(), "worker"), job),
+                        Plural.of(workers.size(), "worker"), job),
                 workers);
     }
 
@@ -190,7 +188,7 @@ final class JobEvents {
         EventText text =
                 of(
                         "%s has its GPUs for attempt %d, %s",
-                        job, e.attempt(), EventText.count(e.workers().size(), "worker"));
+                        job, e.attempt(), Plural.of(e.workers().size(), "worker"));
         return places(text.with("attempt", e.attempt()).with("epoch", e.epoch()), e.workers());
     }
 
@@ -241,7 +239,7 @@ final class JobEvents {
                 job,
                 ranks.replaceable() && members.size() <= MAX_NAMED_RANKS
                         ? String.join(", ", members.stream().map(ranks::name).toList())
-                        : EventText.count(members.size(), "worker"));
+                        : Plural.of(members.size(), "worker"));
     }
 
     private static EventText did(String job, String what, Ranks ranks, long epoch, int member) {
@@ -376,9 +374,7 @@ final class JobEvents {
         boolean completed = e.state() == JobState.COMPLETED;
         return of(
                         "%s %s%s",
-                        job,
-                        completed ? "completed" : "ended as " + e.state(),
-                        tail(StoredText.plain(e.message())))
+                        job, completed ? "completed" : "ended as " + e.state(), tail(e.message()))
                 .with("state", e.state().name())
                 .with("cause", e.cause().name())
                 .with("exitCode", e.exitCode())

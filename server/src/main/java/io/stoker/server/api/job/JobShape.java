@@ -27,7 +27,6 @@ import io.stoker.server.api.resource.Names;
 import io.stoker.server.cost.Costs;
 import io.stoker.server.history.JobTimes;
 import io.stoker.server.http.Json;
-import io.stoker.server.http.StoredText;
 import io.stoker.server.view.DecisionId;
 import io.stoker.server.view.Ranks;
 import io.stoker.server.view.Views;
@@ -119,7 +118,7 @@ public final class JobShape {
                 onVirtualGpu(job),
                 job.cause().map(Cause::name).orElse(null),
                 exitCode(job),
-                StoredText.plain(job.message()),
+                job.message(),
                 job.avoidNodes().stream().map(id -> Names.node(views, id)).toList(),
                 gpuSeconds(job.tasks().map(ArrayImage::account).orElse(job.account())),
                 costs.job(job),
@@ -152,7 +151,7 @@ public final class JobShape {
 
     private JobStatus.Reason reason(JobImage job) {
         PendingReason reason = Reasons.of(views, job);
-        return new JobStatus.Reason(reason.code(), StoredText.plain(reason.message()));
+        return new JobStatus.Reason(reason.code(), reason.message());
     }
 
     private static @Nullable Integer exitCode(JobImage job) {

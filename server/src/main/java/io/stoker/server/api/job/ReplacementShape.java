@@ -5,7 +5,8 @@ import io.stoker.model.AttemptImage;
 import io.stoker.model.Replacement;
 import io.stoker.model.Roster;
 import io.stoker.model.WorkerState;
-import io.stoker.server.api.resource.EventText;
+import io.stoker.model.reason.MoveCause;
+import io.stoker.model.reason.Plural;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.Views;
@@ -42,7 +43,8 @@ public record ReplacementShape(AttemptImage attempt, Views views, long now) {
                 one.reason(),
                 Json.time(one.requestedAt()),
                 Math.max(0, (open ? now : one.closedAt()) - one.requestedAt()) / 1000.0,
-                open ? null : one.lostGpuMillis() / 1000.0);
+                open ? null : one.lostGpuMillis() / 1000.0,
+                one.moveCause() == MoveCause.NONE ? null : one.moveCause().name());
     }
 
     private String state(Replacement one) {
@@ -93,7 +95,7 @@ public record ReplacementShape(AttemptImage attempt, Views views, long now) {
         }
         if (one.failures() > 0) {
             return "waits for retries.backoff and a place, after "
-                    + EventText.count(one.failures(), "failed replacement");
+                    + Plural.of(one.failures(), "failed replacement");
         }
         return "waits for a place";
     }

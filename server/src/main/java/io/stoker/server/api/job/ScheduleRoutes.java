@@ -28,7 +28,6 @@ import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
-import io.stoker.server.http.StoredText;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
 import io.stoker.spec.jobfile.JobFile;
@@ -136,7 +135,7 @@ public final class ScheduleRoutes implements ResourceApi {
                                     e.name(),
                                     Instant.ofEpochMilli(e.dueAt()),
                                     e.waits() ? ", and queued that run" : "",
-                                    EventText.tail(StoredText.plain(e.why())))
+                                    EventText.tail(e.why()))
                             .with("waits", e.waits())
                             .with("why", e.why())
                             .with("dueAt", Json.time(e.dueAt()))

@@ -33,7 +33,6 @@ import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
-import io.stoker.server.http.StoredText;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.Tree;
@@ -157,11 +156,9 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
         EventText text =
                 switch (event) {
                     case ServiceEvent.ServiceChanged e ->
-                            EventText.of(
-                                            "service %s: %s",
-                                            service.name(), StoredText.plain(e.summary()))
+                            EventText.of("service %s: %s", service.name(), e.summary())
                                     .by(e.by())
-                                    .warning(e.summary().contains(" failed: "));
+                                    .warning(e.failure());
                     case ServiceEvent.ReplicasAdded e ->
                             EventText.of(
                                             "service %s: adds %s of revision %d",

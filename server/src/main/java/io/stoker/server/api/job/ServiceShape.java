@@ -15,10 +15,10 @@ import io.stoker.model.ServiceSpec;
 import io.stoker.model.ServiceStatus;
 import io.stoker.model.ServiceStatus.Phase;
 import io.stoker.model.ServiceStatus.Replica;
+import io.stoker.model.reason.ReplicaProblem;
 import io.stoker.model.route.RouteOptions;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.http.Json;
-import io.stoker.server.http.StoredText;
 import io.stoker.server.view.Views;
 import java.util.List;
 import java.util.Locale;
@@ -218,7 +218,7 @@ record ServiceShape(Views views, long now) {
         }
         if (status.failures() > 0
                 && (ready < service.desired() || status.target() != status.stable())) {
-            return StoredText.plain(status.lastError());
+            return status.lastError();
         }
         boolean blocked = ready >= service.desired() && service.spec().rollout().unavailable() <= 0;
         return replicas.stream()
@@ -242,7 +242,7 @@ record ServiceShape(Views views, long now) {
         String message =
                 replica.phase() == Phase.PENDING
                         ? views.job(replica.jobId())
-                                .map(job -> StoredText.plain(Reasons.of(views, job).message()))
+                                .map(job -> Reasons.of(views, job).message())
                                 .orElse("")
                         : replica.message();
         return new InferenceService.Replica(
@@ -252,7 +252,8 @@ record ServiceShape(Views views, long now) {
                 replica.nodeId() < 0 ? null : Names.node(views, replica.nodeId()),
                 Json.orNull(replica.address()),
                 Json.time(replica.sinceAt()),
-                message);
+                message,
+                replica.problem() == ReplicaProblem.NONE ? null : replica.problem().name());
     }
 
     private static double seconds(long millis) {

@@ -51,8 +51,10 @@ final class LineReads {
         this.controller = controller;
     }
 
+    private record Missing(String code, String message) {}
+
     /// What was read, and of whom something is missing.
-    private record Read(Ranks ranks, MergedLines merged, Map<WorkerImage, String> missing) {
+    private record Read(Ranks ranks, MergedLines merged, Map<WorkerImage, Missing> missing) {
         int rankCount() {
             return (int) merged.next().keySet().stream().map(ranks::rank).distinct().count();
         }
@@ -105,26 +107,29 @@ final class LineReads {
         }
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         SortedMap<Integer, WorkerLines> lines = new TreeMap<>();
-        Map<WorkerImage, String> missing = new LinkedHashMap<>();
+        Map<WorkerImage, Missing> missing = new LinkedHashMap<>();
         asked.forEach((worker, one) -> {
             long untilNanos = isLeftBehind(ranks, worker) ? System.nanoTime() : until;
             WorkerLines answer = await(one.answer(), one.question(), untilNanos);
             lines.put(worker.allocation().rank(), answer);
             if (!answer.problem().isEmpty()) {
-                missing.put(worker, answer.problem());
+                missing.put(worker, new Missing("unavailable", answer.problem()));
             } else if (!answer.known() && !(ranks.replaceable() && worker.startedAt() == 0)) {
-                missing.put(worker, "its node has no log of it");
+                missing.put(worker, new Missing("no_log", "its node has no log of it"));
             }
         });
-        logs.omitted().ifPresent(one -> missing.put(one, RankLogs.note(one)));
+        logs.omitted()
+                .ifPresent(one -> missing.put(one, new Missing("omitted", RankLogs.note(one))));
         if (chosen.size() > MOST_RANKS) {
             missing.put(
                     chosen.get(MOST_RANKS),
-                    "at most %d ranks are read at once; name others, such as %d-%d"
-                            .formatted(
-                                    MOST_RANKS,
-                                    MOST_RANKS,
-                                    Math.min(chosen.size(), 2 * MOST_RANKS) - 1));
+                    new Missing(
+                            "too_many_ranks",
+                            "at most %d ranks are read at once; name others, such as %d-%d"
+                                    .formatted(
+                                            MOST_RANKS,
+                                            MOST_RANKS,
+                                            Math.min(chosen.size(), 2 * MOST_RANKS) - 1)));
         }
         return new Read(ranks, MergedLines.of(lines), missing);
     }
@@ -274,7 +279,12 @@ final class LineReads {
                 ? reply
                 : reply.with(
                         "X-Stoker-Note",
-                        String.join("; ", read.missing().values()).replaceAll("[^ -~]", "?"));
+                        String.join(
+                                        "; ",
+                                        read.missing().values().stream()
+                                                .map(Missing::message)
+                                                .toList())
+                                .replaceAll("[^ -~]", "?"));
     }
 
     private Reply json(JobImage job, Optional<AttemptImage> attempt, Read read) {
@@ -305,12 +315,13 @@ final class LineReads {
                 read.ranks().member(one.rank()));
     }
 
-    private LogLines.MissingRank missing(Ranks ranks, Allocation worker, String why) {
+    private LogLines.MissingRank missing(Ranks ranks, Allocation worker, Missing why) {
         return new LogLines.MissingRank(
                 ranks.rank(worker.rank()),
                 Names.node(controller.views(), worker.nodeId()),
                 ranks.removed(worker.rank())
-                        ? "former member %d: %s".formatted(worker.rank(), why)
-                        : why);
+                        ? "former member %d: %s".formatted(worker.rank(), why.message())
+                        : why.message(),
+                why.code());
     }
 }

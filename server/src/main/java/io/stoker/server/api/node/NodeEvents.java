@@ -8,6 +8,7 @@ import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.NodeLease;
 import io.stoker.model.PodEvent;
+import io.stoker.model.reason.Plural;
 import io.stoker.server.api.resource.EventShape;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
@@ -25,7 +26,7 @@ final class NodeEvents {
             case Event.NodeJoined e ->
                     of(
                                     "node %s joined with %s",
-                                    e.spec().name(), EventText.count(e.spec().gpus().size(), "GPU"))
+                                    e.spec().name(), Plural.of(e.spec().gpus().size(), "GPU"))
                             .with("gpus", e.spec().gpus().size());
             case Event.NodeReturned e ->
                     of("node %s is back", e.spec().name()).with("gpus", e.spec().gpus().size());
@@ -46,7 +47,7 @@ final class NodeEvents {
             case Event.ForeignUseChanged e ->
                     of(
                                     "node %s has %s that other schedulers use or Kubernetes withholds",
-                                    node, EventText.count(e.use().gpus(), "GPU"))
+                                    node, Plural.of(e.use().gpus(), "GPU"))
                             .with("gpus", e.use().gpus());
             case Event.NodeSuspended e -> of("node %s is suspended", e.spec().name());
             case Event.NodeForgotten e ->

@@ -22,6 +22,7 @@ import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.Rejection;
 import io.stoker.model.SuspendedNode;
+import io.stoker.model.reason.DrainSource;
 import io.stoker.server.api.job.JobList;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventShape;
@@ -360,7 +361,11 @@ public final class NodeRoutes implements ResourceApi {
         PoolNodes.assignNumbers(asking, List.of(request.pathValue("id")));
         NodeImage node = node(request);
         String reason = Bodies.fields(request, fields -> fields.remark("reason").orElse(""));
-        return act(node, at -> new Command.DrainNode(at, node.id(), Callers.by(request), reason));
+        return act(
+                node,
+                at ->
+                        new Command.DrainNode(
+                                at, node.id(), Callers.by(request), reason, DrainSource.OPERATOR));
     }
 
     private Reply undrain(Request request) {

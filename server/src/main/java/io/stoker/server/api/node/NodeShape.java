@@ -136,7 +136,8 @@ public final class NodeShape {
                 resources(image),
                 views.disk(image.id())
                         .map(disk -> new Node.Disk(disk.totalBytes() >> 20, disk.freeBytes() >> 20))
-                        .orElse(null));
+                        .orElse(null),
+                image.drained() ? image.drainSource().kind().name() : null);
     }
 
     private Map<String, Node.Count> resources(NodeImage image) {

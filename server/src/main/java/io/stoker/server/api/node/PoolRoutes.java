@@ -27,6 +27,7 @@ import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.view.Views;
+import io.stoker.spec.document.FieldMessage;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.Quantities;
 import java.util.List;
@@ -236,13 +237,12 @@ public record PoolRoutes(Asking asking, Caller caller) implements ResourceApi {
                                         memory)));
     }
 
-    /// The model's messages start with the field that is wrong.
     private static <T> T made(Fields fields, T otherwise, Supplier<T> maker) {
         try {
             return maker.get();
         } catch (IllegalArgumentException refused) {
-            String[] parts = String.valueOf(refused.getMessage()).split(": ", 2);
-            fields.wrong(parts[0], parts[parts.length - 1]);
+            FieldMessage wrong = FieldMessage.of(refused);
+            fields.wrong(wrong.field(), wrong.text());
             return otherwise;
         }
     }

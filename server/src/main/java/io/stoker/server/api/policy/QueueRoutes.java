@@ -33,6 +33,7 @@ import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
+import io.stoker.spec.document.FieldMessage;
 import io.stoker.spec.document.Fields;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -199,9 +200,8 @@ public final class QueueRoutes implements ResourceApi {
         try {
             return wanted.limits(limits(known.limits(), fields)).build();
         } catch (IllegalArgumentException contradiction) {
-            String message = String.valueOf(contradiction.getMessage());
-            int colon = message.indexOf(": ");
-            fields.wrong(message.substring("queue.".length(), colon), message.substring(colon + 2));
+            FieldMessage wrong = FieldMessage.of(contradiction);
+            fields.wrong(wrong.field().substring("queue.".length()), wrong.text());
             return known;
         }
     }

@@ -4,7 +4,7 @@ import io.stoker.model.Event;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.TimeRules;
 import io.stoker.model.cost.QueueLimits;
-import io.stoker.server.api.resource.EventText;
+import io.stoker.model.reason.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -88,7 +88,7 @@ final class QueueWords {
         return milli == 0
                 ? "none"
                 : milli % 1_000 == 0
-                        ? EventText.count(milli / 1_000, "GPU")
+                        ? Plural.of(milli / 1_000, "GPU")
                         : String.format(Locale.ROOT, "%.3f GPUs", milli / 1_000.0);
     }
 

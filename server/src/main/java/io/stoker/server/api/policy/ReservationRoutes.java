@@ -12,6 +12,7 @@ import io.stoker.model.Event;
 import io.stoker.model.Rejection;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.ReservationSpec;
+import io.stoker.model.reason.Plural;
 import io.stoker.server.api.node.PoolNodes;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventText;
@@ -108,7 +109,7 @@ public final class ReservationRoutes implements ResourceApi {
                         one.spec().name(),
                         one.open() ? "is active since" : "begins at",
                         Instant.ofEpochMilli(one.startAt()),
-                        EventText.count(one.nodes().size(), "node"),
+                        Plural.of(one.nodes().size(), "node"),
                         one.spec().durationMillis() == 0
                                 ? ""
                                 : ", until " + Instant.ofEpochMilli(one.endAt()))

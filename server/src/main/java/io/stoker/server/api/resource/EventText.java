@@ -26,11 +26,6 @@ public final class EventText {
         return remark.isEmpty() ? "" : ": " + remark;
     }
 
-    /// {@return a number and its noun, in the plural unless the number is 1}
-    public static String count(long number, String noun) {
-        return number + " " + noun + (number == 1 ? "" : "s");
-    }
-
     public EventText with(String name, @Nullable Object value) {
         fields.put(name, value);
         return this;

@@ -1,4 +1,4 @@
-package io.stoker.cli.output;
+package io.stoker.model.reason;
 
 /// A number with its noun in the matching form: `1 job`, `2 jobs`.
 public final class Plural {

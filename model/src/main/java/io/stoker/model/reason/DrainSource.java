@@ -1,0 +1,54 @@
+package io.stoker.model.reason;
+
+/// Who drained a node, which decides who may return it.
+///
+/// @param pool for [Kind#POOL], its name; otherwise empty
+public record DrainSource(Kind kind, String pool) {
+
+    /// Also the source of a node that is not drained.
+    public static final DrainSource OPERATOR = new DrainSource(Kind.OPERATOR, "");
+
+    public static final DrainSource HEALTH_CHECK = new DrainSource(Kind.HEALTH_CHECK, "");
+    public static final DrainSource DISK_FULL = new DrainSource(Kind.DISK_FULL, "");
+    public static final DrainSource KERNEL_LOG = new DrainSource(Kind.KERNEL_LOG, "");
+    public static final DrainSource HOOK = new DrainSource(Kind.HOOK, "");
+    public static final DrainSource KUBERNETES = new DrainSource(Kind.KUBERNETES, "");
+
+    public enum Kind {
+        OPERATOR,
+        /// The site's health check or the GPU driver; ends when the agent reports no problem.
+        HEALTH_CHECK,
+        /// Outside the limit of automatic drains.
+        DISK_FULL,
+        /// Only an operator ends it.
+        KERNEL_LOG,
+        /// A prolog or an epilog failed; ends when the health check has passed since.
+        HOOK,
+        POOL,
+        /// The Kubernetes node is cordoned or not ready.
+        KUBERNETES
+    }
+
+    public static DrainSource ofPool(String pool) {
+        return new DrainSource(Kind.POOL, pool);
+    }
+
+    /// {@return whether an agent's report caused the drain}
+    public boolean isAutomatic() {
+        return switch (kind) {
+            case HEALTH_CHECK, DISK_FULL, KERNEL_LOG, HOOK -> true;
+            case OPERATOR, POOL, KUBERNETES -> false;
+        };
+    }
+
+    /// {@return the stored form, such as `DISK_FULL` or `POOL:spot`}
+    public String code() {
+        return pool.isEmpty() ? kind.name() : kind + ":" + pool;
+    }
+
+    /// @throws IllegalArgumentException for an unknown code
+    public static DrainSource parse(String code) {
+        String[] parts = code.split(":", 2);
+        return new DrainSource(Kind.valueOf(parts[0]), parts.length == 1 ? "" : parts[1]);
+    }
+}
