@@ -205,7 +205,7 @@ class NodeSizingTest {
         JobSpec job = job(4, 1).withTopology(TopologyRules.NONE.withSegments(2, Level.NODE));
 
         assertThat(t.refusal(new Command.SubmitJob(t.now, job, Optional.empty())).message())
-                .contains("4 asked for", "in segments of 2, each in one node");
+                .contains("4 requested", "in segments of 2, each in one node");
         start(job(2, 1).withTopology(job.topology()));
     }
 

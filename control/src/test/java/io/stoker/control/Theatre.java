@@ -109,7 +109,7 @@ public final class Theatre {
         return ((Outcome.Refused) ask(command)).rejection();
     }
 
-    Rejection refusal(JobSpec spec) {
+    public Rejection refusal(JobSpec spec) {
         return refusal(new Command.SubmitJob(now, spec, Optional.empty()));
     }
 

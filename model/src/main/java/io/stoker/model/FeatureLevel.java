@@ -1,8 +1,8 @@
 package io.stoker.model;
 
 import io.stoker.model.cost.WaitFor;
-import io.stoker.model.route.Adapters;
 import io.stoker.model.reason.LegacyCodes;
+import io.stoker.model.route.Adapters;
 import io.stoker.model.route.EngineKey;
 import io.stoker.model.route.RouteOptions;
 import java.util.List;

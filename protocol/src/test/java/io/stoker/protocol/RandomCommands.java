@@ -78,7 +78,7 @@ final class RandomCommands extends RandomCluster {
             case 13 -> new Command.SuspectNode(at, whole());
             case 14 -> new Command.ClearSuspicion(at, whole());
             case 15 -> new Command.LoseNode(at, whole(), text(0, 30));
-            case 16 -> new Command.DrainNode(at, whole(), text(0, 9), text(0, 30));
+            case 16 -> new Command.DrainNode(at, whole(), text(0, 9), text(0, 30), drainSource());
             case 17 -> new Command.UndrainNode(at, whole(), text(0, 9));
             case 18 -> new Command.RemoveNode(at, whole(), text(0, 9));
             case 19 -> new Command.ReportFault(at, whole(), fault());

@@ -30,6 +30,7 @@ import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
 import io.stoker.model.cost.Cost;
 import io.stoker.model.cost.Rate;
+import io.stoker.model.reason.MoveCause;
 import java.util.stream.Stream;
 
 /// Random images of a cluster's whole state, edges included, from a seed.
@@ -235,7 +236,8 @@ final class RandomStates extends RandomCluster {
                 number(),
                 whole(),
                 closedAt,
-                number());
+                number(),
+                one(MoveCause.values()));
     }
 
     private WorkerImage worker() {
@@ -265,7 +267,8 @@ final class RandomStates extends RandomCluster {
                 whole(),
                 number(),
                 whole(),
-                number());
+                number(),
+                drainSource());
     }
 
     private UsageImage usage() {

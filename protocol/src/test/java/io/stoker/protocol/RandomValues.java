@@ -1,6 +1,7 @@
 package io.stoker.protocol;
 
 import io.stoker.model.Draws;
+import io.stoker.model.reason.DrainSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,11 @@ abstract class RandomValues {
 
     <T> Optional<T> maybe(Supplier<T> value) {
         return draws.happens(0.5) ? Optional.of(value.get()) : Optional.empty();
+    }
+
+    DrainSource drainSource() {
+        DrainSource.Kind kind = one(DrainSource.Kind.values());
+        return new DrainSource(kind, kind == DrainSource.Kind.POOL ? text(1, 9) : "");
     }
 
     <T> T one(T[] values) {

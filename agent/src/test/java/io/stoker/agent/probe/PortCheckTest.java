@@ -40,7 +40,10 @@ class PortCheckTest {
                     return;
                 }
             });
-            assertThat(PortCheck.failure("127.0.0.1", server.getLocalPort(), HEALTH, "").orElse(""))
+            assertThat(
+                            PortCheck.failure("127.0.0.1", server.getLocalPort(), HEALTH, "")
+                                    .map(PortCheck.Failure::message)
+                                    .orElse(""))
                     .isEqualTo(failure);
         }
     }
@@ -58,13 +61,16 @@ class PortCheckTest {
                                     port,
                                     new ReplicaTemplate.Probe("/", 100, 100, 1),
                                     ""))
-                    .contains("no answer within 100 ms");
+                    .contains(new PortCheck.Failure("no answer within 100 ms", true));
         }
     }
 
     @Test
     void aClosedPortNamesTheVariableToUse() {
-        assertThat(PortCheck.failure("127.0.0.1", FreePorts.next(), HEALTH, "").orElseThrow())
+        assertThat(
+                        PortCheck.failure("127.0.0.1", FreePorts.next(), HEALTH, "")
+                                .orElseThrow()
+                                .message())
                 .contains("$PORT");
     }
 

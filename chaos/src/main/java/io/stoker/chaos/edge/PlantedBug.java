@@ -58,7 +58,7 @@ public enum PlantedBug {
     FULL_DISK_WITHIN_LIMIT(
             11,
             "a node with a full disk stays in service once automation has drained its share",
-            gives("control.repair.Quarantine", "exempt", "startsWith", 0)),
+            gives("control.repair.Quarantine", "exempt", "equals", 0)),
     LEASE_CUT_SHORT(
             8,
             "a node is given up before its lease is over",
@@ -164,7 +164,7 @@ public enum PlantedBug {
     QUARANTINE_IGNORED(
             2,
             "a GPU that failed gets new work",
-            skips("control.state.Evolver", "nodeChanged", "setFaulty")),
+            skips("control.state.NodeEvolver", "nodeChanged", "setFaulty")),
     QUARANTINE_WITHOUT_LIMIT(
             21,
             "automation takes any number of nodes out of service",

@@ -87,7 +87,7 @@ public final class ArrayEvolver {
                     && task.state == JobState.PENDING
                     && (!e.by().isEmpty() || !task.spec.dependencies().isNone())) {
                 task.spec = task.spec.withDependencies(e.dependencies());
-                Evolver.reindex(state, task);
+                JobEvolver.reindex(state, task);
             }
         });
     }

@@ -27,7 +27,7 @@ final class CheckpointEvolver {
             state.scheduling.running().checkpointed(attempt.epoch, begunAt);
             if (!attempt.live()) {
                 state.pending.remove(job.id);
-                Evolver.reindex(state, job);
+                JobEvolver.reindex(state, job);
             }
         }
     }

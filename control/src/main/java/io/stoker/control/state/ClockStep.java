@@ -37,7 +37,7 @@ public final class ClockStep {
             if (state.pending.contains(job.id)) {
                 state.pending.remove(job.id);
             }
-            Evolver.reindex(state, job);
+            JobEvolver.reindex(state, job);
         }
     }
 

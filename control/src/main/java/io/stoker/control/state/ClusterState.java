@@ -23,13 +23,11 @@ import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
 import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.Subject;
-import io.stoker.model.SuspendedNode;
 import io.stoker.model.cost.Prices;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.Endings;
 import io.stoker.scheduler.placement.EmptyCluster;
 import io.stoker.scheduler.queue.PendingQueue;
-import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.rule.Rules;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.scheduler.state.SchedulerState;
@@ -37,12 +35,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Everything the cluster's replicas agree on, indexed for the scheduler.
@@ -52,26 +48,15 @@ import org.jspecify.annotations.Nullable;
 /// queue are indexes over the rest: they follow each change and can be rebuilt from it.
 public final class ClusterState {
 
-    /// The first tables have components of their own in [StateImage].
-    private static final int OWN_COMPONENTS = 3;
-
     long appliedIndex;
     long lastAt;
     long nextJobId = 1;
     long nextEpoch = 1;
-    int nextNodeId = 0;
-    long nextFaultId = 1;
     final JobTable jobs = new JobTable();
     final TreeMap<Long, Job> arraysInOrder = new TreeMap<>();
     final Table<Long, Job> arrays = new Table<>(arraysInOrder);
-    final ArrayList<@Nullable Node> nodeSlots = new ArrayList<>();
-    final Table<String, Node> nodesByName = new Table<>(new TreeMap<>());
     final Table<String, QueueSpec> queues = new Table<>(new TreeMap<>());
-    final Table<Long, FaultImage> faults = new Table<>(new TreeMap<>());
-
-    /// Those of them that are open. Decisions look at no others, of which there are many.
-    final Table<Long, FaultImage> openFaults = new Table<>(new TreeMap<>());
-
+    final FaultTable faults = new FaultTable();
     final Table<String, KeyImage> keys = new Table<>(new LinkedHashMap<>());
     final Table<String, Long> externalIds = new Table<>(new LinkedHashMap<>());
     final ArrayDeque<Job> finished = new ArrayDeque<>();
@@ -96,6 +81,7 @@ public final class ClusterState {
     final Ledger.Rates rates = new Ledger.Rates();
     final LeaseTable.Foreign foreign = new LeaseTable.Foreign();
     final SuspendedNodes suspended = new SuspendedNodes();
+    final NodeTable nodes = new NodeTable(suspended);
     final Timelines timelines = new Timelines();
     final UserTable users = new UserTable();
     final SecretTable secrets = new SecretTable();
@@ -196,17 +182,17 @@ public final class ClusterState {
 
     /// {@return a copy of one job}
     public Optional<JobImage> jobImage(long id) {
-        return Optional.ofNullable(jobs.get(id)).map(this::imageOf);
+        return Optional.ofNullable(jobs.get(id)).map(job -> StateCopy.of(this, job));
     }
 
     /// {@return a copy of one node}
     public Optional<NodeImage> nodeImage(int id) {
-        return Optional.ofNullable(node(id)).map(this::imageOf);
+        return Optional.ofNullable(node(id)).map(node -> node.image(free));
     }
 
     /// {@return the number of the node with this name}
     public Optional<Integer> nodeId(String name) {
-        return Optional.ofNullable(nodesByName.get(name)).map(node -> node.id);
+        return Optional.ofNullable(nodes.byName.get(name)).map(node -> node.id);
     }
 
     /// {@return the node of one worker or spare, -1 when it is not known any more}
@@ -291,43 +277,7 @@ public final class ClusterState {
 
     /// {@return a copy of everything: what a snapshot holds}
     public StateImage image() {
-        return image(_ -> true);
-    }
-
-    StateImage image(Predicate<Job> kept) {
-        var jobImages = new ArrayList<JobImage>(jobs.size());
-        jobs.forEach(job -> {
-            if (kept.test(job)) {
-                jobImages.add(imageOf(job));
-            }
-        });
-        return new StateImage(
-                appliedIndex,
-                lastAt,
-                nextJobId,
-                nextEpoch,
-                nextNodeId,
-                nextFaultId,
-                jobImages,
-                nodes().stream().map(this::imageOf).toList(),
-                List.copyOf(queues.values()),
-                List.copyOf(faults.values()),
-                List.copyOf(keys.values()),
-                finished.stream().map(job -> job.id).toList(),
-                policy,
-                generator,
-                schedules.image(),
-                scheduling.usage(),
-                powerBudgets.image(),
-                forgotten,
-                reservations.image(),
-                tally.image(),
-                access(),
-                featureLevel,
-                tables.stream()
-                        .skip(OWN_COMPONENTS)
-                        .<Resource>flatMap(table -> table.image().stream())
-                        .toList());
+        return StateCopy.of(this, _ -> true);
     }
 
     /// {@return SHA-256 over [#image], in hexadecimal: equal states have equal digests}
@@ -339,44 +289,7 @@ public final class ClusterState {
     /// the same object unless the state has found parts of it to share.
     public JobImage restoredImage(JobImage from) {
         Job job = jobs.get(from.id());
-        return job == null || job.spec == from.spec() ? from : imageOf(job);
-    }
-
-    private JobImage imageOf(Job job) {
-        return job.image(
-                job.claimed
-                        ? scheduling
-                                .claims()
-                                .of(job.id)
-                                .map(Claims.Claim::workers)
-                                .orElse(List.of())
-                        : List.of());
-    }
-
-    NodeImage imageOf(Node node) {
-        return node.image(free);
-    }
-
-    /// Notes a fault as it is now.
-    void note(FaultImage fault) {
-        faults.put(fault.id(), fault);
-        if (fault.closedAt() == 0) {
-            openFaults.put(fault.id(), fault);
-        } else {
-            openFaults.remove(fault.id());
-        }
-    }
-
-    /// Puts a job that may start into the queue.
-    void enqueue(Job job) {
-        if (job.tasks == null) {
-            pending.add(job.pending());
-            return;
-        }
-        Job first = ArrayEvolver.waitingTask(this, job.tasks.first(0));
-        if (first != null) {
-            pending.addArray(job.id, first.pending(), job.tasks);
-        }
+        return job == null || job.spec == from.spec() ? from : StateCopy.of(this, job);
     }
 
     /// {@return the cluster as if nobody held anything; made when first asked for after nodes
@@ -395,26 +308,21 @@ public final class ClusterState {
     }
 
     public @Nullable Node node(int id) {
-        return id < 0 || id >= nodeSlots.size() ? null : nodeSlots.get(id);
+        return nodes.get(id);
     }
 
     /// {@return a node of the cluster, or a copy of a suspended one, whose state is `LOST`}
     public @Nullable Node knownNode(int id) {
-        return suspended.get(id) instanceof SuspendedNode one ? new Node(one.node()) : node(id);
+        return nodes.known(id);
     }
 
     public @Nullable Node knownNode(String name) {
-        return suspended.named(name) instanceof SuspendedNode one
-                ? new Node(one.node())
-                : nodesByName.get(name);
+        return nodes.known(name);
     }
 
     /// {@return the nodes of the cluster and the suspended ones, by number}
     public List<Node> knownNodes() {
-        List<Node> all = nodes();
-        suspended.values().forEach(one -> all.add(new Node(one.node())));
-        all.sort(Comparator.comparingInt(Node::id));
-        return all;
+        return nodes.allKnown();
     }
 
     public SuspendedNodes suspended() {
@@ -422,13 +330,7 @@ public final class ClusterState {
     }
 
     public List<Node> nodes() {
-        var present = new ArrayList<Node>(nodeSlots.size());
-        for (Node node : nodeSlots) {
-            if (node != null) {
-                present.add(node);
-            }
-        }
-        return present;
+        return nodes.all();
     }
 
     private static io.stoker.scheduler.order.Order orderOf(PolicySpec policy) {
@@ -487,7 +389,7 @@ public final class ClusterState {
     }
 
     public int nextNodeId() {
-        return nextNodeId;
+        return nodes.nextId;
     }
 
     public Table<String, QueueSpec> queues() {
@@ -507,15 +409,15 @@ public final class ClusterState {
     }
 
     public Table<String, Node> nodesByName() {
-        return nodesByName;
+        return nodes.byName;
     }
 
     public Table<Long, FaultImage> openFaults() {
-        return openFaults;
+        return faults.open;
     }
 
     public long nextFaultId() {
-        return nextFaultId;
+        return faults.nextId;
     }
 
     public ScheduleTable schedules() {

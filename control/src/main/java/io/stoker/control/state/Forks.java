@@ -14,7 +14,9 @@ public final class Forks {
     /// {@return a copy for planning, without the jobs that have ended and hold nothing}
     public static ClusterState forPlanning(ClusterState state) {
         return StateRestorer.lookAhead(
-                state.image(job -> !job.state.terminal() || job.draining > 0 || job.tasks != null));
+                StateCopy.of(
+                        state,
+                        job -> !job.state.terminal() || job.draining > 0 || job.tasks != null));
     }
 
     /// Adds a node, or resumes the suspended one of this name with its drain and quarantine.
@@ -24,7 +26,7 @@ public final class Forks {
         int id =
                 fork.suspended.named(spec.name()) instanceof SuspendedNode one
                         ? one.node().id()
-                        : fork.nextNodeId;
+                        : fork.nodes.nextId;
         Evolver.evolve(fork, fork.lastAt, new Event.NodeJoined(id, spec, ""));
         return id;
     }
@@ -47,7 +49,7 @@ public final class Forks {
         T result = action.get();
         fork.pending.remove(job.jobId());
         if (waited && array != null) {
-            fork.enqueue(array);
+            JobEvolver.enqueue(fork, array);
         } else if (waited) {
             before.ifPresent(fork.pending::add);
         }

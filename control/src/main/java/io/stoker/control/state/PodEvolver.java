@@ -13,11 +13,11 @@ final class PodEvolver {
     static void evolve(ClusterState state, long at, Job job, PodEvent event) {
         switch (event) {
             case PodEvent.JobReshaped e -> reshaped(state, job, e.spec());
-            case PodEvent.WorkerLeft e -> left(state, at, Evolver.live(job).at(e.rank()));
+            case PodEvent.WorkerLeft e -> left(state, at, JobEvolver.live(job).at(e.rank()));
             case PodEvent.WorkerMoved e ->
-                    Ledger.move(state, Evolver.live(job).at(e.to().rank()), e.to());
+                    Ledger.move(state, JobEvolver.live(job).at(e.to().rank()), e.to());
             case PodEvent.ProtectionChanged e ->
-                    Evolver.respecify(state, job, PodJob.withProtected(job.spec, e.value()));
+                    JobEvolver.respecify(state, job, PodJob.withProtected(job.spec, e.value()));
         }
     }
 
@@ -27,7 +27,7 @@ final class PodEvolver {
         count(state, job, -1);
         // Counted first, so that a selector which stays keeps its cached nodes.
         state.scheduling.windows().selections().count(spec, 1);
-        Evolver.respecify(state, job, state.parts.share(spec));
+        JobEvolver.respecify(state, job, state.parts.share(spec));
         state.scheduling.windows().selections().count(old, -1);
         count(state, job, 1);
         state.waits.refresh(job);

@@ -93,7 +93,7 @@ public final class PoolTable extends ResourceTable<String, Pool> {
             Optional<NodeSpec> shape = pool.shape(wantedTypes);
             for (String name : pool.spec().nodeNames()) {
                 Optional<NodeSpec> spec = state.suspended.expected(name, shape);
-                if (spec.isPresent() && !state.nodesByName.containsKey(name)) {
+                if (spec.isPresent() && !state.nodes.byName.containsKey(name)) {
                     cluster.add(id++, spec.get());
                 }
             }

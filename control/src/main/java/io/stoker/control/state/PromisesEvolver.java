@@ -18,7 +18,7 @@ final class PromisesEvolver {
             // The queue must see that the job is no longer preemptible, as it would after a
             // snapshot.
             state.pending.remove(job.id);
-            Evolver.reindex(state, job);
+            JobEvolver.reindex(state, job);
         }
         keepPlace(state, job);
     }

@@ -47,7 +47,7 @@ public final class ServiceTable extends ResourceTable<String, Service> {
                     Job job = Invariant.present(state.jobs.get(id), "replica %d has no job", id, 0);
                     state.pending.remove(id);
                     job.avoidNodes = e.avoidNodes();
-                    Evolver.reindex(state, job);
+                    JobEvolver.reindex(state, job);
                 }
             }
         }

@@ -53,8 +53,8 @@ public final class StateRestorer {
         state.lastAt = image.lastAt();
         state.nextJobId = image.nextJobId();
         state.nextEpoch = image.nextEpoch();
-        state.nextNodeId = image.nextNodeId();
-        state.nextFaultId = image.nextFaultId();
+        state.nodes.nextId = image.nextNodeId();
+        state.faults.nextId = image.nextFaultId();
         state.policy = image.policy();
         state.scheduling.clock(image.lastAt());
         state.scheduling.setPolicy(image.policy());
@@ -66,7 +66,7 @@ public final class StateRestorer {
             state.queues.put(queue.name(), queue);
             state.scheduling.define(queue);
         }
-        image.faults().forEach(state::note);
+        image.faults().forEach(state.faults::store);
         image.keys().forEach(key -> state.keys.put(key.key().key(), key));
         image.access().tokens().forEach(token -> state.tokens.put(token.id(), token));
         state.signingKey = image.access().signingKey();
@@ -95,11 +95,7 @@ public final class StateRestorer {
 
     private static void addNode(ClusterState state, NodeImage image) {
         var node = new Node(image);
-        while (state.nodeSlots.size() <= node.id) {
-            state.nodeSlots.add(null);
-        }
-        state.nodeSlots.set(node.id, node);
-        state.nodesByName.put(node.spec.name(), node);
+        state.nodes.add(node);
         state.tally.restore(node.spec, node.state);
     }
 
@@ -153,7 +149,7 @@ public final class StateRestorer {
         PromisesEvolver.keepPlace(state, job);
         job.spec.externalId().ifPresent(id -> state.externalIds.put(id, job.id));
         if (job.listed()) {
-            state.enqueue(job);
+            JobEvolver.enqueue(state, job);
         }
         if (job.claimed) {
             state.scheduling

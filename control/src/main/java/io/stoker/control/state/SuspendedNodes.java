@@ -48,7 +48,7 @@ public final class SuspendedNodes extends ResourceTable<Integer, SuspendedNode> 
 
     void suspend(ClusterState state, long at, Event.NodeSuspended event) {
         Node running = state.node(event.nodeId());
-        state.nextNodeId = Math.max(state.nextNodeId, event.nodeId() + 1);
+        state.nodes.nextId = Math.max(state.nodes.nextId, event.nodeId() + 1);
         save(
                 state,
                 running == null ? new Node(event.nodeId(), event.spec(), "", at) : running,

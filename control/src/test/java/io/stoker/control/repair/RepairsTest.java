@@ -9,6 +9,7 @@ import io.stoker.model.FaultReport;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeImage;
 import io.stoker.model.health.NodeCheck;
+import io.stoker.model.reason.DrainSource;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,13 @@ class RepairsTest {
     void aCheckThatFailsEverywhereDrainsOnlyAShareAndFreedRoomIsUsed() {
         cluster(10, FeatureLevel.SERVICES);
         IntStream.range(0, 10)
-                .forEach(node -> t.ask(Repairs.drain(t.now, node, "health check failed")));
+                .forEach(node ->
+                        t.ask(
+                                Repairs.drain(
+                                        t.now,
+                                        node,
+                                        DrainSource.HEALTH_CHECK,
+                                        "health check failed")));
         assertThat(Quarantine.drained(t.state())).isEqualTo(3);
         assertThat(Repairs.of(t.state(), t.now, 9, FAILING)).isEmpty();
         assertThat(told(0, new NodeCheck("", false, false, List.of())).drained()).isTrue();
@@ -73,11 +80,11 @@ class RepairsTest {
     void aHooksDrainEndsWithALaterCheckAndTheKernelLogsWithAPerson() {
         cluster(1, FeatureLevel.SERVICES);
         NodeCheck cleared = new NodeCheck("", true, true, List.of());
-        t.ask(Repairs.drain(t.now, 0, "prolog failed"));
+        t.ask(Repairs.drain(t.now, 0, DrainSource.HOOK, "prolog failed"));
         assertThat(told(0, PASSING).drained()).isTrue();
         assertThat(told(0, cleared).drained()).isFalse();
         told(0, FAILING);
-        t.ask(Repairs.drain(t.now, 0, "kernel log: SXid 24007"));
+        t.ask(Repairs.drain(t.now, 0, DrainSource.KERNEL_LOG, "kernel log: SXid 24007"));
         assertThat(told(0, cleared).drained()).isTrue();
     }
 

@@ -134,7 +134,8 @@ final class PrivateEvents {
 
     private Event withoutMessage(Event.JobFinished e) {
         String text = reasons.ofJob(all.job(e.jobId()), e.cause(), e.message());
-        return new Event.JobFinished(e.jobId(), e.state(), e.cause(), e.exitCode(), text);
+        return new Event.JobFinished(
+                e.jobId(), e.state(), e.cause(), e.exitCode(), text, e.cancelSource());
     }
 
     private static Event ofPods(PodEvent event) {
@@ -178,7 +179,8 @@ final class PrivateEvents {
                     new ServiceEvent.ServiceChanged(
                             service,
                             e.by().isEmpty() ? PublicReasons.ofService(service) : e.summary(),
-                            e.by());
+                            e.by(),
+                            e.failure());
             case ServiceEvent.ReplicasAdded e ->
                     new ServiceEvent.ReplicasAdded(service, e.jobIds(), e.avoidNodes());
             case ServiceEvent.LoadRecorded e -> new ServiceEvent.LoadRecorded(service, e.bin());

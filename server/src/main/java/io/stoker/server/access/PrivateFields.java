@@ -93,7 +93,8 @@ final class PrivateFields {
                 job.promise(),
                 hidden(job.checkpoints()),
                 job.retriesSince(),
-                job.cost());
+                job.cost(),
+                job.cancelSource());
     }
 
     private AttemptImage hidden(JobImage job, AttemptImage attempt) {
@@ -235,6 +236,7 @@ final class PrivateFields {
                                         one.in(
                                                 one.phase(),
                                                 one.sinceAt(),
+                                                one.problem(),
                                                 PublicReasons.hidden(one.message())))
                                 .toList(),
                         status.failures(),

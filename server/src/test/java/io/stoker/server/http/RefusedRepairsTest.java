@@ -8,6 +8,7 @@ import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.Realm;
+import io.stoker.model.reason.DrainSource;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,8 +29,12 @@ class RefusedRepairsTest {
             }
             for (int i = 0; i < 2; i++) {
                 int id = i;
-                api.cluster.controller().viewStore().drains().reported(id, "prolog failed");
-                api.cluster.ask(at -> Repairs.drain(at, id, "prolog failed"));
+                api.cluster
+                        .controller()
+                        .viewStore()
+                        .drains()
+                        .reported(id, DrainSource.HOOK, "prolog failed");
+                api.cluster.ask(at -> Repairs.drain(at, id, DrainSource.HOOK, "prolog failed"));
             }
             api.settle();
             assertThat(health(api, "n0")).doesNotContain("REFUSED");

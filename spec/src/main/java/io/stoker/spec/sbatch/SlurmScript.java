@@ -101,10 +101,7 @@ public final class SlurmScript {
                     ? Optional.empty()
                     : Optional.of(
                             "%s approximated, %d ignored: `stoker submit --explain %s` lists them"
-                                            .formatted(
-                                                    Plural.of(near, "option"),
-                                                    ignored,
-                                                    name)
+                                            .formatted(Plural.of(near, "option"), ignored, name)
                                     + warnings);
         }
 

@@ -1,0 +1,284 @@
+package io.stoker.control.state;
+
+import io.stoker.control.bounds.Invariant;
+import io.stoker.model.Event;
+import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
+import io.stoker.model.NodeSelector;
+import io.stoker.model.PodEvent;
+import io.stoker.model.ReplacementEvent;
+import io.stoker.model.feature.RefusedNodes;
+import io.stoker.scheduler.reservation.Claims;
+import java.util.Optional;
+
+/// Applies the events of jobs, and keeps the queue in line with them.
+final class JobEvolver {
+
+    private JobEvolver() {}
+
+    static void evolve(ClusterState state, long at, Event.JobEvent event) {
+        if (event instanceof Event.JobSubmitted e) {
+            submitted(state, at, e);
+        } else if (event instanceof Event.TaskDiverged e) {
+            ArrayEvolver.diverged(state, e);
+        } else {
+            evolve(state, at, job(state, event.jobId()), event);
+        }
+    }
+
+    private static void evolve(ClusterState state, long at, Job job, Event.JobEvent event) {
+        switch (event) {
+            // The cases are tried in turn, so what happens to every job comes first.
+            case Event.GangPlaced e -> AttemptEvolver.placed(state, at, job, e);
+            case Event.WorkerStarted e ->
+                    AttemptEvolver.workerStarted(at, worker(job, e.epoch(), e.rank()));
+            case Event.JobStarted _ -> AttemptEvolver.started(state, at, job);
+            case Event.WorkerExited e ->
+                    AttemptEvolver.workerExited(state, at, worker(job, e.epoch(), e.rank()), e);
+            case Event.AttemptEnded e -> AttemptEvolver.ended(state, at, job, e);
+            case Event.AllocationReleased e ->
+                    AttemptEvolver.released(state, at, worker(job, e.epoch(), e.rank()));
+            case Event.JobFinished e -> finished(state, at, job, e);
+            case Event.JobForgotten _ -> forgotten(state, job);
+            case Event.JobRequeued e -> requeued(state, at, job, e);
+            case Event.JobHeld e -> hold(state, job, e.by());
+            case Event.JobReleased _ -> hold(state, job, "");
+            case Event.JobResumed _ -> resumed(state, job);
+            case Event.PriorityChanged e ->
+                    respecify(state, job, job.spec.withPriority(e.priority()));
+            case Event.NodeSelectorChanged e ->
+                    nodesChanged(state, job, NodeSelector.with(job.spec, e.role(), e.selector()));
+            case Event.RefusedNodesChanged e ->
+                    nodesChanged(
+                            state,
+                            job,
+                            new RefusedNodes(e.nodeIds(), e.retryAt()).applyTo(job.spec));
+            case Event.TimeLimitChanged e -> timeLimitChanged(state, job, e.limitMillis());
+            case Event.QueueOfJobChanged e -> queueChanged(state, job, e);
+            case Event.JobRightSized e -> respecify(state, job, e.size().applyTo(job.spec));
+            case Event.JobScaled e ->
+                    respecify(
+                            state,
+                            job,
+                            job.spec.withElastic(job.spec.elastic().withWanted(e.workers())));
+            case Event.DependenciesChanged e -> dependenciesChanged(state, job, e);
+            case Event.GangClaimed e -> claimed(state, job, e);
+            case Event.ClaimDropped _ -> claimDropped(state, job);
+            case Event.DeadlinePromised e -> PromisesEvolver.set(state, job, e.promise());
+            case Event.DeadlineAtRisk e -> PromisesEvolver.set(state, job, e.promise());
+            case Event.GangGrown e -> ResizeEvolver.grown(state, at, live(job), e);
+            case Event.GangShrunk e -> ResizeEvolver.shrunk(state, at, live(job), e);
+            case ReplacementEvent e -> ResizeEvolver.changed(state, at, attempt(job, e.epoch()), e);
+            case PodEvent e -> PodEvolver.evolve(state, at, job, e);
+            case Event.CheckpointReported e ->
+                    CheckpointEvolver.reported(state, job, attempt(job, e.epoch()), at, e);
+            case Event.CheckpointAsked e ->
+                    job.checkpoints = job.checkpoints.withAsked(Optional.of(e.asked()));
+            case Event.CheckpointMissed e -> CheckpointEvolver.missed(job, at, e);
+            case Event.StragglerFound _, Event.RecoveryChosen _ -> {} // The job's history shows it.
+            case Event.JobSubmitted _, Event.TaskDiverged _ ->
+                    throw new IllegalStateException("job %d exists already".formatted(job.id));
+        }
+    }
+
+    private static void hold(ClusterState state, Job job, String by) {
+        job.heldBy = by;
+        reindex(state, job);
+    }
+
+    private static void resumed(ClusterState state, Job job) {
+        job.pausedUntil = 0;
+        reindex(state, job);
+    }
+
+    private static void timeLimitChanged(ClusterState state, Job job, long limitMillis) {
+        respecify(state, job, job.spec.withTime(job.spec.time().withLimitMillis(limitMillis)));
+        state.free.stir(); // Backfilling has planned around the old end.
+    }
+
+    private static void dependenciesChanged(
+            ClusterState state, Job job, Event.DependenciesChanged e) {
+        state.waits.remove(job);
+        job.spec = job.spec.withDependencies(e.dependencies());
+        PromisesEvolver.keepPlace(state, job);
+        state.waits.add(state, job);
+        ArrayEvolver.dependenciesChanged(state, job, e);
+        reindex(state, job);
+    }
+
+    private static void claimed(ClusterState state, Job job, Event.GangClaimed e) {
+        job.claimed = true;
+        state.scheduling
+                .claims()
+                .keep(new Claims.Claim(job.pending(), e.workers(), job.eligible()));
+        reindex(state, job);
+    }
+
+    private static void claimDropped(ClusterState state, Job job) {
+        unclaim(state, job);
+        state.free.stir(); // Jobs that were refused may have the place now.
+        reindex(state, job);
+    }
+
+    private static void submitted(ClusterState state, long at, Event.JobSubmitted e) {
+        var job = new Job(e.jobId(), state.parts.share(e.spec()), at);
+        job.pausedUntil = e.pausedUntil();
+        job.heldBy = e.spec().held() ? e.spec().user() : "";
+        state.nextJobId = e.jobId() + 1;
+        state.jobs.put(job);
+        if (e.spec().array().isPresent()) {
+            ArrayEvolver.submitted(state, job);
+        }
+        state.scheduling.windows().selections().count(job.spec, 1);
+        state.waiting.count(job, 1);
+        e.spec().externalId().ifPresent(id -> state.externalIds.put(id, job.id));
+        state.waits.refresh(job);
+        state.waits.add(state, job);
+        reindex(state, job);
+    }
+
+    /// Puts a job that may start into the queue.
+    static void enqueue(ClusterState state, Job job) {
+        if (job.tasks == null) {
+            state.pending.add(job.pending());
+            return;
+        }
+        Job first = ArrayEvolver.waitingTask(state, job.tasks.first(0));
+        if (first != null) {
+            state.pending.addArray(job.id, first.pending(), job.tasks);
+        }
+    }
+
+    private static void requeued(ClusterState state, long at, Job job, Event.JobRequeued e) {
+        Invariant.require(!job.state.terminal(), "I3: job %d is terminal", job.id, 0);
+        state.waiting.count(job, -1);
+        job.state = JobState.PENDING;
+        state.waiting.count(job, 1);
+        job.queuedAt = at;
+        if (job.beginsWindow(e)) {
+            job.retriesSince = at;
+        }
+        job.retries = e.retries();
+        job.requeues++;
+        job.pausedUntil = e.pausedUntil();
+        job.cause = e.cause();
+        if (e.avoidNodeId() >= 0) {
+            job.avoid(e.avoidNodeId());
+        }
+        PromisesEvolver.waitsAgain(state, job);
+        reindex(state, job);
+    }
+
+    private static void finished(ClusterState state, long at, Job job, Event.JobFinished e) {
+        Invariant.require(!job.state.terminal(), "I3: job %d is terminal already", job.id, 0);
+        Invariant.require(
+                e.state().terminal(), "I3: job %d finished in no terminal state", job.id, 0);
+        CheckpointEvolver.countStored(state, job, -1);
+        state.waiting.count(job, -1);
+        job.state = e.state();
+        job.finishedAt = at;
+        job.cause = e.cause();
+        job.exitCode = e.exitCode();
+        job.message = e.message();
+        job.cancelSource = e.cancelSource();
+        ArrayEvolver.finished(state, job, at);
+        state.finished.addLast(job);
+        state.scheduling.windows().selections().count(job.spec, -1);
+        unpromise(state, job);
+        state.pending.remove(job.id);
+        unclaim(state, job);
+        state.waits.remove(job);
+        state.waits.refresh(job);
+        Ledger.reportIfOver(state, job);
+        if (job.state == JobState.COMPLETED && job.tasks == null) {
+            state.pending.learn(job.progress().attainedGpuMillis());
+        }
+    }
+
+    private static void forgotten(ClusterState state, Job job) {
+        Invariant.require(job.over(), "job %d forgotten too early", job.id, 0);
+        state.forgotten = state.forgotten.plus(job.account);
+        state.jobs.remove(job.id);
+        if (job.tasks != null) {
+            state.arrays.remove(job.id);
+        }
+        if (!state.externalIds.isEmpty()) {
+            job.spec.externalId().ifPresent(state.externalIds::remove);
+        }
+        Invariant.require(
+                state.finished.removeFirstOccurrence(job), "job %d is not finished", job.id, 0);
+    }
+
+    private static void nodesChanged(ClusterState state, Job job, JobSpec spec) {
+        var selections = state.scheduling.windows().selections();
+        state.pending.remove(job.id);
+        selections.count(job.spec, -1);
+        job.spec = spec;
+        PromisesEvolver.keepPlace(state, job);
+        selections.count(job.spec, 1);
+        PromisesEvolver.waitsAgain(state, job);
+        reindex(state, job);
+    }
+
+    private static void queueChanged(ClusterState state, Job job, Event.QueueOfJobChanged e) {
+        state.waiting.count(job, -1);
+        CheckpointEvolver.countStored(state, job, -1);
+        respecify(state, job, e.defaults().withDefaults(job.spec.withQueue(e.queue())));
+        CheckpointEvolver.countStored(state, job, 1);
+        state.waiting.count(job, 1);
+    }
+
+    /// The job wants something else from now on, whether it waits or runs.
+    static void respecify(ClusterState state, Job job, JobSpec spec) {
+        state.pending.remove(job.id);
+        job.spec = spec;
+        PromisesEvolver.keepPlace(state, job);
+        Attempt attempt = job.liveAttempt();
+        if (attempt != null) {
+            state.scheduling.running().changed(attempt.epoch, job.pending());
+        }
+        reindex(state, job);
+    }
+
+    static void reindex(ClusterState state, Job job) {
+        boolean listed = state.pending.contains(job.id);
+        if (job.listed() && !listed) {
+            enqueue(state, job);
+        } else if (!job.listed() && listed) {
+            state.pending.remove(job.id);
+        }
+        if (job.claimed) {
+            state.scheduling.claims().changed(job.pending(), job.eligible());
+        }
+    }
+
+    static void unclaim(ClusterState state, Job job) {
+        if (job.claimed) {
+            job.claimed = false;
+            state.scheduling.claims().drop(job.id);
+        }
+    }
+
+    /// Its place is not kept any more.
+    static void unpromise(ClusterState state, Job job) {
+        if (job.promise != null) {
+            state.scheduling.promised().remove(job.id);
+        }
+    }
+
+    private static Job job(ClusterState state, long id) {
+        return Invariant.present(state.jobs.get(id), "job %d is not in the state", id, 0);
+    }
+
+    static Attempt live(Job job) {
+        return Invariant.present(job.liveAttempt(), "I3: job %d has no live attempt", job.id, 0);
+    }
+
+    private static Attempt attempt(Job job, long epoch) {
+        return Invariant.present(job.attemptOf(epoch), "job %d has no epoch %d", job.id, epoch);
+    }
+
+    private static Worker worker(Job job, long epoch, int rank) {
+        return attempt(job, epoch).at(rank);
+    }
+}
