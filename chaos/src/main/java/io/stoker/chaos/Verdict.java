@@ -23,7 +23,7 @@ public record Verdict(
 
     public static Verdict invalid(String why) {
         return new Verdict(
-                Optional.of(kindOf(why).equals(INVALID) ? why : INVALID + ": " + why),
+                Optional.of(INVALID.equals(kindOf(why)) ? why : INVALID + ": " + why),
                 0,
                 0,
                 "",

@@ -95,7 +95,7 @@ class CostLifeTest {
 
         long waits = again.submit(job(1, 0));
         assertThat(again.state().pending().reasonFor(waits).orElseThrow().message())
-                .startsWith("queue default has spent $20.00 of its $20.00");
+                .startsWith("queue default has a budget of $20.00, with $20.00 spent");
         again.pass(22 * HOUR - 1);
         assertThat(again.stateOf(waits)).isEqualTo(JobState.PENDING);
         again.pass(1);
@@ -112,9 +112,9 @@ class CostLifeTest {
         rate(Rate.gpu("*"), 2);
         assertThat(t.stateOf(first)).isEqualTo(JobState.SCHEDULED);
         assertThat(reason(second).message())
-                .contains("runs jobs for $16.00 more; this job wants $8.00");
+                .contains("$16.00 committed to running jobs; this job needs $8.00");
         assertThat(reason(t.submit(job(3, HOUR))).message())
-                .contains("runs jobs for $16.00 more; this job wants $6.00");
+                .contains("$16.00 committed to running jobs; this job needs $6.00");
         assertThat(t.stateOf(t.submit(job(1, 2 * HOUR)))).isEqualTo(JobState.SCHEDULED);
     }
 

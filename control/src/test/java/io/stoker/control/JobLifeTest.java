@@ -264,7 +264,7 @@ class JobLifeTest {
                 .isInstanceOfSatisfying(
                         Rejection.GangTooLarge.class,
                         r -> assertThat(r.mostWorkers()).isEqualTo(4));
-        assertThat(refusal.message()).contains("5 asked for").contains("at most 4");
+        assertThat(refusal.message()).contains("5 requested").contains("at most 4");
         assertThat(theatre.stateOf(1)).isEqualTo(JobState.REJECTED);
     }
 

@@ -142,7 +142,7 @@ class PromiseLifeTest {
         assertThat(theatre.stateOf(job)).isEqualTo(JobState.PENDING);
         assertThat(must.message())
                 .endsWith(
-                        "cannot be promised; no end can be promised: jobs without a time limit hold what it needs; say `admission: best-effort`");
+                        "cannot be promised; no end can be promised: jobs without a time limit hold what it needs; set `admission: best-effort`");
     }
 
     @Test

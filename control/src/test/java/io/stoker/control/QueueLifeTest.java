@@ -67,7 +67,7 @@ class QueueLifeTest {
         long last = t.submit(job("b", 2));
         assertThat(reason(last).message())
                 .isEqualTo(
-                        "queue b holds 7 GPUs of its quota of 4 and may take 1 more now; this job wants 2");
+                        "queue b has a quota of 4 GPUs, with 7 GPUs in use and 1 GPU available now; this job needs 2");
     }
 
     @Test
@@ -126,7 +126,7 @@ class QueueLifeTest {
         assertThat(state(fits)).isEqualTo(JobState.SCHEDULED);
         assertThat(reason(waits).message())
                 .isEqualTo(
-                        "queue a has spent 0.00 of its 10.00 GPU-hours and runs jobs for 8.00 more; this job wants 3.00; the next budget begins at "
+                        "queue a has a budget of 10.00 GPU-hours, with 8.00 committed to running jobs; this job needs 3.00; the budget resets at "
                                 + java.time.Instant.ofEpochMilli(400_032 * HOUR));
     }
 

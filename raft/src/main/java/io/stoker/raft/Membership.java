@@ -44,10 +44,6 @@ public final class Membership {
     /// A newcomer that was let in has this long to open its journal and to be heard of.
     static final long JOIN_MILLIS = 30_000;
 
-    /// What a newcomer is told that should ask again. Newcomers of other versions look for these
-    /// words.
-    public static final String ONE_AT_A_TIME = "controllers join one at a time";
-
     private static final long TURN_MILLIS = 2_000;
 
     /// Each one more makes every write wait for another disk.
@@ -210,8 +206,7 @@ public final class Membership {
     /// Ratis refuses a second change while one is under way, and the newcomer would wait in vain.
     private static void requireTurn(boolean itsTurn) throws JournalException {
         if (!itsTurn) {
-            throw new JournalException(
-                    ONE_AT_A_TIME + ", and another one is joining; try again in a moment");
+            throw JournalException.anotherIsJoining();
         }
     }
 

@@ -17,19 +17,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MessageMatchingTest {
 
     private static final String NAME =
-            "(?:\\w*Message|message|(?:drain|move)Reason|reason|why|detail|summary|lastError|rolloutError|words(?=\\(\\)))";
+            "(?:\\w*Message|message|(?:drain|move)Reason|reason|why|detail|summary|lastError|rolloutError|(?<!question\\.)words(?=\\(\\)))";
     private static final String VALUE = "\\b" + NAME + "(?:\\(\\))?";
     private static final String SEARCH =
-            "\\.(?:contains|includes|starts[wW]ith|ends[wW]ith|matches|indexOf|split|replaceFirst)\\(";
+            "\\.(?:contains|includes|starts[wW]ith|ends[wW]ith|matches|indexOf|replaceFirst)\\(|\\.split\\(\"";
+    // NOT_EVALUATED is a pending reason, not a text.
     private static final String WITH_WORD =
-            "\\.(?:equals|replace|replaceAll)\\((?:\"[^\"]*[a-z]{3}|[\\w.]*[A-Z]{3})";
+            "\\.(?:equals|replace|replaceAll)\\((?:\"[^\"]*[a-z]{3}|(?!NOT_EVALUATED)[\\w.]*[A-Z]{3})";
 
     private static final Pattern MATCHING =
             Pattern.compile(
                     String.join(
                             "|",
                             VALUE + "(?:\\)|\"])?\\s*(?:" + SEARCH + "|" + WITH_WORD + ")",
-                            "\\.(?:matcher|test|search|match)\\((?:[\\w.()]+\\.)?" + VALUE + "\\)",
+                            "\\.(?:matcher|search|match)\\((?:[\\w.()]+\\.)?" + VALUE + "\\)",
                             "\" in (?:[\\w.]+\\.|\\w+\\[\")?" + NAME + "\\b"));
 
     /// Read what other programs wrote: the kernel, the JDK, libraries, Kubernetes and PyTorch.
@@ -43,7 +44,8 @@ class MessageMatchingTest {
                     "ProcessWorkers.java",
                     "RatisJournal.java",
                     "Recommendation.java",
-                    "SavedLog.java");
+                    "SavedLog.java",
+                    "Trees.java");
 
     /// Change only how an error is laid out or grouped for display.
     private static final Set<String> LAYOUT =

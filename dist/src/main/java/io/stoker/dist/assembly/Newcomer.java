@@ -6,6 +6,7 @@ import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
+import io.stoker.model.reason.LegacyCodes;
 import io.stoker.raft.Membership;
 import io.stoker.raft.api.Admission;
 import io.stoker.raft.api.JournalConfig;
@@ -63,7 +64,8 @@ public final class Newcomer {
         for (boolean first = true; ; first = false) {
             try {
                 return journal.admitted(ask(journal.self(), seat, keys));
-            } catch (CliFailure refused) {
+            } catch (ClientException failed) {
+                CliFailure refused = CliFailure.of(failed);
                 if (seat.isPresent() && refused.exitCode() == ExitCode.UNREACHABLE) {
                     LOG.warn("--join: {}; continuing with the known controllers", refused.words());
                     return journal;
@@ -72,7 +74,9 @@ public final class Newcomer {
                         switch (refused.exitCode()) {
                             case ExitCode.UNREACHABLE -> true;
                             case ExitCode.NOT_ALLOWED -> ++denials < MOST_DENIALS;
-                            default -> refused.words().contains(Membership.ONE_AT_A_TIME);
+                            default ->
+                                    failed.code().equals("join_in_progress")
+                                            || LegacyCodes.joinInProgress(refused.words());
                         };
                 if (!mayPass || System.nanoTime() > until) {
                     throw refused;
@@ -111,12 +115,8 @@ public final class Newcomer {
         NewController request =
                 new NewController(
                         self.name(), self.raft(), self.http(), self.agents(), seat.orElse(null));
-        ControllerAdmission answer;
-        try {
-            answer = cluster.controllers().join(request, System.currentTimeMillis()).value();
-        } catch (ClientException failed) {
-            throw CliFailure.of(failed);
-        }
+        ControllerAdmission answer =
+                cluster.controllers().join(request, System.currentTimeMillis()).value();
         if (answer.secretsKey() != null && keys.fileText().isEmpty()) {
             keys.store(answer.secretsKey());
         }

@@ -7,6 +7,7 @@ public final class JournalException extends Exception {
     private static final long serialVersionUID = 1;
 
     private final boolean maybeCommitted;
+    private boolean joinInProgress;
 
     /// @param message where, why, and the way out
     public JournalException(String message) {
@@ -28,6 +29,20 @@ public final class JournalException extends Exception {
     /// {@return one for an entry of which nobody here can say whether it was committed}
     public static JournalException unknownOutcome(String what, JournalException cause) {
         return new JournalException(what + "; the entry may still be committed", cause, true);
+    }
+
+    /// {@return one for a controller that should ask to join again}
+    public static JournalException anotherIsJoining() {
+        // Controllers before 0.3.0 look for the first words.
+        var refusal =
+                new JournalException(
+                        "controllers join one at a time, and another one is joining; try again in a moment");
+        refusal.joinInProgress = true;
+        return refusal;
+    }
+
+    public boolean joinInProgress() {
+        return joinInProgress;
     }
 
     /// {@return whether an entry that failed with this may be committed all the same; otherwise it

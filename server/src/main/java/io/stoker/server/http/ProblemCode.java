@@ -100,6 +100,7 @@ public enum ProblemCode {
             409,
             "The controllers cannot be changed in this way",
             "`stoker controllers` lists them."),
+    JOIN_IN_PROGRESS(409, "Another controller is joining", "Ask again in a moment."),
     NOTHING_TO_DO(409, "Nothing would change", "No action is needed."),
     PLACEMENT_STALE(
             409, "The placement is no longer valid", "Nothing to do: the scheduler plans again."),

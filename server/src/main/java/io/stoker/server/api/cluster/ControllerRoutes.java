@@ -171,9 +171,12 @@ public final class ControllerRoutes implements ResourceApi {
 
     private ProblemException refused(JournalException why) {
         boolean leads = controller.views().ready();
+        ProblemCode code =
+                why.joinInProgress()
+                        ? ProblemCode.JOIN_IN_PROGRESS
+                        : ProblemCode.CONTROLLERS_REFUSED;
         return new ProblemException(
                 Problem.of(
-                        leads ? ProblemCode.CONTROLLERS_REFUSED : ProblemCode.NOT_LEADER,
-                        String.valueOf(why.getMessage())));
+                        leads ? code : ProblemCode.NOT_LEADER, String.valueOf(why.getMessage())));
     }
 }
