@@ -68,6 +68,7 @@ final class Cache {
     final Templates templates = new Templates(this);
 
     /// Set by [Reconciler], which changes it at most once.
+    @SuppressWarnings("NullAway.Init")
     BindingMode mode;
 
     /// Grows with each change of a Kubernetes node.
