@@ -7,17 +7,14 @@ import io.stoker.model.Command;
 import io.stoker.model.DecommissionCommand;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.IssuerUserCommand;
-import io.stoker.model.NodeSpec;
 import io.stoker.model.PodCommand;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.PriceCommand;
 import io.stoker.model.RecoveryCommand;
 import io.stoker.model.RightSizeCommand;
-import io.stoker.model.RunningWorker;
 import io.stoker.model.SecretCommand;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.UserCommand;
-import io.stoker.model.reason.LegacyCodes;
 import io.stoker.protocol.cost.CostCodec;
 import io.stoker.protocol.proto.BatchRecord;
 import io.stoker.protocol.proto.CommandRecord;
@@ -238,59 +235,7 @@ public final class CommandCodec {
                                     .setEpoch(c.epoch()));
             case Command.EndHungAttempt c -> record.setEndHungAttempt(FailureCodec.encode(c));
             case Command.ReportStraggler c -> record.setReportStraggler(FailureCodec.encode(c));
-            case Command.RegisterNode c -> {
-                var body =
-                        CommandRecord.RegisterNode.newBuilder()
-                                .setNode(WordsCodec.encode(c.spec()))
-                                .setIncarnation(c.incarnation())
-                                .setNumber(c.number());
-                for (RunningWorker worker : c.running()) {
-                    body.addRunning(WordsCodec.encode(worker));
-                }
-                record.setRegisterNode(body);
-            }
-            case Command.SuspectNode c ->
-                    record.setSuspectNode(
-                            CommandRecord.SuspectNode.newBuilder().setNodeId(c.nodeId()));
-            case Command.ClearSuspicion c ->
-                    record.setClearSuspicion(
-                            CommandRecord.ClearSuspicion.newBuilder().setNodeId(c.nodeId()));
-            case Command.LoseNode c ->
-                    record.setLoseNode(
-                            CommandRecord.LoseNode.newBuilder()
-                                    .setNodeId(c.nodeId())
-                                    .setReason(c.reason())
-                                    .setSeen(c.seen()));
-            case Command.DrainNode c ->
-                    record.setDrainNode(
-                            CommandRecord.DrainNode.newBuilder()
-                                    .setNodeId(c.nodeId())
-                                    .setBy(c.by())
-                                    .setReason(c.reason())
-                                    .setSource(
-                                            ReasonCodes.encode(
-                                                    c.source(),
-                                                    LegacyCodes.drain(c.by(), c.reason()))));
-            case Command.UndrainNode c ->
-                    record.setUndrainNode(
-                            CommandRecord.UndrainNode.newBuilder()
-                                    .setNodeId(c.nodeId())
-                                    .setBy(c.by()));
-            case Command.RemoveNode c ->
-                    record.setRemoveNode(
-                            CommandRecord.RemoveNode.newBuilder()
-                                    .setNodeId(c.nodeId())
-                                    .setBy(c.by()));
-            case Command.ReportFault c ->
-                    record.setReportFault(
-                            CommandRecord.ReportFault.newBuilder()
-                                    .setNodeId(c.nodeId())
-                                    .setFault(RecordCodec.encode(c.fault())));
-            case Command.ClearFault c ->
-                    record.setClearFault(
-                            CommandRecord.ClearFault.newBuilder()
-                                    .setFaultId(c.faultId())
-                                    .setBy(c.by()));
+            case Command.NodeCommand c -> NodeCommandCodec.encode(c, record);
             case Command.PutQueue c ->
                     record.setPutQueue(
                             CommandRecord.PutQueue.newBuilder()
@@ -298,7 +243,6 @@ public final class CommandCodec {
                                     .setBy(c.by()));
             case Command.PutPowerBudget c -> record.setPutPowerBudget(PowerCodec.encode(c));
             case Command.DeletePowerBudget c -> record.setDeletePowerBudget(PowerCodec.encode(c));
-            case Command.ReportForeignUse c -> record.setReportForeignUse(LeaseCodec.encode(c));
             case PriceCommand.SetRate c -> record.setSetRate(CostCodec.encode(c));
             case IssuerUserCommand c -> IssuerUserCodec.encode(c, record);
             case DecommissionCommand c -> DecommissionCodec.encode(c, record);
@@ -306,9 +250,6 @@ public final class CommandCodec {
             case RightSizeCommand c -> RightSizeCodec.encode(c, record);
             case PoolCommand c -> record.setPool(PoolCodec.encode(c));
             case ServiceCommand c -> record.setService(ServiceCodec.encode(c));
-            case Command.SetWitnesses c -> record.setSetWitnesses(LeaseCodec.encode(c));
-            case Command.AnnounceStop c -> record.setAnnounceStop(LeaseCodec.encode(c));
-            case Command.LoseWorkers c -> record.setLoseWorkers(LeaseCodec.encode(c));
             case Command.CreateToken c -> record.setCreateToken(AccessCodec.encode(c));
             case Command.RevokeToken c -> record.setRevokeToken(AccessCodec.encode(c));
             case Command.SetSigningKey c -> record.setSetSigningKey(AccessCodec.encode(c));
@@ -387,7 +328,7 @@ public final class CommandCodec {
                         REMOVE_NODE,
                         REPORT_FAULT,
                         CLEAR_FAULT ->
-                        nodeCommand(record);
+                        NodeCommandCodec.decode(record);
                 case PUT_SCHEDULE, DELETE_SCHEDULE, RUN_SCHEDULE -> ScheduleCodec.command(record);
                 case REPORT_CHECKPOINT ->
                         CheckpointCodec.decode(record.getAt(), record.getReportCheckpoint());
@@ -503,68 +444,6 @@ public final class CommandCodec {
         };
     }
 
-    private static Command nodeCommand(CommandRecord record) throws MalformedException {
-        long at = record.getAt();
-        return switch (record.getCommandCase()) {
-            case REPORT_WORKER_STARTED -> {
-                var body = record.getReportWorkerStarted();
-                yield new Command.ReportWorkerStarted(
-                        at, body.getJobId(), body.getEpoch(), body.getRank());
-            }
-            case REPORT_WORKER_EXITED -> {
-                var body = record.getReportWorkerExited();
-                WordsCodec.require(body.hasExit(), "exit");
-                yield new Command.ReportWorkerExited(
-                        at,
-                        body.getJobId(),
-                        body.getEpoch(),
-                        body.getRank(),
-                        RecordCodec.decode(body.getExit()));
-            }
-            case REGISTER_NODE -> registerNode(at, record.getRegisterNode());
-            case SUSPECT_NODE -> new Command.SuspectNode(at, record.getSuspectNode().getNodeId());
-            case CLEAR_SUSPICION ->
-                    new Command.ClearSuspicion(at, record.getClearSuspicion().getNodeId());
-            case LOSE_NODE ->
-                    new Command.LoseNode(
-                            at,
-                            record.getLoseNode().getNodeId(),
-                            record.getLoseNode().getReason(),
-                            record.getLoseNode().getSeen());
-            case DRAIN_NODE -> {
-                var body = record.getDrainNode();
-                yield new Command.DrainNode(
-                        at,
-                        body.getNodeId(),
-                        body.getBy(),
-                        body.getReason(),
-                        ReasonCodes.decode(
-                                body.getSource(),
-                                LegacyCodes.drain(body.getBy(), body.getReason())));
-            }
-            case UNDRAIN_NODE ->
-                    new Command.UndrainNode(
-                            at,
-                            record.getUndrainNode().getNodeId(),
-                            record.getUndrainNode().getBy());
-            case REMOVE_NODE ->
-                    new Command.RemoveNode(
-                            at, record.getRemoveNode().getNodeId(), record.getRemoveNode().getBy());
-            case REPORT_FAULT -> {
-                var body = record.getReportFault();
-                WordsCodec.require(body.hasFault(), "fault");
-                yield new Command.ReportFault(
-                        at, body.getNodeId(), RecordCodec.decode(body.getFault()));
-            }
-            case CLEAR_FAULT ->
-                    new Command.ClearFault(
-                            at,
-                            record.getClearFault().getFaultId(),
-                            record.getClearFault().getBy());
-            default -> throw WordsCodec.unknown("command", record.getCommandCase());
-        };
-    }
-
     private static Command settingCommand(CommandRecord record) throws MalformedException {
         long at = record.getAt();
         return switch (record.getCommandCase()) {
@@ -589,15 +468,5 @@ public final class CommandCodec {
             }
             default -> throw WordsCodec.unknown("command", record.getCommandCase());
         };
-    }
-
-    private static Command registerNode(long at, CommandRecord.RegisterNode body)
-            throws MalformedException {
-        NodeSpec spec = WordsCodec.decode(body.getNode());
-        List<RunningWorker> running = new ArrayList<>(body.getRunningCount());
-        for (io.stoker.protocol.proto.RunningWorker worker : body.getRunningList()) {
-            running.add(WordsCodec.decode(worker));
-        }
-        return new Command.RegisterNode(at, spec, body.getIncarnation(), running, body.getNumber());
     }
 }
