@@ -121,13 +121,17 @@ final class Forward {
         if (verdict != Result.SUCCESS && verdict != Result.REJECTED && retried(verdict)) {
             return;
         }
-        String length = response.getHeader("Content-Length");
-        lengthBytes =
-                length == null || response.headers().contains("Transfer-Encoding")
-                        ? -1
-                        : Long.parseLong(length);
+        lengthBytes = announcedLength(response);
         response.handler(chunk -> call.guarded(() -> received(response, chunk)));
         response.endHandler(_ -> call.guarded(() -> ended(response)));
+    }
+
+    /// {@return -1 for a body of unknown length}
+    private static long announcedLength(HttpClientResponse response) {
+        String length = response.getHeader("Content-Length");
+        return length == null || response.headers().contains("Transfer-Encoding")
+                ? -1
+                : Long.parseLong(length);
     }
 
     private static Result verdict(int status) {

@@ -46,18 +46,26 @@ final class KeyAccess {
                                                     + " "
                                                     + call.request().path())));
         }
-        if (who.scope().tokens() > 0
-                && (path == InferencePath.REALTIME
-                        || path == InferencePath.MODEL_IN_PATH
-                        || path == InferencePath.GENERATION && body.background())) {
+        if (who.scope().tokens() > 0 && isUncounted(path, body)) {
             throw new GatewayError(
                     403,
                     "not_counted",
                     "a token budget cannot limit WebSockets, background responses or /v2/models; use a key without one");
         }
-        if (allows(who, service, service.name())) {
-            return;
+        if (!allows(who, service, service.name())) {
+            requireModels(call, who, service, path, body);
         }
+    }
+
+    private static boolean isUncounted(InferencePath path, InferenceBody body) {
+        return path == InferencePath.REALTIME
+                || path == InferencePath.MODEL_IN_PATH
+                || path == InferencePath.GENERATION && body.background();
+    }
+
+    /// Passes if a key for single models opens every model that the request names.
+    private static void requireModels(
+            Call call, Identity who, Upstream service, InferencePath path, InferenceBody body) {
         if (path == InferencePath.MODEL_IN_PATH) {
             throw new GatewayError(
                     403,

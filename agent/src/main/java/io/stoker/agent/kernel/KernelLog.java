@@ -103,10 +103,15 @@ public final class KernelLog implements AutoCloseable {
         }
     }
 
+    /// @param file false for the device, which has no size
+    private boolean wasReplaced(FileChannel channel, boolean file) throws IOException {
+        return !source().equals(source) || file && channel.size() < position;
+    }
+
     /// Returns when the file was replaced or cut.
     private void follow(FileChannel channel) throws IOException, InterruptedException {
         boolean file = Files.isRegularFile(log);
-        if (!source().equals(source) || (file && channel.size() < position)) {
+        if (wasReplaced(channel, file)) {
             source = source();
             position = 0;
         }
@@ -133,7 +138,7 @@ public final class KernelLog implements AutoCloseable {
             lines.add(buffer.array(), count);
             save();
             if (count < 0) {
-                if (file && (!source().equals(source) || channel.size() < position)) {
+                if (file && wasReplaced(channel, true)) {
                     return;
                 }
                 Thread.sleep(POLL_MILLIS);

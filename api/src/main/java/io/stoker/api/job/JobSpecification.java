@@ -196,7 +196,7 @@ public record JobSpecification(
             List<String> ports,
             @Nullable Double idleTimeoutSeconds,
             List<String> rightSize,
-            @Nullable Notify notify_,
+            @Nullable Notify notify,
             @Nullable String upload,
             Map<String, Long> requests) {
         this(
@@ -243,7 +243,7 @@ public record JobSpecification(
                 ports,
                 idleTimeoutSeconds,
                 rightSize,
-                notify_,
+                notify,
                 upload,
                 requests,
                 false,

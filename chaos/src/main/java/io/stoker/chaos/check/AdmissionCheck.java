@@ -40,24 +40,28 @@ final class AdmissionCheck implements Check {
                     job);
         }
         if (enters) {
-            User user = state.users().named(spec.user());
-            require(!user.disabled(), "disabled user", job);
+            requireAdmitted(job, rules, state);
+        }
+    }
+
+    private void requireAdmitted(Job job, QueueAdmission rules, ClusterState state) {
+        JobSpec spec = job.spec();
+        User user = state.users().named(spec.user());
+        require(!user.disabled(), "disabled user", job);
+        require(
+                rules.members().isEmpty()
+                        || rules.members().stream()
+                                .anyMatch(one ->
+                                        one.equals(user.name())
+                                                || user.groups().contains(one.substring(1))),
+                "members",
+                job);
+        if (rules.maxWaitingPerUser() > 0) {
+            long waiting = waiting(spec, state);
             require(
-                    rules.members().isEmpty()
-                            || rules.members().stream()
-                                    .anyMatch(one ->
-                                            one.equals(user.name())
-                                                    || user.groups().contains(one.substring(1))),
-                    "members",
+                    waiting <= rules.maxWaitingPerUser() && waiting == state.waiting().beside(spec),
+                    "waiting jobs",
                     job);
-            if (rules.maxWaitingPerUser() > 0) {
-                long waiting = waiting(spec, state);
-                require(
-                        waiting <= rules.maxWaitingPerUser()
-                                && waiting == state.waiting().beside(spec),
-                        "waiting jobs",
-                        job);
-            }
         }
     }
 

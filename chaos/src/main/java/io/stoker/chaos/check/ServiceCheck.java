@@ -96,9 +96,12 @@ public final class ServiceCheck implements Check {
         } else if (ejected.contains(one.epoch())) {
             return Optional.of("ejected-replica-counts");
         }
-        if (one.phase() != Phase.READY || !(state.jobs().get(one.jobId()) instanceof Job job)) {
-            return Optional.empty();
-        }
+        return one.phase() == Phase.READY && state.jobs().get(one.jobId()) instanceof Job job
+                ? faultOfReady(now, service, one, job)
+                : Optional.empty();
+    }
+
+    private Optional<String> faultOfReady(long now, Service service, Replica one, Job job) {
         if (job.spec().labels().get(MODEL_LABEL) instanceof String model
                 && !(service.models().contains(model)
                         && service.settings(one.revision()).route().models().contains(model))) {

@@ -88,16 +88,14 @@ public final class GangWatch implements Loop {
         }
         List<Replacement> closed = attempt.roster().closed();
         long changedAt = closed.isEmpty() ? attempt.startedAt() : closed.getLast().closedAt();
+        List<Worker> workers =
+                attempt.workers().stream()
+                        .filter(worker -> worker.state() == WorkerState.RUNNING && !worker.left())
+                        .toList();
+        int running = workers.size();
         long lastSignAt = changedAt;
-        int running = 0;
-        for (Worker worker : attempt.workers()) {
-            if (worker.state() == WorkerState.RUNNING && !worker.left()) {
-                Map<RunningWorker, Long> since = silent.get(worker.allocation().nodeId());
-                var key = new RunningWorker(jobId, attempt.epoch(), worker.rank());
-                lastSignAt =
-                        Math.max(lastSignAt, since == null ? now : since.getOrDefault(key, now));
-                running++;
-            }
+        for (Worker worker : workers) {
+            lastSignAt = Math.max(lastSignAt, lastSignAt(now, worker));
         }
         long allowedMillis = job.spec().failures().hangMillis();
         long joinMillis = attempt.workerRetries().map(WorkerRetries::joinMillis).orElse(0L);
@@ -109,15 +107,24 @@ public final class GangWatch implements Loop {
             allowedMillis = joinMillis;
         }
         if (running > 0 && allowedMillis > 0 && now - lastSignAt >= allowedMillis) {
-            String who = running == 1 ? "its worker" : "any of its %d workers".formatted(running);
-            String message =
-                    "no sign of life from %s for %d s".formatted(who, (now - lastSignAt) / 1_000);
-            if (ignoresChange) {
-                message +=
-                        " after a replacement; the program must follow $STOKER_GANG_FILE, or use retries.scope: gang";
-            }
+            String message = hangMessage(running, now - lastSignAt, ignoresChange);
             actions.propose(new Command.EndHungAttempt(now, jobId, attempt.epoch(), message));
         }
+    }
+
+    private long lastSignAt(long now, Worker worker) {
+        Map<RunningWorker, Long> since = silent.get(worker.allocation().nodeId());
+        var key = new RunningWorker(worker.job().id(), worker.attempt().epoch(), worker.rank());
+        return since == null ? now : since.getOrDefault(key, now);
+    }
+
+    private static String hangMessage(int running, long silentMillis, boolean ignoresChange) {
+        String who = running == 1 ? "its worker" : "any of its %d workers".formatted(running);
+        String message = "no sign of life from %s for %d s".formatted(who, silentMillis / 1_000);
+        return ignoresChange
+                ? message
+                        + " after a replacement; the program must follow $STOKER_GANG_FILE, or use retries.scope: gang"
+                : message;
     }
 
     public void timed(

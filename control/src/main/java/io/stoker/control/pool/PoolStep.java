@@ -244,17 +244,7 @@ final class PoolStep {
             if (members.get(name) instanceof Member member
                     && member.phase() == Phase.DRAINING
                     && node(name) instanceof Node node) {
-                if (allows(name) && (need.used().contains(name) || !node.holders().isEmpty())) {
-                    move(name, Phase.UP, "needs again");
-                } else if (node.drained()
-                        && node.holders().isEmpty()
-                        && reached(suspend.retryAt())) {
-                    if (mayStop.test(name)) {
-                        startSuspend(name, SUSPEND_REPEATS, "suspends");
-                    } else if (allows(name)) {
-                        move(name, Phase.UP, "needs again");
-                    }
-                }
+                endDrain(name, node, need, mayStop);
             }
         }
         int before = status().target();
@@ -292,6 +282,19 @@ final class PoolStep {
                 decisions.removeFirst();
             }
             summary.add("scales from %d to %d nodes: %s".formatted(before, after, reason));
+        }
+    }
+
+    /// Returns a draining node to service if it is needed, and suspends it once it is empty.
+    private void endDrain(String name, Node node, PoolDemand.Need need, Predicate<String> mayStop) {
+        if (allows(name) && (need.used().contains(name) || !node.holders().isEmpty())) {
+            move(name, Phase.UP, "needs again");
+        } else if (node.drained() && node.holders().isEmpty() && reached(suspend.retryAt())) {
+            if (mayStop.test(name)) {
+                startSuspend(name, SUSPEND_REPEATS, "suspends");
+            } else if (allows(name)) {
+                move(name, Phase.UP, "needs again");
+            }
         }
     }
 
@@ -394,6 +397,12 @@ final class PoolStep {
     List<Command> commands() {
         var commands = new ArrayList<Command>();
         PoolStatus next = status();
+        addUpdate(next, commands);
+        addNodeChanges(next, commands);
+        return commands;
+    }
+
+    private void addUpdate(PoolStatus next, List<Command> commands) {
         PoolStatus was = pool.status();
         // Jobs that have started are dropped with the next change; that alone is worth no entry.
         boolean changed =
@@ -413,6 +422,9 @@ final class PoolStep {
                                     ? "%d jobs wait for its nodes".formatted(jobs.size())
                                     : String.join("; ", summary)));
         }
+    }
+
+    private void addNodeChanges(PoolStatus next, List<Command> commands) {
         String by = PoolDecisions.actor(pool.name());
         for (Member member : next.members()) {
             if (node(member.node()) instanceof Node node) {
@@ -430,7 +442,6 @@ final class PoolStep {
                 }
             }
         }
-        return commands;
     }
 
     PoolStatus status() {

@@ -95,7 +95,23 @@ public final class Headers {
                 out.add(header.getKey(), header.getValue());
             }
         }
-        UnaryOperator<String> earlier = name -> proxied ? String.join(", ", in.getAll(name)) : "";
+        addForwarding(request, prefix, proxied, out);
+        if (opensWebSocket(request)) {
+            // Compressed messages could not be read for their usage.
+            upgrade(out).remove("Sec-WebSocket-Extensions").remove(PROTOCOLS);
+            items(in.getAll(PROTOCOLS)).stream()
+                    .filter(one ->
+                            !one.startsWith(KEY_PROTOCOL)
+                                    && (token.isEmpty() || !one.contains(token)))
+                    .reduce((first, next) -> first + ", " + next)
+                    .ifPresent(all -> out.add(PROTOCOLS, all));
+        }
+    }
+
+    private static void addForwarding(
+            HttpServerRequest request, String prefix, boolean proxied, MultiMap out) {
+        UnaryOperator<String> earlier =
+                name -> proxied ? String.join(", ", request.headers().getAll(name)) : "";
         String callers = earlier.apply("X-Forwarded-For");
         String host = earlier.apply("X-Forwarded-Host");
         String scheme = earlier.apply("X-Forwarded-Proto");
@@ -110,16 +126,6 @@ public final class Headers {
         out.set(
                 "Via",
                 out.contains("Via") ? String.join(", ", out.getAll("Via")) + ", " + via : via);
-        if (opensWebSocket(request)) {
-            // Compressed messages could not be read for their usage.
-            upgrade(out).remove("Sec-WebSocket-Extensions").remove(PROTOCOLS);
-            items(in.getAll(PROTOCOLS)).stream()
-                    .filter(one ->
-                            !one.startsWith(KEY_PROTOCOL)
-                                    && (token.isEmpty() || !one.contains(token)))
-                    .reduce((first, next) -> first + ", " + next)
-                    .ifPresent(all -> out.add(PROTOCOLS, all));
-        }
     }
 
     /// Adds the headers that switch a connection to WebSocket.

@@ -45,6 +45,11 @@ record WaitReasons(Views views, MovingJobs moving, Map<String, QueueSpec> queues
                     ? new PendingReason.DependencyNeverSatisfied(dependencies)
                     : new PendingReason.Dependency(dependencies);
         }
+        return reasonOfEligible(job);
+    }
+
+    /// {@return why a job waits that nothing of its own holds back}
+    private PendingReason reasonOfEligible(JobImage job) {
         if (!job.claim().isEmpty()) {
             int nodes = (int) job.claim().stream().mapToInt(Allocation::nodeId).distinct().count();
             return moving.reason(job, views::job)

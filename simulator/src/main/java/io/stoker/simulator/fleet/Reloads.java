@@ -7,6 +7,7 @@ import io.stoker.simulator.physics.Reload;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// Charges and counts the checkpoint copies of ranks that move ([Reload]). Part `i` of a checkpoint
 /// is on the node of the last attempt's member `i`, and has a copy in that node's rack that
@@ -50,8 +51,15 @@ final class Reloads {
             return 0;
         }
         double gigabytes = model.gigabytesPerGpu() * order.allocation().gpuMilli() / 1_000;
+        return fetch(gigabytes, rank < gang.before().size() ? gang.before().get(rank) : null, node);
+    }
+
+    /// Counts the traffic of one part.
+    ///
+    /// @param source the node that held the part before; null for none
+    /// @return how long it takes, ms
+    private long fetch(double gigabytes, @Nullable NodeSpec source, NodeSpec node) {
         fullGigabytes += gigabytes;
-        NodeSpec source = rank < gang.before().size() ? gang.before().get(rank) : null;
         if (source != null && source.name().equals(node.name())) {
             return 0;
         }

@@ -47,11 +47,7 @@ final class NodeUse {
     /// @param tasks whether its number of tasks is that of the whole job
     /// @param gpus the same for its GPUs
     static void allowSplit(Translation all, boolean tasks, boolean gpus) {
-        boolean fixed =
-                all.has("overcommit")
-                        || (tasks ? all.has("ntasks-per-node") : !gpus || all.has("ntasks"))
-                        || all.text("ntasks").equals(Optional.of("1"));
-        if (fixed) {
+        if (hasFixedWorkers(all, tasks, gpus)) {
             return;
         }
         boolean cpus =
@@ -67,5 +63,12 @@ final class NodeUse {
                         .filter(name -> !name.isEmpty())
                         .toList();
         all.job().put("", JobTree.texts(divided), "split");
+    }
+
+    private static boolean hasFixedWorkers(Translation all, boolean tasks, boolean gpus) {
+        if (all.has("overcommit") || all.text("ntasks").equals(Optional.of("1"))) {
+            return true;
+        }
+        return tasks ? all.has("ntasks-per-node") : !gpus || all.has("ntasks");
     }
 }
