@@ -4,6 +4,7 @@
 <module name="Checker">
   <module name="TreeWalker">
     <module name="MethodLength"><property name="max" value="60"/><property name="countEmpty" value="false"/></module>
+    <module name="CyclomaticComplexity"><property name="max" value="15"/><property name="switchBlockAsSingleDecisionPoint" value="true"/></module>
     <module name="ParameterNumber"><property name="ignoreOverriddenMethods" value="true"/></module>
     <!-- A released record that gains a component keeps its earlier constructor. -->
     <module name="SuppressionXpathSingleFilter">

@@ -27,6 +27,7 @@ public final class StubServer implements AutoCloseable {
             String contentType,
             String key,
             String token,
+            String prefer,
             String body) {}
 
     private record Answer(int status, Map<String, String> headers, String body) {
@@ -104,6 +105,7 @@ public final class StubServer implements AutoCloseable {
                         String.valueOf(exchange.getRequestHeaders().getFirst("Content-Type")),
                         String.valueOf(exchange.getRequestHeaders().getFirst("Idempotency-Key")),
                         String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")),
+                        String.valueOf(exchange.getRequestHeaders().getFirst("Prefer")),
                         body));
         List<Answer> known = answers.get(call);
         Answer answer =

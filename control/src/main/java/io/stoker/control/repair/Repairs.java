@@ -39,23 +39,10 @@ public final class Repairs {
             return commands;
         }
         boolean repairs = state.featureLevel() >= FeatureLevel.SERVICES;
-        boolean sound = check.problem().isEmpty() && check.checked();
-        boolean full = !check.problem().isEmpty() && Quarantine.exempt(state, check.source());
-        // Any other problem needs a drain of its own, within the limit.
-        boolean hasRoomAgain =
-                !full && node.drained() && Quarantine.exempt(state, node.drainSource());
-        if (hasRoomAgain && !check.problem().isEmpty()) {
-            commands.add(new Command.UndrainNode(now, nodeId, Quarantine.ACTOR));
-        }
-        if (repairs
-                && !check.problem().isEmpty()
-                && (!node.drained() || hasRoomAgain)
-                && (full || Quarantine.mayDrain(state))) {
-            commands.add(drain(now, nodeId, check.source(), check.problem()));
-        } else if (repairs
-                && sound
-                && Quarantine.automatic(node)
-                && ended(node.drainSource(), check)) {
+        boolean mayReturn = repairs && check.problem().isEmpty() && check.checked();
+        if (!check.problem().isEmpty()) {
+            commands.addAll(drainCommands(state, now, node, check, repairs));
+        } else if (mayReturn && Quarantine.automatic(node) && ended(node.drainSource(), check)) {
             commands.add(new Command.UndrainNode(now, nodeId, Quarantine.ACTOR));
         }
         List<FaultImage> open =
@@ -66,26 +53,40 @@ public final class Repairs {
             if (!gpu.problem().isEmpty()) {
                 if (own.stream().noneMatch(FaultImage::quarantined)
                         && Quarantine.mayQuarantine(state, node)) {
-                    commands.add(
-                            new Command.ReportFault(
-                                    now,
-                                    nodeId,
-                                    new FaultReport(
-                                            FaultKind.GPU_ERROR,
-                                            gpu.index(),
-                                            false,
-                                            gpu.problem())));
+                    var fault =
+                            new FaultReport(FaultKind.GPU_ERROR, gpu.index(), false, gpu.problem());
+                    commands.add(new Command.ReportFault(now, nodeId, fault));
                 }
-            } else if (repairs
-                    && sound
-                    && !own.isEmpty()
-                    && own.stream().allMatch(fault -> fault.openedAt() < now - gpu.resetMillisAgo())
+            } else if (mayReturn
+                    && wasResetAfter(own, gpu, now)
                     && returns(state, now, nodeId, gpu.index()) < MAX_RETURNS) {
                 own.forEach(fault ->
                         commands.add(new Command.ClearFault(now, fault.id(), Quarantine.ACTOR)));
             }
         }
         return commands;
+    }
+
+    /// {@return what follows from a problem of the whole node}
+    private static List<Command> drainCommands(
+            ClusterState state, long now, Node node, NodeCheck check, boolean repairs) {
+        List<Command> commands = new ArrayList<>();
+        boolean full = Quarantine.exempt(state, check.source());
+        // Any other problem needs a drain of its own, within the limit.
+        boolean hasRoomAgain =
+                !full && node.drained() && Quarantine.exempt(state, node.drainSource());
+        if (hasRoomAgain) {
+            commands.add(new Command.UndrainNode(now, node.id(), Quarantine.ACTOR));
+        }
+        if (repairs && (!node.drained() || hasRoomAgain) && (full || Quarantine.mayDrain(state))) {
+            commands.add(drain(now, node.id(), check.source(), check.problem()));
+        }
+        return commands;
+    }
+
+    private static boolean wasResetAfter(List<FaultImage> faults, NodeCheck.Gpu gpu, long now) {
+        return !faults.isEmpty()
+                && faults.stream().allMatch(fault -> fault.openedAt() < now - gpu.resetMillisAgo());
     }
 
     /// {@return the command by which automation drains a node}

@@ -152,14 +152,6 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
                 probe.ready()
                         ? Phase.READY
                         : replica.phase() == Phase.STARTING ? Phase.STARTING : Phase.UNREADY;
-        String host =
-                probe.host().isEmpty() && state.node(replica.nodeId()) instanceof Node node
-                        ? node.spec().address()
-                        : probe.host();
-        String address =
-                (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host)
-                        + ":"
-                        + probe.port();
         boolean staysReady = probe.ready() && replica.phase() == Phase.READY;
         ReplicaProblem problem = staysReady ? replica.problem() : ReplicaProblem.NONE;
         if (phase == Phase.UNREADY) {
@@ -173,7 +165,7 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
                                 replica.phase(),
                                 replica.epoch(),
                                 replica.nodeId(),
-                                address,
+                                address(replica, probe),
                                 replica.sinceAt(),
                                 "")
                         .in(
@@ -190,5 +182,14 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
                     replica.jobId(), probe.ready() ? "ready" : "not ready: " + probe.message());
         }
         return next;
+    }
+
+    private String address(Replica replica, ReplicaProbe probe) {
+        String host =
+                probe.host().isEmpty() && state.node(replica.nodeId()) instanceof Node node
+                        ? node.spec().address()
+                        : probe.host();
+        boolean bareIpv6 = host.contains(":") && !host.startsWith("[");
+        return (bareIpv6 ? "[" + host + "]" : host) + ":" + probe.port();
     }
 }

@@ -34,6 +34,17 @@ class ListingsTest {
     }
 
     @Test
+    void asksTheControllerToRefuseAFilterThatItWouldIgnore() {
+        server.problem(ACTIVE, 400, "invalid_parameter", "sort: unknown query parameter");
+
+        Shell.Ran ran = shell.run("jobs");
+
+        assertThat(server.last().prefer()).isEqualTo("handling=strict");
+        assertThat(ran.err()).contains("sort: unknown query parameter");
+        assertThat(ran.code()).isNotZero();
+    }
+
+    @Test
     void listsJobsAsTable() {
         server.on(ACTIVE, Jobs.list(Jobs.running(7), Jobs.job(12, "sweep", "PENDING", WAITING)));
 
