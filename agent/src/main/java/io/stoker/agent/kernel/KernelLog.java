@@ -1,5 +1,6 @@
 package io.stoker.agent.kernel;
 
+import io.stoker.model.edge.Periodic;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -119,7 +121,9 @@ public final class KernelLog implements AutoCloseable {
             channel.position(position);
         }
         long seenMicros = position;
-        Lines lines = new Lines(file ? incidents::add : line -> record(line, seenMicros));
+        Consumer<String> reader = file ? incidents::add : line -> record(line, seenMicros);
+        // An exception for one line must not end the reading.
+        Lines lines = new Lines(line -> new Periodic(() -> reader.accept(line)).run());
         ByteBuffer buffer = ByteBuffer.allocate(1 << 16);
         int failedReads = 0;
         while (true) {

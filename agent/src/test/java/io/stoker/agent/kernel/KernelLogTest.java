@@ -219,6 +219,27 @@ class KernelLogTest {
     }
 
     @Test
+    void goesOnAfterALineThatCausesAnException(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("kern.log"), "");
+        BlockingQueue<Integer> codes = new LinkedBlockingQueue<>();
+        try (KernelLog log =
+                new KernelLog(
+                        file,
+                        directory.resolve("cursor"),
+                        0,
+                        (event, _) -> {
+                            if (event.code() == 1) {
+                                throw new IllegalStateException("planted");
+                            }
+                            codes.add(event.code());
+                        })) {
+            log.start();
+            Files.writeString(file, XID + "1, x\n" + XID + "2, x\n", StandardOpenOption.APPEND);
+            assertThat(codes.poll(30, TimeUnit.SECONDS)).isEqualTo(2);
+        }
+    }
+
+    @Test
     void takesFromADeviceOnlyWhatCameAfterTheFirstStart(@TempDir Path directory) throws Exception {
         Path device = directory.resolve("kmsg");
         assertThat(new ProcessBuilder("mkfifo", device.toString()).start().waitFor()).isZero();

@@ -19,7 +19,7 @@ public final class Lifetime {
     /// Threads that nothing restarts.
     private static final Pattern VITAL =
             Pattern.compile(
-                    "gateway-(poll|report)|kubernetes-watch|stoker-(agent|audit|brain|history|notify|pools|stream|sign-in)");
+                    "gateway-(poll|report)|journal-watch|kubernetes-watch|stoker-(agent|audit|brain|history|notify|pools|stream|sign-in)");
 
     private Lifetime() {}
 

@@ -45,7 +45,12 @@ class LifetimeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"request,false,false", "request,true,true", "gateway-poll,false,true"})
+    @CsvSource({
+        "request,false,false",
+        "request,true,true",
+        "gateway-poll,false,true",
+        "journal-watch,false,true"
+    })
     void aFullHeapOrALostVitalThreadEndsTheProcess(String name, boolean heap, boolean ends) {
         var broken = new CompletableFuture<Throwable>();
 

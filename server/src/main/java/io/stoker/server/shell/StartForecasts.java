@@ -3,6 +3,7 @@ package io.stoker.server.shell;
 import io.stoker.control.forecast.Forecast;
 import io.stoker.model.JobState;
 import io.stoker.model.StateImage;
+import io.stoker.model.edge.Periodic;
 import io.stoker.server.view.ViewStore;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -48,21 +49,20 @@ public final class StartForecasts implements AutoCloseable {
     }
 
     private void run() {
+        Runnable look = new Periodic(this::look);
         try {
             while (!Thread.currentThread().isInterrupted()) {
                 long began = System.nanoTime();
-                look();
+                look.run();
                 long tookMillis = (System.nanoTime() - began) / 1_000_000;
                 Thread.sleep(Math.max(LEAST_PAUSE_MILLIS, REST * tookMillis));
             }
         } catch (InterruptedException stopped) {
             LOG.debug("forecasts were asked to stop");
-        } catch (RuntimeException bug) {
-            LOG.error("no more forecasts: {}", bug.toString(), bug);
         }
     }
 
-    private void look() throws InterruptedException {
+    private void look() {
         ViewStore views = shell.viewStore();
         long index = views.index();
         // Run times are drawn from what jobs have not passed yet, so a forecast also ages without a
@@ -82,6 +82,8 @@ public final class StartForecasts implements AutoCloseable {
             madeAt = shell.now();
         } catch (ExecutionException | TimeoutException busy) {
             LOG.debug("no forecast this time: {}", busy.toString());
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
         }
     }
 
