@@ -71,13 +71,13 @@ final class FilterReader {
         if (!ofNodes.isEmpty()) {
             what = ofNodes;
         } else if (!seeks.isEmpty() || !traits.avoids().isEmpty()) {
-            what = Needs.Filters.AFFINITY;
+            what = "required pod affinity or anti-affinity" + Needs.Filters.UNSUPPORTED;
         } else if (!spreads.isEmpty()) {
-            what = Needs.Filters.SPREAD;
+            what = "a topology spread constraint with DoNotSchedule" + Needs.Filters.UNSUPPORTED;
         } else if (traits.exclusive().contains(Traits.DEVICES)) {
-            what = Needs.Filters.CLAIM;
+            what = "a resource claim (DRA)" + Needs.Filters.UNSUPPORTED;
         } else if (!traits.exclusive().isEmpty()) {
-            what = Needs.Filters.HOST_PORT;
+            what = "a host port" + Needs.Filters.UNSUPPORTED;
         }
         // kube-scheduler's message begins "0/5 nodes are available"; Stoker writes this condition
         // too.
@@ -92,8 +92,7 @@ final class FilterReader {
                         .findFirst()
                         .orElse("");
         return new Needs.Filters(
-                what,
-                seeks,
+                what, ofNodes.isEmpty(), seeks,
                 spreads,
                 unschedulable.contains(Extender.REASON) ? Extender.REASON : unschedulable);
     }

@@ -51,32 +51,18 @@ public record Needs(
     /// What only kube-scheduler checks.
     ///
     /// @param unsupported why Stoker cannot bind the pod directly; empty when it can
+    /// @param declaresNodes whether [Needs#selector] has all of the pod's node affinity
     /// @param seeks the pods that its required affinity means
     /// @param spreads the pods that its required spread constraints count
     /// @param unschedulable the message of that condition from kube-scheduler; empty for none
     public record Filters(
-            String unsupported,
-            List<PodSelector> seeks,
+            String unsupported, boolean declaresNodes, List<PodSelector> seeks,
             List<PodSelector> spreads,
             String unschedulable) {
         public static final String UNSUPPORTED =
                 " is not supported; remove it, or run Stoker as an extender";
 
-        /// `unsupported` of a pod that has host ports and no other such constraint.
-        public static final String HOST_PORT = "a host port" + UNSUPPORTED;
-
-        public static final String AFFINITY =
-                "required pod affinity or anti-affinity" + UNSUPPORTED;
-        public static final String SPREAD =
-                "a topology spread constraint with DoNotSchedule" + UNSUPPORTED;
-        public static final String CLAIM = "a resource claim (DRA)" + UNSUPPORTED;
-
-        public static final Filters NONE = new Filters("", List.of(), List.of(), "");
-
-        /// {@return whether [Needs#selector] has all of the pod's node affinity}
-        public boolean declaresNodes() {
-            return List.of("", HOST_PORT, AFFINITY, SPREAD, CLAIM).contains(unsupported);
-        }
+        public static final Filters NONE = new Filters("", true, List.of(), List.of(), "");
 
         /// {@return whether no node passed} kube-scheduler then does not call its extender.
         public boolean rejected() {

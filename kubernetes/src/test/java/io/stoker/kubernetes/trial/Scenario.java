@@ -68,9 +68,9 @@ final class Scenario {
 
     /// The first letter of its name is its zone.
     void node(String name, int gpus, Taint... taints) {
-        NodeSpec spec =
-                NodeSpec.simulated(name, gpus, "H100").toBuilder()
-                        .labels(new TreeMap<>(Map.of("host", name, "zone", name.substring(0, 1))))
+        String zone = name.substring(0, 1);
+NodeSpec spec = NodeSpec.simulated(name, gpus, "H100").toBuilder()
+                        .labels(new TreeMap<>(Map.of("host", name, "zone", zone, "topology.kubernetes.io/zone", zone)))
                         .build();
         trial.put(KubeNode.of(spec, Amounts.of(gpus, 64_000, 65_536, 110), List.of(taints), ""));
     }
@@ -133,12 +133,7 @@ final class Scenario {
                 m.ports.isEmpty() && m.seeks.isEmpty() && m.avoids.isEmpty() && m.spreads.isEmpty();
         var filters =
                 new Needs.Filters(
-                        plain
-                                ? ""
-                                : m.ports.isEmpty()
-                                        ? Needs.Filters.AFFINITY
-                                        : Needs.Filters.HOST_PORT,
-                        m.seeks,
+                        plain ? "" : "needs filters", true,m.seeks,
                         m.spreads,
                         "");
         return new Pod(
