@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -171,11 +172,15 @@ final class GangJobs {
 
     JobSpec job(ClusterState state, Gang gang, List<Tracked> members, Conflicts.Reach reach)
             throws Waits {
+        boolean laidOut = !gang.planning.layout().isEmpty();
         gang.planning.affinity.pods = Set.of();
+        if (!laidOut) {
+            gang.planning.zone.pods = Set.of();
+        }
         members.forEach(one -> nodes.recordEmptyOffer(state, gang, one));
         Map<Shape, Integer> shapes = shapes(state, gang, members, reach);
         MemberRules rules =
-                !gang.planning.layout().isEmpty()
+                laidOut
                         ? MemberRules.LAID_OUT
                         : MemberRules.of(
                                 members,
@@ -189,12 +194,20 @@ final class GangJobs {
                                                                 cache.nodes.get(name)))
                                                 .toList());
         gang.planning.approximated = !rules.planned() || rules.near().isPresent();
+        Function<Tracked, Set<String>> allowed =
+                one -> nodes.matching(nodes.allowed(state, gang, one, reach));
+        // A node, rack or block lies within one zone. After a conflict the volume is being made
+        // already, or the pods must be in several zones.
+        if (!laidOut
+                && !gang.planning.hadConflicts()
+                && rules.together().isEmpty()
+                && members.getFirst().needs().topology().required().isEmpty()) {
+            AffinityDomains.chooseZone(cache, gang, members, rules, allowed);
+        }
         if (rules.near().isPresent()) {
-            AffinityDomains.choose(
-                    cache,
-                    gang,
-                    rules,
-                    one -> nodes.matching(nodes.allowed(state, gang, one, reach)));
+            AffinityDomains.choose(cache, gang, rules, allowed);
+        }
+        if (rules.near().isPresent() || !gang.planning.zone.pods.isEmpty()) {
             shapes.clear();
             shapes.putAll(shapes(state, gang, members, reach));
         }

@@ -169,7 +169,7 @@ final class GangStep {
                     throw new Waits(refusal.message());
                 }
                 // Its other pods may fit into another domain.
-                gang.planning.ruleOutDomains();
+                gang.planning.ruleOutAffinityDomain();
                 String why = tooFewNodes(members, wanted);
                 gang.problem = new Waits(why, why, true);
             }

@@ -2,6 +2,7 @@ package io.stoker.kubernetes;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.Planning;
 import io.stoker.kubernetes.gang.Slot;
 import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Amounts;
@@ -105,8 +106,10 @@ final class PodNodes {
             declared.add(NodeSelector.HOSTNAME + "=" + node);
             return declared;
         }
-        if (gang.planning.affinity.pods.contains(one)) {
-            declared.add(gang.planning.affinity.condition);
+        for (Planning.Domain domain : List.of(gang.planning.zone, gang.planning.affinity)) {
+            if (domain.pods.contains(one)) {
+                declared.add(domain.condition);
+            }
         }
         boolean later = reach != Conflicts.Reach.OFFERED;
         Set<String> refused =

@@ -92,7 +92,9 @@ final class FilterReader {
                         .findFirst()
                         .orElse("");
         return new Needs.Filters(
-                what, ofNodes.isEmpty(), seeks,
+                what,
+                ofNodes.isEmpty(),
+                seeks,
                 spreads,
                 unschedulable.contains(Extender.REASON) ? Extender.REASON : unschedulable);
     }

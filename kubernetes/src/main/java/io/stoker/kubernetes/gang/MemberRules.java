@@ -145,7 +145,7 @@ public record MemberRules(
                                         && follows(leaders.getFirst(), members, depth - 1));
     }
 
-    private static <T> Map<T, List<Tracked>> holders(
+    public static <T> Map<T, List<Tracked>> holders(
             List<Tracked> members, Function<Tracked, List<T>> rules) {
         Map<T, List<Tracked>> holders = new LinkedHashMap<>();
         members.forEach(one ->

@@ -15,6 +15,9 @@ public final class Planning {
     /// For its pod affinity.
     public final Domain affinity = new Domain();
 
+    /// For the pods that share a new volume.
+    public final Domain zone = new Domain();
+
     /// Whether its job expresses the rules between its pods only in part.
     public boolean approximated;
 
@@ -48,10 +51,10 @@ public final class Planning {
     /// way, and holds GPUs each time.
     public void backOff(long now, String why) {
         backoff = new Pause(now + (1_000L << Math.min(conflicts++, 6)), why);
-        ruleOutDomains();
+        ruleOutAffinityDomain();
     }
 
-    public void ruleOutDomains() {
+    public void ruleOutAffinityDomain() {
         affinity.tried.add(affinity.condition);
     }
 

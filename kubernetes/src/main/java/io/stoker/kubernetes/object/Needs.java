@@ -56,7 +56,9 @@ public record Needs(
     /// @param spreads the pods that its required spread constraints count
     /// @param unschedulable the message of that condition from kube-scheduler; empty for none
     public record Filters(
-            String unsupported, boolean declaresNodes, List<PodSelector> seeks,
+            String unsupported,
+            boolean declaresNodes,
+            List<PodSelector> seeks,
             List<PodSelector> spreads,
             String unschedulable) {
         public static final String UNSUPPORTED =

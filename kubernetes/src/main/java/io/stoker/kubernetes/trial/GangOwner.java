@@ -63,7 +63,9 @@ final class GangOwner {
                 Needs.of(member, 100 * draws.below(3))
                         .with(
                                 new Needs.Filters(
-                                        rule >= 0 && rule <= 4 ? "needs filters" : "", rule < 1 || rule > 3,seeks,
+                                        rule >= 0 && rule <= 4 ? "needs filters" : "",
+                                        rule < 1 || rule > 3,
+                                        seeks,
                                         List.of(),
                                         ""));
         traits =

@@ -153,7 +153,11 @@ final class SchedulerModel {
         Needs.Filters old = needs.filters();
         var filters =
                 new Needs.Filters(
-                        old.unsupported(), old.declaresNodes(), old.seeks(), old.spreads(), error ? "" : condition);
+                        old.unsupported(),
+                        old.declaresNodes(),
+                        old.seeks(),
+                        old.spreads(),
+                        error ? "" : condition);
         if (!filters.equals(old)) {
             trial.api.put(now.with(needs.with(filters), now.traits()));
         }

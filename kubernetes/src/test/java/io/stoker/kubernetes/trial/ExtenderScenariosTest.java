@@ -88,6 +88,52 @@ class ExtenderScenariosTest {
                 .containsExactlyInAnyOrder("z1", "z2");
     }
 
+    private static Consumer<Scenario.Manifest> sharingANewVolume(Scenario s, int size) {
+        s.put(new Related("claim", 0, "no volume", List.of(), "it is not bound"));
+        return s.podGroup(size).andThen(pod -> pod.claims = List.of("claim"));
+    }
+
+    @Test
+    void aGangWithANewSharedVolumeGetsAZoneThatHoldsIt() {
+        var s = new Scenario(Binding.EXTENDER, "a1", "b1", "c1", "z1", "z2");
+        s.pods("g0 g1", 8, sharingANewVolume(s, 2));
+        s.pass(10);
+        assertThat(s.running())
+                .map(name -> s.pod(name).node())
+                .containsExactlyInAnyOrder("z1", "z2");
+    }
+
+    @Test
+    void theZoneOfANewVolumeAlsoHoldsTheSmallerPods() {
+        var s = new Scenario(Binding.EXTENDER, "a1", "b1", "z1", "z2");
+        var gang = sharingANewVolume(s, 2);
+        s.pods("large", 8, gang);
+        s.pods("small", 4, gang);
+        s.pass(10);
+        assertThat(s.running())
+                .map(name -> s.pod(name).node())
+                .containsExactlyInAnyOrder("z1", "z2");
+    }
+
+    @Test
+    void aGangThatNoZoneHoldsStillTriesItsNewVolume() {
+        var s = new Scenario(Binding.EXTENDER, "a1", "b1");
+        s.pods("g0 g1", 8, sharingANewVolume(s, 2));
+        s.pass(10);
+        assertThat(s.running()).containsExactly("g0", "g1");
+    }
+
+    @Test
+    void aNewVolumeDoesNotKeepPodsTogetherThatMustBeInDifferentZones() {
+        var s = new Scenario(Binding.EXTENDER, "a1", "a2", "b1");
+        s.pods(
+                "g0 g1",
+                8,
+                sharingANewVolume(s, 2).andThen(pod -> pod.avoids = Scenario.term("g", "zone")));
+        s.pass(30);
+        assertThat(s.running()).containsExactly("g0", "g1");
+    }
+
     @Test
     void podsWithAffinityToTheirLeaderFollowIt() {
         var s = new Scenario(Binding.EXTENDER, "a1", "b1", "b2");

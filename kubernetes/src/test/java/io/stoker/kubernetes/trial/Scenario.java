@@ -69,8 +69,17 @@ final class Scenario {
     /// The first letter of its name is its zone.
     void node(String name, int gpus, Taint... taints) {
         String zone = name.substring(0, 1);
-NodeSpec spec = NodeSpec.simulated(name, gpus, "H100").toBuilder()
-                        .labels(new TreeMap<>(Map.of("host", name, "zone", zone, "topology.kubernetes.io/zone", zone)))
+        NodeSpec spec =
+                NodeSpec.simulated(name, gpus, "H100").toBuilder()
+                        .labels(
+                                new TreeMap<>(
+                                        Map.of(
+                                                "host",
+                                                name,
+                                                "zone",
+                                                zone,
+                                                "topology.kubernetes.io/zone",
+                                                zone)))
                         .build();
         trial.put(KubeNode.of(spec, Amounts.of(gpus, 64_000, 65_536, 110), List.of(taints), ""));
     }
@@ -131,11 +140,7 @@ NodeSpec spec = NodeSpec.simulated(name, gpus, "H100").toBuilder()
         edit.accept(m);
         boolean plain =
                 m.ports.isEmpty() && m.seeks.isEmpty() && m.avoids.isEmpty() && m.spreads.isEmpty();
-        var filters =
-                new Needs.Filters(
-                        plain ? "" : "needs filters", true,m.seeks,
-                        m.spreads,
-                        "");
+        var filters = new Needs.Filters(plain ? "" : "needs filters", true, m.seeks, m.spreads, "");
         return new Pod(
                         m.namespace,
                         name,
