@@ -319,7 +319,7 @@ public enum PlantedBug {
             3,
             "a pool's status is journalled every minute, changed or not",
             "idle-cluster-writes",
-            gives("control.pool.PoolStep", "commands", "equals", 0),
+            gives("control.pool.PoolStep", "addUpdate", "equals", 0),
             new Edit("control.pool.PoolLoop", "observe", new Edit.Number(1_000L, 60_000L)),
             new Edit("control.pool.PoolLoop", "plan", new Edit.Number(2_000L, 60_000L)));
 
