@@ -2,11 +2,11 @@ package io.stoker.control.decide;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.GangRequest;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Rejection;
 import io.stoker.model.WorkerRequest;
-import io.stoker.model.GangRequest;
 import io.stoker.model.reason.ReasonText;
 import io.stoker.scheduler.cost.LimitReached;
 import io.stoker.scheduler.rule.CannotBorrow;

@@ -1,6 +1,5 @@
 package io.stoker.control.state;
 
-import io.stoker.control.bounds.Invariant;
 import io.stoker.model.DecommissionEvent;
 import io.stoker.model.Event;
 import io.stoker.model.IssuerUserEvent;
