@@ -20,6 +20,12 @@ class WorldTest {
                 .isEmpty();
     }
 
+    /// The leader is frozen while an agent stops, and then reads that agent's buffered heartbeats.
+    @Test
+    void aGangKeepsTheWorkerOfAnAgentThatStoppedDuringAPauseOfTheLeader() {
+        assertThat(World.run(Trial.of(1793537740)).violation()).isEmpty();
+    }
+
     @Large
     @Test
     void furtherSeedsHaveNoViolation() {

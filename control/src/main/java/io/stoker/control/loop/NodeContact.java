@@ -44,10 +44,11 @@ final class NodeContact {
     }
 
     /// {@return whether one node was heard without a gap from another's last heartbeat until well
-    /// after it}
+    /// after it} A node of which only buffered heartbeats came may have announced a stop since.
     boolean outlasted(long now, int nodeId, int silentId) {
         long silentSince = silentId < lastAt.length ? lastAt[silentId] : 0;
         return silentSince != 0
+                && silentSince - resumedAt[silentId] >= MIN_SPACING_MILLIS
                 && unbrokenMillis(now, nodeId) > 0
                 && resumedAt[nodeId] <= silentSince
                 && lastAt[nodeId] >= silentSince + maxGapMillis;
