@@ -31,7 +31,7 @@
       <resource>
         <directory>../python</directory>
         <targetPath>io/stoker/agent/workdir/python</targetPath>
-        <includes><include>job_import.py</include><include>stoker/*.py</include></includes>
+        <includes><include>job_import.py</include><include>stoker/**/*.py</include></includes>
       </resource>
     </resources>
   </build>

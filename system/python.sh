@@ -18,5 +18,5 @@ export STOKER=${STOKER:-$PWD/stoker}
 timeout 600 "$work/venv/bin/python" -B -m unittest discover -v -s python/tests "$@"
 # The tests of stoker.torch skip themselves above. Debian's PyTorch belongs to Debian's Python.
 if (($# == 0)) && [[ -d /usr/lib/python3/dist-packages/torch ]]; then
-  PYTHONPATH=$(echo "$work"/*.whl) timeout 600 /usr/bin/python3 -B -m unittest -v python/tests/test_torch.py
+  PYTHONPATH=$(echo "$work"/*.whl) timeout 600 /usr/bin/python3 -B -m unittest discover -v -s python/tests -p 'test_torch*.py'
 fi

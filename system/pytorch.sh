@@ -3,12 +3,16 @@
 # usage: system/pytorch.sh [CHECK...]     all checks without a name
 # STOKER_TORCH_ENV names an environment to use instead of installing one; STOKER_LAUNCHER another launcher.
 # piece: frameworks 160s shared lightning_default_launcher lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
-# piece: protocol 90s shared failover_protocol
-# piece: times 200s alone failover_times
+# piece: protocol 180s shared failover_protocol
+# piece: warm 240s shared failover_warm
+# piece: rescue 240s alone failover_rescue
+# piece: rescue-times 300s alone failover_rescue_times
+# piece: times 260s alone failover_times
 # piece: cases 180s alone failover_cases
 # piece: faults 340s alone failover_faults
-# covers: python */control/replace/* */agent/launch/* */agent/checkpoints/*
+# covers: python */control/replace/* */agent/launch/* */agent/checkpoints/* */agent/process/*
 # needs: jq jq
+# needs: g++ g++
 set -euo pipefail
 # shellcheck source=system/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -16,7 +20,8 @@ programs=$PWD/system/pytorch
 stoker=${STOKER_LAUNCHER:-$PWD/stoker}
 torch=${STOKER_TORCH_ENV:-$STOKER_CACHE/pytorch-env}
 require jq
-[[ -v STOKER_TORCH_ENV ]] || conda_environment "$torch" python=3.12 pytorch-cpu=2.13 lightning=2.6 submitit=1.5
+[[ -v STOKER_TORCH_ENV ]] || conda_environment "$torch" python=3.12 pytorch-cpu=2.13 lightning=2.6 submitit=1.5 \
+  transformers=5.17 accelerate=1.13 torchdata=0.11
 isolate "$@"
 
 work=$(mktemp -d)
@@ -141,14 +146,20 @@ submitit_map_array() {
 # These checks start a cluster of their own, with three agents.
 failover() {
   env -u STOKER_SERVER -u STOKER_LEASE STOKER_LAUNCHER="$stoker" PYTHONPATH="$programs/../../python" \
-    python -u "$programs/failover.py" "$@" || cluster=$PWD fail "worker replacement"
+    python -u "$programs/${program:-failover.py}" "$@" || cluster=$PWD fail "worker replacement"
 }
-failover_times() { failover times overhead; }
-failover_cases() { failover example drain several_ranks_scale_and_restart plain_ddp torchrun; }
+rescue() { program=rescue.py failover "$@"; }
+failover_rescue() { rescue faults preemption spares straggler groups; }
+failover_rescue_times() { rescue times overhead; }
+failover_times() { failover times warm_spare overhead sharded regrouping; }
+failover_cases() { failover example frozen_rank drain several_ranks_scale_and_restart plain_ddp torchrun; }
 failover_faults() { failover thirty_faults; }
-failover_protocol() { (cd "$programs/../../python" && FAULT_ROUNDS=50 python -m unittest tests/test_torch.py); }
+unit_tests() { PYTHONPATH="$programs/../../python" python -m unittest discover -s "$programs/../../python/tests" -p "$1"; }
+failover_protocol() { FAULT_ROUNDS=50 unit_tests 'test_torch*.py'; }
+failover_warm() { unit_tests 'test_warm*.py'; }
 
-(($#)) || set -- failover_protocol failover_times failover_cases failover_faults lightning_default_launcher \
+(($#)) || set -- failover_protocol failover_warm failover_rescue failover_rescue_times \
+  failover_times failover_cases failover_faults lightning_default_launcher \
   lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
 for check; do
   echo "-- $check (at $SECONDS s)"

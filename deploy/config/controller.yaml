@@ -17,6 +17,9 @@ dataDir: /var/lib/stoker
 # The address of a reverse proxy in front of the API and the dashboard.
 #publicUrl: https://stoker.example.org
 
+# The gateway, through which services are called.
+#gateway: 10.0.0.1:8003
+
 # Users of this machine sign in here as submitters, without a token. Every agent should have `jobUser: submitter`.
 signInSocket: /run/stoker/sign-in.sock
 

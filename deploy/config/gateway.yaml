@@ -2,10 +2,10 @@
 # It needs a token from `stoker token create gateway --role gateway --expires never`:
 # name its file as STOKER_TOKEN_FILE in /etc/default/stoker-gateway.
 
-# Only the log.
+# The log, and the controllers' addresses.
 dataDir: /var/lib/stoker-gateway
 
-# The controllers, and the certificate of their authority.
+# A controller, from which it learns the others, and the certificate of their authority.
 #server: https://10.0.0.1:8000,https://10.0.0.2:8000,https://10.0.0.3:8000
 #ca: /etc/stoker/ca.pem
 

@@ -5,6 +5,8 @@ from __future__ import annotations
 import os
 import re
 import socket
+import tempfile
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from urllib.parse import urlsplit
@@ -20,6 +22,8 @@ class Server:
     ca: Path | None
     owner: int | None = None
     """If set, the token goes only to a process of this user or root."""
+    token_file: Path | None = None
+    """Set for a named cluster's token, which `stoker login` may have stored with a refresh token."""
 
     def __post_init__(self) -> None:
         if not re.fullmatch(r"[!-~]{0,65536}", self.token):
@@ -67,6 +71,7 @@ def find_servers(server: str, token: str, ca: Path | None, cluster: str) -> list
         raise StokerError("expected a cluster (STOKER_CLUSTER) or a server (STOKER_SERVER), found both; unset one")
     settings = _Settings()
     server = server or settings.get("server")
+    implied = not server
     if not server and (settings.get("http") or settings.get("listen")):
         server = settings.local_url()
     of_job = "" if server else os.environ.get("STOKER_API", "")
@@ -75,9 +80,14 @@ def find_servers(server: str, token: str, ca: Path | None, cluster: str) -> list
         return named
     ca = ca or _authority(settings, bool(of_job))
     urls = _urls(server or settings.local_url())
+    if of_job and (listed := os.environ.get("STOKER_API_FILE")):
+        urls = list(dict.fromkeys(urls + _controllers(Path(listed))))
+    elif implied and not of_job:
+        known = _controllers(settings.data / "controllers")
+        urls += known[1:] if known and urlsplit(known[0]).port == urlsplit(urls[0]).port else []
     servers = [Server(url, token, ca) if token else _with_token(url, settings, ca) for url in urls]
     if not any(one.token for one in servers) and (local := _sign_in(settings, urls if server else None)):
-        return [local]
+        return local
     return servers
 
 
@@ -92,8 +102,9 @@ def _named_cluster(settings: _Settings, name: str, token: str, ca: Path | None) 
     url, token_file, ca_file = (file.get("clusters", name, key) for key in ("url", "tokenFile", "ca"))
     if not url:
         raise StokerError(f"cluster: expected a name that has a url in {path}, found {name}")
-    token = token or (_token(path.parent / token_file) if token_file else "")
-    return [Server(one, token, ca or (path.parent / ca_file if ca_file else None)) for one in _urls(url)]
+    stored = path.parent / token_file if token_file and not token else None
+    token = _token(stored) if stored else token
+    return [Server(one, token, ca or (path.parent / ca_file if ca_file else None), None, stored) for one in _urls(url)]
 
 
 def _authority(settings: _Settings, of_job: bool) -> Path | None:
@@ -122,23 +133,45 @@ def _with_token(url: str, settings: _Settings, ca: Path | None) -> Server:
     return Server(url, _token(users) if _is_readable(users) else "", ca)
 
 
-def _sign_in(settings: _Settings, allowed: list[str] | None) -> Server | None:
+def _sign_in(settings: _Settings, allowed: list[str] | None) -> list[Server]:
+    """As in `LocalSignIn`: while this machine's controller is down, the last token opens the others."""
     path = os.path.abspath(settings.get("signInSocket") or "/run/stoker/sign-in.sock")
-    if not os.path.exists(path):
-        return None
+    known = _controllers(Path(path + ".controllers"))
+    kept = None
+    if len(known) > 1 and all(url.startswith("https:") for url in known):
+        kept = _directory("XDG_STATE_HOME", ".local/state") / "sign-in" / re.sub(r"\W+", "-", known[0])
     try:
         with socket.socket(socket.AF_UNIX) as connection, connection.makefile("rb") as reply:
             connection.settimeout(15)
             connection.connect(path)
             url, token = reply.read(4096).decode().splitlines()[:2]
     except (OSError, ValueError):
-        return None
+        if not kept:
+            return []
+        down = "refused: this machine's controller is down; use the machine of another one, or a token"
+        url, token = known[0], _token(kept) if _is_readable(kept) else down
     [url] = _urls(url)
     if allowed is not None and url not in allowed:
-        return None
+        return []
     if token.startswith("refused: "):
         raise StokerError(f"local sign-in {token}")
-    return Server(url, token, Path(path + ".pem"))
+    if kept:
+        _keep(kept, token)
+    urls = known if known[:1] == [url] and (allowed is None or len(allowed) > 1) else [url]
+    return [Server(one, token, Path(path + ".pem")) for one in urls]
+
+
+def _keep(path: Path, token: str) -> None:
+    with suppress(OSError):
+        path.parent.mkdir(0o700, parents=True, exist_ok=True)
+        descriptor, unfinished = tempfile.mkstemp(dir=path.parent)
+        with open(descriptor, "w") as file:
+            file.write(token + "\n")
+        os.replace(unfinished, path)
+
+
+def _controllers(path: Path) -> list[str]:
+    return [url for line in read_text(path).split() for url in _urls(line)] if _is_readable(path) else []
 
 
 def _urls(text: str) -> list[str]:

@@ -12,12 +12,13 @@ from pathlib import Path
 from typing import Any
 
 from ._archive import Receiver
-from ._errors import JobFailed, Unavailable
+from ._errors import JobFailed, StokerError, Unavailable
 from ._transport import Transport, with_query
 
 _ACTIVE = ("PENDING", "SCHEDULED", "RUNNING")
 _POLL_SECONDS = 0.5
 _RECONNECT_SECONDS = 20
+_FAILURE_LINES = 10
 _MAX_LINE_CHARS = 1 << 20
 
 
@@ -33,6 +34,12 @@ class Job:
     def __repr__(self) -> str:
         return f"Job({self.id}, {self.name!r})"
 
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Job) and (self.id, self.name) == (other.id, other.name)
+
+    def __hash__(self) -> int:
+        return hash(self.id)
+
     @property
     def state(self) -> str:
         return str(self.status()["state"])
@@ -41,12 +48,28 @@ class Job:
         """Returns the job's `status` in the HTTP API, with `exitCode`, `progress` and `checkpoint`."""
         return dict(self._transport.request("GET", self._path)["status"])
 
+    def tasks(self) -> list[dict[str, Any]]:
+        """Returns a row for each task of an array, with `name`, `index`, `state`, `values`, `step` and `metrics`."""
+        rows: list[dict[str, Any]] = []
+        query: dict[str, object] = {"limit": 1000}
+        while True:
+            page = self._transport.request("GET", with_query(self._path + "/tasks", query))
+            rows += page["items"]
+            query["continue"] = page["metadata"]["continue"]
+            if not query["continue"]:
+                return rows
+
+    def _task(self, row: dict[str, Any]) -> Job:
+        return Job(self._transport, {"id": row["id"], "name": self.name})
+
     def why(self) -> str:
         """Returns why the job waits, or else its status in words."""
         return str(self._transport.request("GET", self._path + "/why")["summary"])
 
-    def cancel(self, reason: str | None = None) -> None:
-        self._transport.request("POST", self._path + "/cancel", {"reason": reason} if reason else {})
+    def cancel(self, reason: str | None = None, *, force: bool = False) -> None:
+        """With `force`, workers get no grace period, also those of a job that has ended."""
+        body = {key: value for key, value in (("reason", reason), ("force", force)) if value}
+        self._transport.request("POST", self._path + "/cancel", body)
 
     def wait(self, timeout: float | None = None, *, check: bool = False) -> str:
         """Returns the final state. With `check`, any but COMPLETED raises `JobFailed`.
@@ -65,17 +88,33 @@ class Job:
             state: str = status["state"]
             if state not in _ACTIVE:
                 if check and state != "COMPLETED":
-                    raise JobFailed(f"job {self.id} is {state}: {status['message']}")
+                    raise JobFailed("\n".join([f"job {self.id} is {state}: {status['message']}", *self._last_lines()]))
                 return state
             if (left := deadline - time.monotonic()) <= 0:
                 raise TimeoutError(f"job {self.id} is still {state} after {timeout} s")
             time.sleep(min(_POLL_SECONDS, left))
 
+    def _last_lines(self) -> list[str]:
+        """Returns the end of the log, or nothing if it cannot be read at once."""
+        path = with_query(self._path + "/lines", {"tail": _FAILURE_LINES})
+        try:
+            items = self._transport.request("GET", path, deadline=time.monotonic() + 5)["items"]
+        except StokerError:
+            return []
+        return [f"  [{line['rank']}] {line['text'][:500]}" for line in items[-_FAILURE_LINES:]]
+
     def logs(self, follow: bool = False, *, rank: int | str | None = None, attempt: int | None = None) -> Iterator[str]:
         """Yields the lines of the newest attempt, without line ends. `rank` is a number, or a list such as "0-7,12".
 
         `follow` waits for more until the job ends, through later attempts unless `attempt` names one.
+        An array yields task after task, each line behind the task's name: "[12_7] ...".
         """
+        if self.status()["tasks"]:
+            for row in self.tasks():
+                if row["attempt"] >= (attempt or 1) or follow and row["state"] in _ACTIVE:
+                    lines = self._task(row).logs(follow, rank=rank, attempt=attempt)
+                    yield from (f"[{row['name']}] {line}" for line in lines)
+            return
         if attempt is not None:
             yield from self._lines(attempt, rank, follow)
             return
@@ -86,8 +125,6 @@ class Job:
             if later:
                 last = min(later) if last else max(later)
                 yield from self._lines(last, rank, follow)
-            elif status["tasks"]:
-                raise ValueError(f"job {self.id} is an array; name a task, as in client.job('{self.id}_0')")
             if not follow or not later and status["state"] not in _ACTIVE:
                 return
             if not later:
@@ -133,7 +170,21 @@ class Job:
         """Copies a file or folder of the job's outputs, by default all, and returns the local path.
 
         As with `cp`, an existing folder `to` gets it under its own name. A file is replaced only once it is whole.
+        An array copies each task that has run into `to`/INDEX. If some lack `path`, the others are copied first.
         """
+        if self.status()["tasks"]:
+            failures = []
+            for row in self.tasks():
+                try:
+                    if row["attempt"]:
+                        self._task(row).download(path, f"{Path(to, str(row['index']))}/", rank=rank, attempt=attempt)
+                except Unavailable:
+                    raise  # Each further task could wait as long.
+                except StokerError as failed:
+                    failures.append(f"{row['name']}: {failed}")
+            if failures:
+                raise StokerError("\n".join([f"tasks not copied: {len(failures)}", *failures[:_FAILURE_LINES]]))
+            return Path(to)
         path = "/".join(part for part in path.split("/") if part not in ("", "."))
         target = Path(to)
         if target.is_dir() or os.fspath(to).endswith("/"):

@@ -3,193 +3,237 @@
 The oldest worker coordinates. It needs only what the waiting ranks tell it, so the next oldest can take over at any
 time. Workers are admitted in the order of their member numbers: the coordinator is never one that is still starting
 while others train. PyTorch's TCPStore is not used, because a call to a frozen host cannot be interrupted.
+
+No request or reply grows with the gang, unless a rank runs release 0.2.0. Then all use that release's protocol.
 """
 
 from __future__ import annotations
 
-import contextlib
-import itertools
-import json
-import os
-import socket
 import threading
 import uuid
-from collections import Counter
+from collections import defaultdict
 from collections.abc import Callable
-from dataclasses import asdict, dataclass
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from . import worker
 from ._errors import StokerError
+from ._membership import Membership, View, digest
+from ._rpc import Server, attempt, call
 
-POLL_SECONDS = 0.02
 _HOLD_SECONDS = 0.5
-_MAX_REQUEST_BYTES = 1 << 22
-
-
-class Interrupted(Exception):
-    """The ranks must meet again."""
 
 
 @dataclass(frozen=True)
 class Entry:
-    """A waiting process. Its number is `member * ranks per worker + index in the worker`."""
+    """A waiting process. A coordinator of 0.2.0 accepts exactly these fields."""
 
     process: int
-    members: list[int]  # Its view of the membership.
+    members: Any  # The `digest` of its view and its number of `shards`; in 0.2.0, the list of members.
     last_plan: str
     admitted: int  # The youngest member of its last plan.
     step: int  # -1 without a state.
-    version: str  # The plan under which that step was applied. Equal steps and versions mean equal states.
+    version: str  # The plan under which that step was applied. Equal steps and versions need no transfer.
     original: bool  # It started with the attempt, so it may load the attempt's checkpoint.
     done: bool
+
+    @property
+    def legacy(self) -> bool:
+        return isinstance(self.members, list)
 
 
 @dataclass(frozen=True)
 class Plan:
-    """The processes that train, by rank, after `source` has sent its state to `receivers`."""
+    """One process's part: `source` sends the state of its shard to those who lack it, and then `trainers` train."""
 
-    id: str
-    admitted: int
-    trainers: list[int]
-    source: int | None
-    receivers: list[int]
+    id: str = ""
+    admitted: int = -1
+    source: int | None = None
+    transfer: list[int] | None = None  # Its rank among the source and the receivers, and their number.
+    trainers: list[int] | None = None  # Members by rank. Left out if they follow from the process's view.
+    legacy: list[int] | None = None  # Only with the protocol of 0.2.0: the members of the transfer.
+
+
+@dataclass(frozen=True)
+class Wait:
+    """`newest` is the waiting process with the highest step, if the coordinator has said so."""
+
+    reason: str
+    newest: int = -1
+    step: int = -1
 
 
 def peers(gang: worker.Gang) -> list[worker.Peer]:
-    """Returns the workers, oldest first. Under `scope: gang` the first never leaves, and only it has a port."""
-    plain = (worker.Peer(m, rank, gang.master_address, gang.master_port) for rank, m in enumerate(gang.members))
-    return sorted(gang.peers or plain, key=lambda peer: peer.member)
+    """Returns the workers, oldest first."""
+    return list(View(gang).peers.values())
 
 
 def members(gang: worker.Gang) -> list[int]:
-    return [peer.member for peer in peers(gang)]
+    return View(gang).members
 
 
-def ready(gang: worker.Gang, ranks: int, waiting: dict[int, Entry]) -> set[int]:
-    """Returns the members whose processes all wait, and see this membership."""
-    view = members(gang)
-    counts = Counter(entry.process // ranks for entry in waiting.values() if entry.members == view)
-    return {member for member in view if counts[member] == ranks}
+def join(view: View, check: Callable[[], None], entry: Entry, ranks: int) -> Plan | Wait:
+    reply = call(view.oldest, check, "join", **vars(entry))
+    if isinstance(reply, str):  # Only 0.2.0 answers a digest with text.
+        reply = call(view.oldest, check, "join", **vars(replace(entry, members=view.members)))
+        if isinstance(reply, str):
+            return Wait(reply)
+    if "receivers" not in reply:
+        return Wait(**reply) if "reason" in reply else Plan(**reply)
+    party = [reply["source"], *reply["receivers"]] if reply["receivers"] else []
+    transfer = [party.index(entry.process), len(party)] if entry.process in party else None
+    trainers = [process // ranks for process in reply["trainers"][::ranks]]
+    return Plan(reply["id"], reply["admitted"], reply["source"], transfer, trainers, [p // ranks for p in party])
 
 
-def decide(gang: worker.Gang, ranks: int, waiting: dict[int, Entry]) -> Plan | str:
-    """Returns the next plan, or what it waits for."""
-    present = ready(gang, ranks, waiting)
-    absent = [member for member in members(gang) if member not in present]
-    admitted = list(itertools.takewhile(lambda peer: peer.member in present, peers(gang)))
-    entries = [waiting[peer.member * ranks + index] for peer in admitted for index in range(ranks)]
-    has_state = any(entry.step >= 0 for entry in entries)
-    # In a move the younger worker of a rank trains, and the older one keeps waiting in case that fails.
-    by_rank = {peer.rank: peer.member for peer in admitted}
-    sizes = Counter(rank // gang.group for rank in by_rank)
-    chosen = [by_rank[rank] for rank in sorted(by_rank) if sizes[rank // gang.group] == gang.group]
-    too_few = len(chosen) < gang.min_workers
-    if absent and (too_few or not has_state or any(e.done or e.admitted >= absent[0] for e in entries)):
-        return f"members {absent}"
+@dataclass
+class _Decision:
+    id: str = ""
+    digest: int = 0
+    trainers: list[int] = field(default_factory=list)
+    replies: dict[int, dict[str, Any]] = field(default_factory=dict)
+    needed: set[int] = field(default_factory=set)
+    given_up: bool = False
+
+
+def _decide(view: View, ranks: int, waiting: dict[int, Entry], present: int) -> _Decision | str:
+    """Returns the next plan for the oldest `present` members, or what it waits for."""
+
+    def processes(members: list[int]) -> list[int]:
+        return [member * ranks + index for member in members for index in range(ranks)]
+
+    gang, first = view.gang, waiting[view.members[0] * ranks]
+    shards = 1 if first.legacy else first.members["shards"]
+    absent = view.members[present : present + 1]
+    admitted = view.members[:present]
+    if shards > 1:  # The shards of a replica are admitted together.
+        while admitted and max(max(view.group_of[member]) for member in admitted) > admitted[-1]:
+            admitted.pop()
+        if not admitted or any(len(view.group_of[member]) < gang.group for member in admitted):
+            return "the rest of a group"
+    entries = [waiting[process] for process in processes(admitted)]
     best = max(entries, key=lambda entry: (entry.step, entry.original))
+    has_state, trainers = best.step >= 0, view.trainers(admitted[-1])
+    too_few = len(trainers) < gang.min_workers
+    if absent and (too_few or not has_state or any(e.done or e.admitted >= absent[0] for e in entries)):
+        return f"member {absent[0]}"
+    # All shards come from one replica.
+    sources: list[Any] = processes(view.group_of[best.process // ranks]) if shards > 1 else [best.process]
     if not has_state and not best.original:
-        return Plan(uuid.uuid4().hex, admitted[-1].member, [], None, [])
-    if too_few:
-        return f"{gang.min_workers} workers; the gang has {len(chosen)}"
-    trainers = [member * ranks + index for member in chosen for index in range(ranks)]
+        sources, trainers = [None] * shards, []
+    elif too_few:
+        return f"{gang.min_workers} workers; the gang has {len(trainers)}"
+    training = processes(trainers)
+    decision = _Decision(uuid.uuid4().hex, view.digest, trainers, needed=set(training))
+    common = {"id": decision.id, "admitted": admitted[-1], "source": sources[0]}
+    decision.replies = {entry.process: common for entry in entries}
     current = {e.process for e in entries if has_state and (e.step, e.version) == (best.step, best.version)}
-    receivers = [process for process in trainers if process != best.process and process not in current]
-    return Plan(uuid.uuid4().hex, admitted[-1].member, trainers, best.process, receivers)
-
-
-def _attempt() -> list[str]:
-    return [os.environ.get(name, "") for name in ("STOKER_JOB_ID", "STOKER_EPOCH")]
+    legacy = any(entry.legacy for entry in entries)
+    for shard, source in enumerate(sources):
+        receivers = [process for process in training[shard::shards] if process != source and process not in current]
+        if legacy:
+            common.update(trainers=training, receivers=receivers)
+            break
+        for rank, process in enumerate([source, *receivers]):
+            transfer = [rank, len(receivers) + 1] if receivers else None
+            decision.replies[process] = common | {"source": source, "transfer": transfer}
+    return decision
 
 
 class Coordinator:
     """Answers one line of JSON on each connection, until the process ends."""
 
     def __init__(self, own: worker.Peer, ranks: int) -> None:
-        self._ranks = ranks
-        self._changed = threading.Condition()
-        self._waiting: dict[int, Entry] = {}
-        self._plan = Plan("", -1, [], None, [])
-        self._planned: set[int] = set()
-        self._values: dict[str, str] = {}
-        host = own.address if own.address.startswith("127.") else ""
-        both = not host and socket.has_dualstack_ipv6()
-        family = socket.AF_INET6 if both else socket.AF_INET
+        self.group_port = 0
+        self._ranks, self._membership = ranks, Membership()
+        self._lock = threading.Lock()
+        self._decided = threading.Condition(self._lock)
+        self._decision = _Decision()
+        self._stores: dict[str, tuple[dict[str, str], threading.Condition]]
+        self._stores = defaultdict(lambda: ({}, threading.Condition(self._lock)))
+        self._view = self._membership.view()
+        self._reset({})
+        handlers: dict[str, Callable[..., Any]] = {"join": self._join, "ready": self._ready, "store": self._store}
         try:
-            self._listener = socket.create_server((host, own.port), family=family, backlog=4096, dualstack_ipv6=both)
+            Server(own.address, own.port, attempt(), handlers | {"group_port": lambda: self.group_port})
         except OSError as failed:
-            raise StokerError(f"port {own.port}: {failed}; use one Training, and no init_process_group") from None
-        threading.Thread(target=self._accept, daemon=True).start()
+            raise StokerError(
+                f"port {own.port}: {failed}; use one Training, and no init_process_group. "
+                "Run a framework's script with `python -m stoker.warm`"
+            ) from None
 
-    def _accept(self) -> None:
-        while True:
-            with contextlib.suppress(ConnectionError):
-                threading.Thread(target=self._serve, args=self._listener.accept()[:1], daemon=True).start()
+    def _reset(self, waiting: dict[int, Entry]) -> None:
+        self._waiting, self._present, self._wait = waiting, 0, Wait("the other workers")
 
-    def _serve(self, connection: socket.socket) -> None:
-        calls: dict[str, Callable[..., Any]] = {"join": self._join, "ready": self._ready, "store": self._store}
-        with connection, connection.makefile("rb") as lines:
-            with contextlib.suppress(OSError, ValueError, TypeError, KeyError):
-                connection.settimeout(60)
-                attempt, name, arguments = json.loads(lines.readline(_MAX_REQUEST_BYTES))
-                if attempt == _attempt():
-                    with self._changed:
-                        reply = json.dumps(calls[name](**arguments))
-                    connection.sendall(reply.encode() + b"\n")
+    def _refresh(self) -> View:
+        last, self._view = self._view, self._membership.view()
+        if self._view is not last:
+            self._reset(self._waiting if self._view.digest == last.digest else {})
+        return self._view
 
     def _join(self, **fields: Any) -> dict[str, Any] | str:
-        entry, gang = Entry(**fields), worker.gang()
+        entry = Entry(**fields)
+        seen = digest(entry.members) if entry.legacy else entry.members["digest"]
 
         def planned() -> bool:
-            return entry.process in self._planned and entry.last_plan != self._plan.id
+            return entry.process in self._decision.replies and entry.last_plan != self._decision.id
 
-        if entry.members != members(gang) or entry.process // self._ranks not in entry.members:
-            return f"the coordinator's membership {members(gang)} to equal {entry.members}"
-        if not planned():
-            self._waiting[entry.process] = entry
-            decision = decide(gang, self._ranks, self._waiting)
-            if isinstance(decision, Plan):
-                self._plan, self._values = decision, {}
-                self._planned = {p for p in self._waiting if p // self._ranks <= decision.admitted}
-                self._waiting = {p: e for p, e in self._waiting.items() if p not in self._planned}
-                self._changed.notify_all()
-            elif not self._changed.wait_for(planned, _HOLD_SECONDS):
-                return decision
-        return asdict(self._plan)
+        with self._lock:
+            view = self._refresh()
+            if seen != view.digest or entry.process // self._ranks not in view.peers:
+                wait = Wait("the coordinator to see the same membership")
+            else:
+                if not planned():
+                    self._add(entry, view)
+                if self._decided.wait_for(planned, _HOLD_SECONDS):
+                    decision = self._decision
+                    trainers = {} if seen == decision.digest else {"trainers": decision.trainers}
+                    return trainers | decision.replies[entry.process]
+                wait = self._wait
+        return wait.reason if entry.legacy else vars(wait)
+
+    def _add(self, entry: Entry, view: View) -> None:
+        """Looks at all entries only when a plan is likely."""
+        self._waiting[entry.process] = entry
+        self._decision.given_up |= entry.process in self._decision.needed
+        if (entry.step, -entry.process) > (self._wait.step, -self._wait.newest):
+            self._wait = Wait(self._wait.reason, entry.process, entry.step)
+        before = self._present
+        while self._present < len(view.members) and self._waits(view.members[self._present]):
+            self._present += 1
+        if self._present < len(view.members):
+            absent, first = view.members[self._present], self._waiting.get(view.members[0] * self._ranks, entry)
+            self._wait = replace(self._wait, reason=f"member {absent}")
+            if self._present < view.gang.min_workers or first.admitted >= absent or self._wait.step < 0:
+                return
+        if self._present > before:
+            decision = _decide(view, self._ranks, self._waiting, self._present)
+            if isinstance(decision, str):
+                self._wait = replace(self._wait, reason=decision)
+                return
+            self._decision = decision
+            self._stores.clear()
+            self._reset({p: one for p, one in self._waiting.items() if p not in decision.replies})
+            self._decided.notify_all()
+
+    def _waits(self, member: int) -> bool:
+        return all(member * self._ranks + index in self._waiting for index in range(self._ranks))
 
     def _ready(self, member: int) -> bool:
-        return member in ready(worker.gang(), self._ranks, self._waiting)
+        with self._lock:
+            self._refresh()
+            return self._waits(member)
 
-    def _store(self, plan: str, put: dict[str, str], wait: list[str]) -> dict[str, str] | None:
-        """Returns all values, which saves a request for each rank; None once a trainer has given the plan up."""
-        if plan == self._plan.id:
-            if put:
-                self._values.update(put)
-                self._changed.notify_all()
-            values = self._values
-            if self._changed.wait_for(lambda: all(key in values for key in wait), _HOLD_SECONDS):
-                return values
-        return {} if plan == self._plan.id and self._waiting.keys().isdisjoint(self._plan.trainers) else None
-
-
-def call(host: worker.Peer, check: Callable[[], None], name: str, **arguments: Any) -> Any:
-    """Asks a coordinator. `check` is called while it does not answer, and ends the wait by raising."""
-    try:
-        with socket.create_connection((host.address, host.port), timeout=2) as connection:
-            # With a wide ip_local_port_range this end may get a worker's port, even the one that is called.
-            connection.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-            if connection.getsockname() == connection.getpeername():
-                raise ConnectionError("nobody listens")
-            connection.sendall(json.dumps([_attempt(), name, arguments]).encode() + b"\n")
-            connection.settimeout(POLL_SECONDS)
-            reply = bytearray()
-            while not reply.endswith(b"\n"):
-                try:
-                    if not (data := connection.recv(1 << 16)):
-                        raise ConnectionError("connection closed")
-                    reply += data
-                except socket.timeout:  # noqa: UP041 (not TimeoutError in Python 3.9)
-                    check()
-            return json.loads(reply)
-    except (OSError, ValueError) as failed:
-        raise Interrupted(f"member {host.member} at {host.address}:{host.port} ({failed})") from None
+    def _store(
+        self, plan: str, put: dict[str, str], wait: list[str], group: str = "", known: int = 0
+    ) -> dict[str, str] | None:
+        """Returns the values of a process group but the first `known`; None once a trainer has given the plan up."""
+        with self._lock:
+            if plan == self._decision.id:
+                values, changed = self._stores[group]
+                if put:
+                    values.update(put)
+                    changed.notify_all()
+                if changed.wait_for(lambda: all(key in values for key in wait), _HOLD_SECONDS):
+                    return dict(list(values.items())[known:])
+            return {} if plan == self._decision.id and not self._decision.given_up else None

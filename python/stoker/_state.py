@@ -11,6 +11,7 @@ import torch
 from ._collectives import Group
 from ._errors import StokerError
 
+_GPU_CHUNK_BYTES = 64 << 20
 _CLASSES = {
     "builtins": ("complex", "dict", "float", "int", "list", "range", "set"),
     "collections": ("Counter", "OrderedDict", "defaultdict", "deque"),
@@ -38,7 +39,8 @@ def send(group: Group, state: object) -> None:
     group.broadcast(torch.tensor([outline.tell()], device="cpu"))
     group.broadcast(torch.frombuffer(bytearray(outline.getvalue()), dtype=torch.uint8))
     for tensor in tensors.values():
-        _broadcast_bytes(group, tensor.detach().cpu().contiguous())
+        _broadcast_bytes(group, tensor.detach().contiguous())
+    _confirm(group)
 
 
 def receive(group: Group) -> Any:
@@ -62,10 +64,25 @@ def receive(group: Group) -> Any:
     state = Reader(io.BytesIO(outline)).load()
     for tensor in tensors.values():
         _broadcast_bytes(group, tensor)
+    _confirm(group)
     return state
+
+
+def _confirm(group: Group) -> None:
+    if group.gpu:  # An aborted NCCL kernel leaves wrong bytes.
+        group.any()
 
 
 def _broadcast_bytes(group: Group, tensor: torch.Tensor) -> None:
     """Gloo does not know every dtype."""
-    if tensor.numel():
-        group.broadcast(tensor.as_strided([tensor.numel()], [1]).view(torch.uint8))
+    if not tensor.numel():
+        return
+    flat = tensor.as_strided([tensor.numel()], [1]).view(torch.uint8)
+    if not group.gpu:
+        group.broadcast(flat.cpu())
+        return
+    for chunk in flat.split(_GPU_CHUNK_BYTES):
+        if group.rank == 0:
+            group.broadcast(chunk.to(group.gpu))
+        else:
+            chunk.copy_(group.broadcast(torch.empty_like(chunk, device=group.gpu)))

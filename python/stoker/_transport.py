@@ -13,6 +13,8 @@ import struct
 import time
 from collections.abc import Callable, Mapping
 from contextlib import closing, suppress
+from dataclasses import replace
+from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any, TypeVar
 from urllib.parse import urlencode, urlsplit
@@ -20,6 +22,7 @@ from urllib.parse import urlencode, urlsplit
 from ._config import read_text
 from ._discovery import Server
 from ._errors import ApiError, StokerError, Unavailable
+from ._login import renew
 
 T = TypeVar("T")
 MAX_FRAME_BYTES = 1 << 20
@@ -78,7 +81,7 @@ class Transport:
             headers["Idempotency-Key"] = key or os.urandom(16).hex()
         if body is not None:
             headers["Content-Type"] = "application/json"
-        data = None if body is None else json.dumps(body, default=os.fspath, allow_nan=False).encode()
+        data = None if body is None else json.dumps(body, default=_as_json, allow_nan=False).encode()
         return self._call(method, path, headers, data, lambda _, response: _body(response), deadline)
 
     def tunnel(self, path: str, use: Callable[[Tunnel], T]) -> T:
@@ -118,7 +121,7 @@ class Transport:
                         self._connected = True
                         return read(raw, response)
             except ApiError as refused:
-                renewed = refused.status == 401 and self._refresh()
+                renewed = refused.status == 401 and self._refresh(server)
                 if not (renewed or refused.code in _NOT_DONE or repeatable and refused.status in (502, 503, 504)):
                     raise
                 failure: Exception = refused
@@ -127,6 +130,13 @@ class Transport:
                     raise Unavailable(f"{server.url}: {broken}; the request may have succeeded") from broken
                 failure = broken
             tries += 1
+            if tries >= len(self._servers):
+                # Controllers may have joined or moved since this client was made.
+                asked = {one.url for one in self._servers}
+                with suppress(StokerError):
+                    found = self._find()
+                    if any(one.url in asked for one in found):
+                        self._servers = self._servers + [one for one in found if one.url not in asked]
             now = time.monotonic()
             failed_at = min(failed_at, now)
             seconds = self._retry_for if self._connected else min(self._retry_for, _FIRST_CONTACT_SECONDS)
@@ -136,12 +146,26 @@ class Transport:
             if tries >= len(self._servers):
                 time.sleep(min(0.1 * tries, 2, deadline - now))
 
-    def _refresh(self) -> bool:
-        """Looks for a newer token of the same controllers, since a local sign-in expires."""
+    def _refresh(self, refused: Server) -> bool:
+        """Looks for a newer token of the same controllers, since sign-ins expire."""
+        anonymous = replace(refused, token="", token_file=None)
+        renew(refused, lambda body: Transport(lambda: [anonymous], 0).request("POST", "/api/v1/oidc/tokens", body))
         found = {one.url: one for one in self._find() if one.token}
         before = self._servers
         self._servers = [found.get(one.url, one) for one in before]
         return self._servers != before
+
+
+def _as_json(value: object) -> object:
+    if isinstance(value, range):
+        return list(value)
+    if isinstance(value, timedelta):
+        return f"PT{value.total_seconds():.3f}S"
+    if isinstance(value, datetime):
+        return value.astimezone().isoformat()
+    if isinstance(value, os.PathLike):
+        return os.fsdecode(value)
+    raise TypeError(f"expected a JSON value, a path, a timedelta or a datetime, found {value!r}")
 
 
 def with_query(path: str, query: Mapping[str, object]) -> str:

@@ -12,6 +12,7 @@ import unittest
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
+from datetime import datetime, timedelta
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from socketserver import TCPServer
@@ -192,9 +193,11 @@ class ClusterTest(unittest.TestCase):
         self.assertRaisesRegex(stoker.ApiError, "token", stoker.Client(token="wrong").job, 1)
         with patch.dict(os.environ, STOKER_DATA_DIR="none"):
             self.assertRaisesRegex(stoker.StokerError, "STOKER_CA", stoker.Client().job, 1)
-        failing = self.client.submit(run="exit 3", retries=0)
-        self.assertRaisesRegex(stoker.JobFailed, "FAILED.* 3", failing.wait, 60, check=True)
-        later = self.client.submit(run="true", begin="1h")
+        failing = self.client.submit(run="echo no data; exit 3", retries=0, time={"limit": timedelta(hours=1.5)})
+        self.assertRaisesRegex(stoker.JobFailed, r"FAILED.* 3.*\n  \[0\] no data", failing.wait, 60, check=True)
+        self.assertEqual({failing}, {self.client.job(failing.id)})
+        self.assertRaisesRegex(TypeError, "found {1}", self.client.submit, run={1})
+        later = self.client.submit(run="true", begin=datetime.now() + timedelta(hours=1))
         self.assertRaisesRegex(TimeoutError, "PENDING", later.wait, 0)
         self.assertRegex(later.why(), "begin|start")
         later.cancel("not needed")

@@ -1,21 +1,18 @@
-"""`stoker.torch` with real ranks over Gloo. The test writes the gang files, and forks to import PyTorch only once."""
+"""`stoker.torch` with real ranks over Gloo."""
 
 from __future__ import annotations
 
-import json
-import multiprocessing
 import os
 import random
 import signal
-import socket
 import sys
-import tempfile
 import time
 import unittest
-from collections.abc import Callable
 from fractions import Fraction
 from pathlib import Path
 from typing import Any
+
+from gangs import FORK, FREEZE, KILL, GangTest
 
 try:
     import torch
@@ -24,8 +21,6 @@ except ImportError:
 
 torch.set_num_threads(1)
 torch.optim.SGD(torch.nn.Linear(1, 1).parameters(), lr=1)  # The first optimizer imports much more.
-FORK = multiprocessing.get_context("fork")
-KILL, FREEZE = signal.SIGKILL, signal.SIGSTOP
 
 
 class Model:
@@ -87,94 +82,24 @@ def compare_with_plain_pytorch(losses: list[tuple[int, float]]) -> None:
         assert abs(found / expected[step] - 1) < 1e-6, (step, found, expected[step])
 
 
-class TorchTest(unittest.TestCase):
-    def setUp(self) -> None:
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = Path(folder.name)
-        self.peers: dict[int, dict[str, Any]] = {}
-        self.processes: list[list[Any]] = []
-        self.fields: dict[str, Any] = {"minWorkers": 1}
-        self.settings: dict[str, Any] = {}
-        self.variables = {"STOKER_CHECKPOINT_DIR": folder.name, "STOKER_WORLD_SIZE": "1", "WORLD_SIZE": "1"}
+class TorchTest(GangTest):
+    def rank(self, member: int, index: int, variables: dict[str, str]) -> None:
+        train(self.folder / f"{member}.log", variables, member + index, self.settings)
 
     def tearDown(self) -> None:
-        for process in sum(self.processes, []):
-            process.kill()
-            process.join()
+        super().tearDown()
         if losses := [(int(w[1]), float(w[2])) for member in range(len(self.processes)) for w in self.steps(member)]:
             comparison = FORK.Process(target=compare_with_plain_pytorch, args=(losses,))
             comparison.start()
             comparison.join()
             self.assertEqual(comparison.exitcode, 0)
 
-    def write(self, member: int, kind: str, value: object) -> None:
-        (self.folder / "new").write_text(json.dumps(value))
-        (self.folder / "new").replace(self.folder / f"{member}.{kind}")
-
-    def read(self, member: int, kind: str = "log") -> str:
-        path = self.folder / f"{member}.{kind}"
-        return path.read_text() if path.exists() else ""
-
     def steps(self, member: int) -> list[list[str]]:
         return [line.split() for line in self.read(member).split("\n")[:-1] if line.startswith("loss ")]
-
-    def publish(self, *also: int) -> None:
-        peers = list(self.peers.values())
-        gang = {"rank": 0, "worldSize": len(peers), "members": list(self.peers), "nodes": [], "peers": peers}
-        gang |= {"masterAddress": "127.0.0.1", "masterPort": peers[0]["port"]}
-        for member in (*self.peers, *also):
-            self.write(member, "gang", gang | self.fields | {"member": member})
-
-    def add(self, rank: int, replaces: int = -1) -> int:
-        reserved = socket.socket()  # Bound without listening, so that only the worker can take the port.
-        self.addCleanup(reserved.close)
-        reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        reserved.bind(("127.0.0.1", 0))
-        member, port = len(self.processes), reserved.getsockname()[1]
-        self.peers[member] = dict(member=member, rank=rank, address="127.0.0.1", port=port, replaces=replaces)
-        self.processes.append([])
-        self.publish()
-        return member
-
-    def start(self, member: int) -> int:
-        files = {"STOKER_GANG_FILE": "gang", "STOKER_NOTIFY": "notify", "STOKER_NOTICE_FILE": "notice"}
-        variables = self.variables | {name: f"{self.folder}/{member}.{kind}" for name, kind in files.items()}
-        for index in range(int(variables["WORLD_SIZE"])):
-            arguments = self.folder / f"{member}.log", variables | {"RANK": str(index)}, member + index, self.settings
-            self.processes[member].append(FORK.Process(target=train, args=arguments))
-            self.processes[member][-1].start()
-        return member
-
-    def begin(self, workers: int) -> None:
-        for member in [self.add(rank) for rank in range(workers)]:
-            self.start(member)
-
-    def remove(self, member: int, fault: int = 0) -> int:
-        for process in self.processes[member] if fault else ():
-            os.kill(process.pid, fault)
-        rank: int = self.peers.pop(member)["rank"]
-        self.publish()
-        return rank
-
-    def until(self, condition: Callable[[], object]) -> None:
-        deadline = time.monotonic() + 60
-        while not condition():
-            if time.monotonic() > deadline:
-                self.fail("\n".join(f"-- {member}\n{self.read(member)[-900:]}" for member in self.peers))
-            time.sleep(0.01)
-
-    def prints(self, member: int, text: str) -> None:
-        self.until(lambda: text in self.read(member))
 
     def trains(self, member: int, size: int) -> None:
         before = len(self.steps(member)) + 4
         self.until(lambda: any(words[3] == str(size) for words in self.steps(member)[before:]))
-
-    def exits(self, member: int, code: int, text: str = "") -> None:
-        self.until(lambda: self.processes[member][0].exitcode is not None)
-        self.assertEqual(self.processes[member][0].exitcode, code, self.read(member)[-2000:])
-        self.assertIn(text, self.read(member))
 
     def test_random_faults_also_while_ranks_meet(self) -> None:
         draw = random.Random(1)

@@ -40,15 +40,26 @@ def admin_token() -> str:
     return (TOP / "head/token").read_text().strip()
 
 
+def become(user: str) -> list[str]:
+    return [] if user == "root" else ["setpriv", f"--reuid={user}", "--regid=lab", "--init-groups"]
+
+
 def command(user: str, *words: str) -> list[str]:
-    become = [] if user == "root" else ["setpriv", f"--reuid={user}", "--regid=lab", "--init-groups"]
-    return [*become, STOKER, *words]
+    return [*become(user), STOKER, *words]
+
+
+def script(user: str, text: str) -> subprocess.CompletedProcess[str]:
+    return _run(user, [*become(user), "sh", "-ec", text], {})
 
 
 def stoker(user: str, *words: str, **variables: str) -> subprocess.CompletedProcess[str]:
     """Only root has a token and knows the controller's address."""
+    return _run(user, command(user, *words), variables)
+
+
+def _run(user: str, words: list[str], variables: dict[str, str]) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
-        command(user, *words),
+        words,
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
@@ -68,7 +79,8 @@ def output(user: str, *words: str, **variables: str) -> str:
 
 @functools.cache
 def doctor() -> str:
-    return stoker("root", "doctor").stdout
+    """The checks of a new machine, which include those of a node."""
+    return stoker("root", "doctor", "--data-dir", f"{TOP}/unused", STOKER_SIGN_IN_SOCKET=f"{TOP}/none").stdout
 
 
 def refused(reason: str, user: str, *words: str, **variables: str) -> None:

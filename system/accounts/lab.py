@@ -2,7 +2,6 @@
 
 import json
 import re
-import shlex
 import subprocess
 from pathlib import Path
 
@@ -14,11 +13,11 @@ PAGE = Path(__file__).parents[2] / "docs/operate/lab.md"
 INVITATION = "stoker-join-..."
 
 
-def follow_page() -> None:
+def follow_page(optimize: bool = True) -> None:
     for block in re.findall(r"```console\n(.*?)```", PAGE.read_text(), re.DOTALL):
         steps = re.findall(r"^(\w+)\$ (.*)\n((?:(?!\w+\$ ).*\n)*)", block, re.MULTILINE)
         assert steps, block
-        follow(steps, "n1")
+        follow([step for step in steps if optimize or not step[1].endswith("optimize")], "n1")
         if INVITATION in block:
             follow(steps[-3:], "n2")
             until("both nodes are there", lambda: len(api("nodes")["items"]) == 2)
@@ -37,7 +36,7 @@ def follow(steps: list[tuple[str, str, str]], node: str) -> None:
             if text.endswith("optimize") and where != "head":
                 continue
             if where in machines.UIDS:
-                done = cluster.stoker(where, *shlex.split(text)[1:])
+                done = cluster.script(where, text)
             else:
                 done = machines.run(where, text.replace(INVITATION, invitation))
             assert (done.returncode != 0) == expected.startswith("error:"), done

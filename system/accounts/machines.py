@@ -26,13 +26,17 @@ def run(machine: str, text: str) -> subprocess.CompletedProcess[str]:
     )
 
 
-def create() -> None:
-    """This process is on the head. All users share one primary group, and n2 does not know cleo."""
+def create(**more: str) -> None:
+    """This process is on the head. All users share one primary group, and n2 does not know cleo.
+
+    `more` has the addresses of further controllers' machines, whose names resolve nowhere.
+    """
+    ADDRESSES.update(more)
     TOP.chmod(0o755)
     shell(f"""ip link add lab type bridge; ip address add {ADDRESSES["head"]}/24 dev lab; ip link set lab up
         mkdir -p images/small/bin; cp "$(command -v busybox)" images/small/bin/busybox
         for name in sh id cat grep; do ln -s busybox images/small/bin/$name; done""")
-    for node in ("n1", "n2"):
+    for node in ("n1", "n2", *more):
         words = ["unshare", "--net", "--mount", "--uts", "sh", "-c", "echo; exec sleep infinity"]
         holder = subprocess.Popen(words, stdout=subprocess.PIPE)
         assert holder.stdout and holder.stdout.readline()
@@ -44,7 +48,7 @@ def create() -> None:
 
 def prepare(machine: str, more: str) -> None:
     people = [name for name in UIDS if (machine, name) != ("n2", "cleo")]
-    hosts = " ".join(f"{address} {name}" for name, address in ADDRESSES.items())
+    hosts = " ".join(f"{address} {name}" for name, address in ADDRESSES.items() if name in ("head", "n1", "n2"))
     disk = TOP / f"{machine}.disk"
     done = run(
         machine,
@@ -57,14 +61,14 @@ def prepare(machine: str, more: str) -> None:
         printf '%s:*:%s:42000::{TOP}/%s:/bin/sh\\n' {" ".join(f"{n} {UIDS[n]} {n}" for n in people)} >>/etc/passwd
         printf 'lab:x:42000:\\nvision:x:42010:ada\\n' >>/etc/group
         printf 'ada - nofile 777\\nada - memlock 16\\n' >/etc/security/limits.conf
-        ln -s {disk}/lib/{"stoker" if machine == "head" else "stoker-agent"} {machine}; {more}""",
+        ln -s {disk}/lib/{"stoker" if machine.startswith("head") else "stoker-agent"} {machine}; {more}""",
     )
     assert done.returncode == 0, done
 
 
-def start(machine: str) -> None:
+def start(machine: str, *flags: str) -> None:
     """Stands in for systemd: runs the command of the installed unit as the unit's user."""
-    kind = "controller" if machine == "head" else "agent"
+    kind = "controller" if machine.startswith("head") else "agent"
     unit = Path(TOP, f"{machine}.disk/etc/systemd/system/stoker-{kind}.service").read_text()
     keys = dict(re.findall(r"^(\w+)=(.*)", unit, re.MULTILINE))
     user = keys.get("User", "root")
@@ -74,7 +78,7 @@ def start(machine: str) -> None:
     hardware = ["--gpus=4", "--lease=60s", f"--node-images={TOP}/images"] if kind == "agent" else []
     with (TOP / f"{machine}.out").open("ab") as log:
         daemons[machine] = subprocess.Popen(
-            [*entries[machine], *become, *keys["ExecStart"].split(), *hardware],
+            [*entries[machine], *become, *keys["ExecStart"].split(), *hardware, *flags],
             stdin=subprocess.DEVNULL,
             stdout=log,
             stderr=log,

@@ -115,6 +115,26 @@ def notebooks_outlive_an_attempt() -> None:
     assert seconds["useful"] > 0 and seconds["lost"] == 0, seconds
 
 
+def warm_spare() -> None:
+    script = """import getpass, os, time
+from stoker import worker
+while worker.gang().generation == 0:
+    print("pid", os.getppid(), flush=True)
+    time.sleep(1)
+groups, token = open("/proc/self/cgroup").read(), open(os.environ["STOKER_TOKEN_FILE"]).read()
+if os.environ["RANK"] == "1" and token and ".1000" not in groups:
+    (worker.output_dir() / "who").write_text(getpass.getuser())
+"""
+    keys = "{workers: 2, gpus: 1, upload: ., retries: {scope: worker, max: 0}, topology: {spares: 1}, "
+    folder = project("warm", {"t.py": script, "job.yaml": keys + "run: python3 -m stoker.warm t.py}"})
+    job = run(folder, "stoker submit job.yaml --parsable").split()[-1]
+    until("the job runs", lambda: api(f"jobs/{job}")["status"]["state"] == "RUNNING")
+    until("rank 1 runs", lambda: output("ada", "logs", job, "--rank", "1").count("pid ") > 3)
+    run(folder, "kill -9 " + output("ada", "logs", job, "--rank", "1").split()[-1])
+    run(folder, f"stoker wait {job} && stoker cp --rank 1 {job}:who .")
+    assert (folder / "who").read_text() == "ada" and "of a warm spare" in output("ada", "logs", job)
+
+
 def replaced_worker() -> None:
     script = """case $STOKER_RANK.$STOKER_GENERATION in
 0.0) until stoker job $STOKER_JOB_ID | grep -q 'Job.*RUNNING'; do sleep 0.2; done; exit 1 ;;
@@ -166,5 +186,6 @@ CHECKS = (
     python_package,
     workflow,
     replaced_worker,
+    warm_spare,
     dashboard_link,
 )

@@ -49,14 +49,17 @@ def make_node() -> None:
         mkdir -p {IMAGE}/bin && cp "$(command -v busybox)" {IMAGE}/bin && chroot {IMAGE} /bin/busybox --install -s /bin
     """)
     for minor, name in enumerate(["nvidia0", "nvidia1", "infiniband/uverbs0", "nvidia-caps-imex-channels/channel0"]):
-        os.mknod(f"/dev/{name}", stat.S_IFCHR | 0o666, os.makedev(195, minor))
+        os.mknod(f"/dev/{name}", stat.S_IFCHR | 0o666, os.makedev(195 if minor < 2 else 120, minor))
     for gpu in (0, 1):
         write(
             Path(f"/proc/driver/nvidia/gpus/0000:f{gpu}:00.0/information"),
             f"GPU UUID: GPU-{gpu}\nDevice Minor: {gpu}\n",
         )
     write(HOST / "answers", "")
-    write(HOST / "bin/nvidia-modprobe", "#!/bin/sh\nmknod /dev/nvidia-uvm c 195 9\n")
+    write(HOST / "topology.xml", "topology\n")
+    os.environ["NCCL_TOPO_FILE"] = f"{HOST}/topology.xml"
+    shell(f"cd {HOST}; mkdir -p data 'site/a b'; mount -t tmpfs inner 'site/a b'; echo site >'site/a b/file'")
+    write(HOST / "bin/nvidia-modprobe", "#!/bin/sh\nmknod /dev/nvidia-uvm c 120 9\n")
     source = "agent/src/test/resources/nvml-stand-in.c"
     shell(f"gcc -shared -fPIC '-DSTATE=\"{HOST}/answers\"' -o {HOST}/libnvidia-ml.so.1 {source}")
     os.environ.update(LD_LIBRARY_PATH=str(HOST), PATH=f"{HOST}/bin:{os.environ['PATH']}")
@@ -67,6 +70,7 @@ def cluster(name: str, *words: str) -> Iterator[None]:
     for variable in ("STOKER_SERVER", "STOKER_TOKEN"):
         os.environ.pop(variable, None)
     options = ["--gateway", "off", "--node-images", str(IMAGE.parent), "--node-env", "NCCL_IB_HCA=mlx5_0,mlx5_1"]
+    options += ["--node-mounts", f"{HOST}/site:/site:ro"]
     process, url = start(str(HOST), name, "up", *options, *words)
     try:
         until("the controller is ready", lambda: fetch(url + "/readyz") and (HOST / name / "token").exists())
@@ -75,7 +79,7 @@ def cluster(name: str, *words: str) -> Iterator[None]:
         yield
         print("passed:", name, flush=True)
     except AssertionError:
-        print((HOST / f"{name}.log").read_text()[-3000:], stoker("logs", "1"))
+        print((HOST / f"{name}.log").read_text()[-3000:], stoker("jobs").stdout.decode(), stoker("logs", "1"))
         raise
     finally:
         process.terminate()
@@ -117,6 +121,45 @@ def check_gpus_and_terminals() -> None:
     done = stoker("exec", first, "--", "sh", "-c", "cat; exit 3", stdin=b"typed")
     assert (done.returncode, done.stdout) == (3, b"typed"), done
     cancel(first)
+
+
+def submit(**keys: object) -> str:
+    write(HOST / "job.json", json.dumps({"name": "devices", **keys}))
+    return output("submit", "--parsable", str(HOST / "job.json"))
+
+
+def check_peers() -> None:
+    def opens(job: str) -> list[str]:
+        said = stoker("exec", job, "--", "sh", "-c", PROBE).stdout.decode()
+        return [word for word in said.split() if word in ("nvidia0", "nvidia1")]
+
+    fixed = submit(workers=2, gpus=1, image="small", run=PROBE + "sleep 600")
+    until("both workers have looked", lambda: stoker("logs", fixed).stdout.count(b"cuda=GPU-") == 2)
+    assert output("logs", fixed).count("nvidia0 nvidia1") == 2
+    cancel(fixed)
+    other = running("--gpus", "1", "--", "sleep", "600")
+    elastic = submit(gpus=1, image="small", elastic={"min": 1, "max": 2}, run="sleep 600")
+    until("the first worker runs", lambda: opens(elastic))
+    own = opens(elastic)
+    assert sorted(own + opens(other)) == ["nvidia0", "nvidia1"], own
+    cancel(other)
+    output("scale", elastic, "2")
+    until("the GPU of a later peer opens", lambda: len(opens(elastic)) == 2)
+    output("scale", elastic, "1")
+    other = running("--gpus", "1", "--", "sleep", "600")
+    assert opens(elastic) == own
+    cancel(elastic)
+    cancel(other)
+
+
+def check_mounts() -> None:
+    script = "cat /site/*/file $NCCL_TOPO_FILE >/data/seen; ! touch /site/new && ! touch /site/*/file"
+    run(script, "--image", "small", "--mount", f"{HOST}/data:/data")
+    assert (HOST / "data/seen").read_text() == "site\ntopology\n"
+    (HOST / "data/seen").unlink()
+    job = submit(launcher="mpi", image="small", mounts=[f"{HOST}/data:/data"], run=script)
+    until("the step has ended", lambda: state(job) == "COMPLETED")
+    assert (HOST / "data/seen").read_text() == "site\ntopology\n"
 
 
 def check_cdi() -> None:
@@ -240,6 +283,8 @@ def main() -> None:
         with cluster("runc", "--image-registries", f"{registry}/team,{silent}", "--image-pull-timeout", "8s"):
             check_gpus_and_terminals()
             check_cdi()
+            check_peers()
+            check_mounts()
             check_cores()
             check_pulls(registry, silent)
             check_steps(registry)
@@ -253,9 +298,13 @@ def main() -> None:
         with cluster("crun-cgroup-v1"):
             check_gpus_and_terminals()
             check_cdi()
+            check_peers()
+            check_mounts()
+            check_cores()
         shell(f"umount {runc} && mount --bind /run/v2 /sys/fs/cgroup")
         with cluster("runc-cgroup-v2"):
             check_gpus_and_terminals()
+            check_peers()
     if subprocess.run(["sh", "-c", "ulimit -l unlimited"], capture_output=True, check=False).returncode != 0:
         print("skipped: crun under cgroup v2, where it needs the right to lift the limit of locked memory")
         return

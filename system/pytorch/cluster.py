@@ -58,6 +58,13 @@ class Cluster:
             command = [os.environ["STOKER_LAUNCHER"], *words, "--name", name, "--data-dir", os.path.abspath(name)]
             self.processes[name] = subprocess.Popen(command, stdout=log, stderr=log)
 
+    def restart(self, name: str) -> None:
+        old = self.processes[name]
+        old.terminate()
+        old.wait()
+        with open(f"{name}.out", "a") as log:
+            self.processes[name] = subprocess.Popen(old.args, stdout=log, stderr=log)
+
     def add_controller(self) -> str:
         name = f"c{len(self.servers) + 1}"
         http, raft, agents = (next(self.addresses) for _ in range(3))
@@ -90,6 +97,8 @@ class Cluster:
             with contextlib.suppress(stoker.ApiError):
                 job.cancel()
             job.wait(120)
+            # GPUs that are still held would scatter the next job, and leave no room for its moves.
+            until("the release", lambda: not any(worker["holding"] for worker in job.status()["workers"]))
 
     def close(self) -> None:
         for process in reversed(self.processes.values()):

@@ -82,11 +82,47 @@ def times() -> None:
             report(f"{name}, frozen node", pauses[kills:])
 
 
+def warm_spare() -> None:
+    with cluster.run("python", "-m", "stoker.warm", *ENDLESS[1:], topology={"spares": 1}) as run:
+        pauses = []
+        for fault in range(3):
+            ranks = run.ranks()
+            run.advance(150)  # The next spare does its imports meanwhile.
+            send(SIGKILL, ranks[fault].pid)
+            pauses.append(pause(run))
+        assert run.attempt() == 1 and sum("of a warm spare" in line for line in run.job.logs()) == 3
+    report("scope worker, fixed size, warm spare, killed rank", pauses)
+
+
 def overhead() -> None:
-    for width, steps in ((128, 40), (1024, 3)):
+    for width, steps in ((128, 40), (1024, 4)):
         with cluster.run("python", PROGRAMS / "overhead.py", width, steps, workers=2) as run:
             run.job.wait(180, check=True)
             print(next(line for line in run.job.logs() if "parameters" in line))
+
+
+def sharded() -> None:
+    """FSDP2 in two groups of two workers. The restart needs both parts of a checkpoint, on other nodes too."""
+    keys = {"retries": {"scope": "worker", "group": 2}, "elastic": ELASTIC, "checkpoint": {"grace": "30s"}}
+    with cluster.run("python", TRAIN, "sharded", 10**9, **keys) as run:
+        pauses = []
+        for victim in (3, 0):
+            ranks = run.ranks()
+            run.advance(20)
+            send(SIGKILL, ranks[victim].pid)
+            pauses.append(pause(run))
+            assert ranks[3 - victim].pid in {rank.pid for rank in run.ranks()}
+        assert "saved" in cluster.cli("checkpoint", run.job.id) and run.attempt() == 1
+        cluster.cli("requeue", run.job.id)
+        until("the second attempt", lambda: run.attempt() == 2)
+        run.ranks()
+        assert max(Counter((step.rank, step.step) for step in run.since(0)).values()) == 1
+    report("sharded, elastic, killed rank", pauses)
+    same_losses(run)
+
+
+def regrouping() -> None:
+    subprocess.run(["python", PROGRAMS.parents[1] / "python/tests/stand_ins.py", "64", "256", "1024"], check=True)
 
 
 def leader() -> str:
@@ -161,6 +197,15 @@ def several_ranks_scale_and_restart() -> None:
         run.ranks()
         assert run.attempt() == 3 and sum(step.step == 0 for step in run.steps()) == 4
     same_losses(run)
+
+
+def frozen_rank() -> None:
+    with cluster.run(*ENDLESS, workers=3, retries={"scope": "worker", "hangTimeout": "12s"}) as run:
+        first, victim, last = run.ranks(3)
+        send(SIGSTOP, victim.pid)
+        until("the removal", lambda: not Path(f"/proc/{victim.pid}").exists())
+        assert {first.pid, last.pid} < {rank.pid for rank in run.ranks(3)}
+        assert "rank 1 hangs after step" in cluster.cli("job", run.job.id)
 
 
 def example() -> None:

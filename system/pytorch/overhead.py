@@ -12,7 +12,7 @@ import time
 import torch
 from stoker.torch import Training
 
-ROUNDS = 15
+ROUNDS = 25  # With a multiple of 4 steps in each, every hundred steps include one comparison of checksums.
 width, block = int(sys.argv[1]), int(sys.argv[2])
 model = torch.nn.Sequential(*(part for _ in range(8) for part in (torch.nn.Linear(width, width), torch.nn.Tanh())))
 batch = torch.randn(64, width)
@@ -38,14 +38,14 @@ def ddp_step() -> None:
 
 
 millis = []
-for step in (stoker_step, ddp_step) * (ROUNDS + 1):
+for step in (stoker_step, ddp_step) * (ROUNDS + 3):
     began = time.monotonic()
     for _ in range(block):
         step()
     millis.append((time.monotonic() - began) * 1000 / block)
 torch.testing.assert_close(model.state_dict(), ddp.module.state_dict())
 if rank == 0:
-    own, plain = statistics.median(millis[2::2]), statistics.median(millis[3::2])
+    own, plain = statistics.mean(millis[6::2]), statistics.mean(millis[7::2])
     count = sum(parameter.numel() for parameter in model.parameters())
     print(f"{count:,} parameters: {own:.2f} ms a step, DDP {plain:.2f} ms ({own / plain - 1:+.1%})", flush=True)
 torch.distributed.barrier()

@@ -1,4 +1,4 @@
-"""One training in three ways: `stoker`, `ddp`, and `plain` in one process. It appends its steps to the file `steps`.
+"""One training in four ways: `stoker`, `sharded`, `ddp`, and `plain` alone. It appends its steps to the file `steps`.
 
 usage: train.py WAY STEPS
 """
@@ -10,7 +10,7 @@ import time
 
 import torch
 from stoker import worker
-from stoker.torch import Training
+from stoker.torch import Training, init_group
 
 BATCH = 48
 way, total = sys.argv[1], int(sys.argv[2])
@@ -19,6 +19,10 @@ torch.manual_seed(0)
 torch.set_default_dtype(torch.float64)
 points = torch.randn(4099, 8)
 model = torch.nn.Sequential(torch.nn.Linear(8, 32), torch.nn.Tanh(), torch.nn.Linear(32, 1))
+if way == "sharded":
+    from torch.distributed.fsdp import fully_shard
+
+    fully_shard(model, mesh=init_group("cpu"))
 optimizer = torch.optim.SGD(model.parameters(), lr=0.002, momentum=0.9)
 
 
@@ -35,7 +39,7 @@ def record(step: int, size: int, began: float, loss: float | None) -> None:
         file.write(json.dumps([*identity, step, size, began, time.monotonic(), loss]) + "\n")
 
 
-if way == "stoker":
+if way in ("stoker", "sharded"):
     training = Training(model, optimizer, save_every=100)
     for step in training.steps(total):
         began = time.monotonic()

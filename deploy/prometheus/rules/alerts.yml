@@ -148,6 +148,13 @@ groups:
         annotations:
           summary: "{{ $value }} GPUs are quarantined: {{ $labels.reason }}"
           runbook: docs/operate/alerts.md#stokergpusquarantined
+      - alert: StokerGpusNotReady
+        expr: sum(stoker_gpus{state="not_ready"} and on (instance) stoker_leader == 1) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "CUDA cannot start on {{ $value }} GPUs"
+          runbook: docs/operate/alerts.md#stokergpusnotready
       - alert: StokerGpuMemoryDegrading
         expr: delta(stoker_gpu_remapped_rows[1h]) > 0 or increase(DCGM_FI_DEV_ECC_SBE_VOL_TOTAL[1h]) > 1000
         labels: {severity: warning}

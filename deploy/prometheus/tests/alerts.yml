@@ -154,6 +154,14 @@ tests:
     promql_expr_test:
       - {eval_time: 20m, expr: *firing, exp_samples: []}
       - {eval_time: 27m, expr: *firing, exp_samples: [{labels: '{alertname="StokerGpusQuarantined"}', value: 1}]}
+  - name: StokerGpusNotReady
+    interval: 1m
+    input_series:
+      - {series: 'stoker_leader{instance="c1"}', values: 1x200}
+      - {series: 'stoker_gpus{state="not_ready",instance="c1"}', values: 0x10 8x30}
+    promql_expr_test:
+      - {eval_time: 20m, expr: *firing, exp_samples: []}
+      - {eval_time: 27m, expr: *firing, exp_samples: [{labels: '{alertname="StokerGpusNotReady"}', value: 1}]}
   - name: StokerGpuMemoryDegrading
     interval: 1m
     input_series:

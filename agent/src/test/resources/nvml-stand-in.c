@@ -3,9 +3,14 @@
 // It reads the file STATE at each call. A line is `KEY GPU CODE VALUE`; the last one that fits wins,
 // the key `all` fits every call on a device, and GPU -1 fits every GPU. A line `event GPU TYPE DATA`
 // is delivered once. Compile with -include nvml.h -DHEADER to check it against NVIDIA's types.
+// Like the real one, it answers only between nvmlInit and nvmlShutdown, and holds its device, here
+// a shared lock on the file STATE.open, for that time.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
 
 #ifndef HEADER
 typedef int nvmlReturn_t, nvmlTemperatureSensors_t, nvmlTemperatureThresholds_t, nvmlEnableState_t;
@@ -16,7 +21,7 @@ typedef struct { unsigned version; unsigned long long total, reserved, free, use
 typedef struct { unsigned version; int sensorType, temperature; } nvmlTemperature_t;
 typedef struct { unsigned gpu, memory; } nvmlUtilization_t;
 typedef struct { char old[16]; unsigned domain, bus, device, id, subsystem; char busId[32]; } nvmlPciInfo_t;
-typedef struct { unsigned pid; unsigned long long memory; unsigned gi, ci; } nvmlProcessInfo_t;
+typedef struct { unsigned pid; unsigned long long usedGpuMemory; unsigned gi, ci; } nvmlProcessInfo_t;
 typedef struct { nvmlDevice_t device; unsigned long long eventType, eventData; unsigned gi, ci; } nvmlEventData_t;
 typedef struct { nvmlDevice_t device; unsigned id, profile; struct { unsigned start, size; } placement; } nvmlGpuInstanceInfo_t;
 typedef struct {
@@ -26,8 +31,9 @@ typedef struct {
 typedef struct { unsigned start, size; } nvmlGpuInstancePlacement_t;
 typedef struct { unsigned version, id, p2p, sliceCount, instanceCount, engines[6]; unsigned long long memorySizeMB; char name[96]; } nvmlGpuInstanceProfileInfo_v2_t;
 typedef struct { unsigned char cluster[16]; int status; unsigned cliqueId; unsigned char state; } nvmlGpuFabricInfo_t;
-typedef struct { unsigned version; unsigned char cluster[16]; int status; unsigned cliqueId; unsigned char state; unsigned healthMask; } nvmlGpuFabricInfo_v2_t, nvmlGpuFabricInfoV_t;
-typedef int nvmlClockType_t;
+typedef struct { unsigned version; unsigned char cluster[16]; int status; unsigned cliqueId; unsigned char state; unsigned healthMask; } nvmlGpuFabricInfo_v2_t;
+typedef struct { unsigned version; unsigned char clusterUuid[16]; int status; unsigned cliqueId; unsigned char state; unsigned healthMask; unsigned char healthSummary; } nvmlGpuFabricInfoV_t;
+typedef int nvmlClockType_t, nvmlComputeMode_t, nvmlGpuP2PCapsIndex_t, nvmlGpuP2PStatus_t;
 typedef void *nvmlGpmSample_t;
 typedef struct { unsigned metricId; int nvmlReturn; double value; char *info[3]; } nvmlGpmMetric_t;
 typedef struct { unsigned version, numMetrics; nvmlGpmSample_t sample1, sample2; nvmlGpmMetric_t metrics[210]; } nvmlGpmMetricsGet_t;
@@ -38,11 +44,11 @@ static char devices[256];
 static long long value;
 static char text[96];
 static unsigned long long registered[256];
-static int delivered;
+static int delivered, users, lock;
 
 static int at(nvmlDevice_t device) { return (char *) device - devices; }
 
-static int ask(const char *wanted, int gpu, long long usual) {
+static int look(const char *wanted, int gpu, long long usual) {
   char line[256], key[64], rest[96];
   int code = 0, forGpu, given;
   value = usual;
@@ -57,11 +63,28 @@ static int ask(const char *wanted, int gpu, long long usual) {
   return code;
 }
 
+static int ask(const char *wanted, int gpu, long long usual) {
+  while (look("hang", -1, 0), value) usleep(10000);
+  return users || !strcmp(wanted, "init") ? look(wanted, gpu, usual) : 1;
+}
+
 #define ANSWER(key, gpu, usual, ...) { int code = ask(key, gpu, usual); if (!code) { __VA_ARGS__; } return code; }
 #define QUERY(key, usual, ...) ANSWER(key, at(d), usual, __VA_ARGS__)
 
-nvmlReturn_t nvmlInit_v2(void) ANSWER("init", -1, 0)
-nvmlReturn_t nvmlShutdown(void) { return 0; }
+nvmlReturn_t nvmlInit_v2(void) ANSWER("init", -1, 0, if (!users++) flock(lock = open(STATE ".open", O_CREAT | O_CLOEXEC, 0644), LOCK_SH))
+nvmlReturn_t nvmlShutdown(void) {
+  if (!users) return 1;
+  if (!--users) close(lock), memset(registered, 0, sizeof registered);
+  return 0;
+}
+nvmlReturn_t nvmlDeviceGetMinorNumber(nvmlDevice_t d, unsigned *n) QUERY("minor", at(d), *n = value)
+nvmlReturn_t nvmlDeviceGetNumaNodeId(nvmlDevice_t d, unsigned *n) QUERY("memoryNode", -1, if (value < 0) return 3; *n = value)
+nvmlReturn_t nvmlDeviceGetComputeMode(nvmlDevice_t d, nvmlComputeMode_t *mode) QUERY("computeMode", 0, *mode = value)
+nvmlReturn_t nvmlDeviceGetCurrPcieLinkWidth(nvmlDevice_t d, unsigned *n) QUERY("lanes", 16, *n = value)
+// VALUE is the mask of the GPUs that NVLink reaches.
+nvmlReturn_t nvmlDeviceGetP2PStatus(nvmlDevice_t d, nvmlDevice_t peer, nvmlGpuP2PCapsIndex_t kind, nvmlGpuP2PStatus_t *status)
+    QUERY("peers", -1, *status = kind != 2 || value >> at(peer) & 1 ? 0 : 5)
+nvmlReturn_t nvmlDeviceGetNvLinkRemotePciInfo_v2(nvmlDevice_t d, unsigned link, nvmlPciInfo_t *p) QUERY("linkEnd", 5, p->domain = p->device = 0, p->bus = value)
 nvmlReturn_t nvmlDeviceGetCount_v2(unsigned *n) ANSWER("count", -1, 2, *n = value)
 nvmlReturn_t nvmlDeviceGetHandleByIndex_v2(unsigned i, nvmlDevice_t *d) ANSWER("handle", i, i, *d = (nvmlDevice_t) (devices + value))
 nvmlReturn_t nvmlDeviceGetName(nvmlDevice_t d, char *s, unsigned n) QUERY("name", 0, snprintf(s, n, "%s", *text ? text : "NVIDIA H200"))
@@ -70,7 +93,7 @@ nvmlReturn_t nvmlDeviceGetPciInfo_v3(nvmlDevice_t d, nvmlPciInfo_t *p) QUERY("pc
 nvmlReturn_t nvmlDeviceGetMemoryInfo(nvmlDevice_t d, nvmlMemory_t *m) QUERY("memory", 140 << 10, m->total = value << 20, m->used = 6ULL << 30)
 nvmlReturn_t nvmlDeviceGetMemoryInfo_v2(nvmlDevice_t d, nvmlMemory_v2_t *m) {
   if (m->version != (2 << 24 | sizeof *m)) return 25;
-  QUERY("memory2", 140 << 10, m->total = value << 20, m->reserved = 1ULL << 30, m->used = 5ULL << 30)
+  QUERY("memory2", 140 << 10, m->total = value << 20, m->reserved = 1ULL << 30, look("used", at(d), 5 << 10), m->used = value << 20)
 }
 nvmlReturn_t nvmlDeviceGetUtilizationRates(nvmlDevice_t d, nvmlUtilization_t *u) QUERY("busy", 75, u->gpu = value)
 nvmlReturn_t nvmlDeviceGetTemperature(nvmlDevice_t d, nvmlTemperatureSensors_t sensor, unsigned *t) QUERY("celsius", 60, *t = value)
@@ -88,8 +111,9 @@ nvmlReturn_t nvmlDeviceGetRemappedRows(nvmlDevice_t d, unsigned *corrected, unsi
 nvmlReturn_t nvmlDeviceGetCurrentClocksEventReasons(nvmlDevice_t d, unsigned long long *bits) QUERY("clocks", 4, *bits = value)
 nvmlReturn_t nvmlDeviceGetCurrentClocksThrottleReasons(nvmlDevice_t d, unsigned long long *bits) QUERY("oldClocks", 4, *bits = value)
 nvmlReturn_t nvmlDeviceGetNvLinkState(nvmlDevice_t d, unsigned link, nvmlEnableState_t *up) {
-  if (link >= 4) return 2;
-  QUERY("links", 4, *up = link < value)
+  look("maxLinks", at(d), 4);
+  if (link >= value) return value ? 2 : 3;
+  QUERY("links", 36, *up = link < value)
 }
 nvmlReturn_t nvmlDeviceGetNvLinkErrorCounter(nvmlDevice_t d, unsigned link, nvmlNvLinkErrorCounter_t kind, unsigned long long *n)
     QUERY("replays", 0, *n = kind || link ? 0 : value)
@@ -100,7 +124,7 @@ nvmlReturn_t nvmlDeviceGetFieldValues(nvmlDevice_t d, int count, nvmlFieldValue_
   return 0;
 }
 nvmlReturn_t nvmlDeviceGetComputeRunningProcesses_v3(nvmlDevice_t d, unsigned *n, nvmlProcessInfo_t *p)
-    QUERY("process", 0, *n = value ? 2 : 0, p[0].pid = value, p[1].pid = value)
+    QUERY("process", 0, *n = value ? 2 : 0, p[0].pid = value, p[1].pid = value, look("used", at(d), 0), p[0].usedGpuMemory = p[1].usedGpuMemory = value << 19)
 
 nvmlReturn_t nvmlDeviceGetMigMode(nvmlDevice_t d, unsigned *now, unsigned *next) QUERY("mig", 0, *now = *next = value)
 nvmlReturn_t nvmlDeviceGetMaxMigDeviceCount(nvmlDevice_t d, unsigned *n) QUERY("maxSlices", 7, *n = value)
@@ -124,15 +148,21 @@ nvmlReturn_t nvmlDeviceGetGpuInstancePossiblePlacements_v2(nvmlDevice_t d, unsig
   QUERY("span", 8, *n = id ? value - 1 : 1; for (unsigned i = 0; i < *n; i++) p[i].start = i, p[i].size = id ? 1 : value)
 }
 
-// VALUE is `STATE STATUS MASK`.
+// VALUE is `STATE STATUS MASK SUMMARY CLUSTER CLIQUE`.
 nvmlReturn_t nvmlDeviceGetGpuFabricInfo(nvmlDevice_t d, nvmlGpuFabricInfo_t *f)
     QUERY("fabric", 0, f->state = value, f->status = 0, sscanf(text, "%*d %d", (int *) &f->status))
 nvmlReturn_t nvmlDeviceGetGpuFabricInfoV(nvmlDevice_t d, nvmlGpuFabricInfoV_t *f) {
-  if (f->version != (2 << 24 | sizeof(nvmlGpuFabricInfo_v2_t))) return 25;
-  QUERY("fabricV", 0, f->state = value, f->status = f->healthMask = 0, sscanf(text, "%*d %d %u", (int *) &f->status, &f->healthMask))
+  look("fabricVersion", -1, 3);
+  int third = value >= 3 && f->version == (3 << 24 | sizeof *f);
+  unsigned char summary = 0;
+  if (!third && f->version != (2 << 24 | sizeof(nvmlGpuFabricInfo_v2_t))) return 25;
+  QUERY("fabricV", 0, f->state = value, f->status = f->healthMask = f->cliqueId = 0, memset(f->clusterUuid, 0, 16),
+        sscanf(text, "%*d %d %i %hhu %hhu %u", (int *) &f->status, (int *) &f->healthMask, &summary, f->clusterUuid + 15, &f->cliqueId);
+        if (third) f->healthSummary = summary)
 }
 
 nvmlReturn_t nvmlEventSetCreate(nvmlEventSet_t *set) ANSWER("eventSet", -1, 0, *set = (nvmlEventSet_t) devices)
+nvmlReturn_t nvmlEventSetFree(nvmlEventSet_t set) { return !users; }
 nvmlReturn_t nvmlDeviceRegisterEvents(nvmlDevice_t d, unsigned long long types, nvmlEventSet_t set) {
   int code = ask("eventTypes", at(d), 0xffff);
   if (code || types & ~value) return code ? code : 3;
@@ -158,7 +188,7 @@ nvmlReturn_t nvmlEventSetWait_v2(nvmlEventSet_t set, nvmlEventData_t *e, unsigne
 nvmlReturn_t nvmlDeviceGetClockInfo(nvmlDevice_t d, nvmlClockType_t kind, unsigned *mhz) QUERY("smClock", kind == 1 ? 1980 : 0, *mhz = value)
 // A sample holds its number. Few may be held at once, so that a leak shows.
 static int samples, taken;
-nvmlReturn_t nvmlGpmSampleAlloc(nvmlGpmSample_t *s) { return samples == 9 ? 20 : (samples++, *s = malloc(sizeof taken), 0); }
+nvmlReturn_t nvmlGpmSampleAlloc(nvmlGpmSample_t *s) { return samples == 17 ? 20 : (samples++, *s = malloc(sizeof taken), 0); }
 nvmlReturn_t nvmlGpmSampleFree(nvmlGpmSample_t s) { samples--; free(s); return 0; }
 nvmlReturn_t nvmlGpmSampleGet(nvmlDevice_t d, nvmlGpmSample_t s) QUERY("gpm", 0, *(int *) s = ++taken)
 nvmlReturn_t nvmlGpmMetricsGet(nvmlGpmMetricsGet_t *g) {

@@ -5,6 +5,7 @@ import { Part, Watch } from './core/part.js';
 import { router } from './core/router.js';
 import { live, subscribe } from './core/live.js';
 import { smallFleet } from './core/fleet.js';
+import { isOrdinary } from './core/roles.js';
 import { begin, session } from './core/session.js';
 import { screenNamed } from './screens.js';
 import './parts/side-nav.js';
@@ -44,6 +45,10 @@ class App extends Part {
   async follow() {
     if (session.needed) {
       this.requestUpdate();
+      return;
+    }
+    if (session.who && /^#?\/?$/.test(location.hash)) {
+      location.replace(isOrdinary() ? '#/home' : '#/overview');
       return;
     }
     const { screen, argument } = router.route;

@@ -2,7 +2,7 @@
 // so a new screen is a file screens/NAME.js and one line here.
 import { html } from 'lit';
 import { simulates, smallFleet } from './core/fleet.js';
-import { seesAll } from './core/roles.js';
+import { isOrdinary, myName, seesAll } from './core/roles.js';
 
 /**
  * @typedef {object} Screen
@@ -12,6 +12,7 @@ import { seesAll } from './core/roles.js';
  * @property {string} [help] its label in the keyboard help; the name by default
  * @property {string} [icon] an SVG path on a 16 x 16 grid
  * @property {() => boolean} [offered] whether the navigation shows it; always by default
+ * @property {boolean} [daily] whether an ordinary user's navigation shows it without being unfolded
  * @property {string} [parent] for a detail screen, the list that the navigation marks
  * @property {(argument: string) => import('lit').TemplateResult} view
  * @property {(argument: string) => string[]} topics the stream topics that it draws
@@ -23,18 +24,20 @@ const nodes = () => (smallFleet() ? ['nodes'] : []);
 
 /** @type {Screen[]} */
 export const SCREENS = [
+  { name: 'home', title: 'My work', key: 'm', help: 'my work', daily: true, offered: isOrdinary, view: () => html`<home-screen></home-screen>`, topics: () => [], cli: () => jobsCommand({ state: 'active', user: myName() }), icon: 'M2.5 7.5L8 2.5l5.5 5v6h-11zM6.5 13.5v-4h3v4' },
   { name: 'overview', title: 'Overview', key: 'o', view: () => html`<overview-screen></overview-screen>`, topics: () => [...nodes(), 'events', 'heatmap'], cli: () => 'stoker status', icon: 'M2 13V8m4 5V3m4 10V6m4 7V9' },
-  { name: 'jobs', title: 'Jobs', key: 'j', view: () => html`<jobs-screen></jobs-screen>`, topics: () => ['jobs'], cli: (_, filters) => jobsCommand(filters), icon: 'M2.5 4h11M2.5 8h11M2.5 12h7' },
+  { name: 'jobs', title: 'Jobs', key: 'j', daily: true, view: () => html`<jobs-screen></jobs-screen>`, topics: () => ['jobs'], cli: (_, filters) => jobsCommand(filters), icon: 'M2.5 4h11M2.5 8h11M2.5 12h7' },
   { name: 'job', title: 'Job', parent: 'jobs', view: (id) => html`<job-screen .jobId=${id}></job-screen>`, topics: (id) => [`job:${id}`, 'events'], cli: (id) => `stoker job ${id}` },
+  { name: 'compare', title: 'Compare', parent: 'jobs', view: () => html`<compare-screen></compare-screen>`, topics: () => [], cli: () => '' },
   { name: 'submit', title: 'Submit a job', parent: 'jobs', view: () => html`<submit-screen></submit-screen>`, topics: () => [], cli: () => 'stoker submit job.yaml' },
-  { name: 'services', title: 'Services', key: 'v', view: () => html`<services-screen></services-screen>`, topics: () => [], cli: (_, { open }) => (/^[\w.-]+$/.test(open ?? '') ? `stoker service show ${open}` : 'stoker services'), icon: 'M2 8h4m0 0l3-4.5h5M6 8h8M6 8l3 4.5h5' },
-  { name: 'schedules', title: 'Schedules', key: 'd', view: () => html`<schedules-screen></schedules-screen>`, topics: () => [], cli: () => 'stoker schedule list', icon: 'M8 14a6 6 0 100-12 6 6 0 000 12zM8 5v3l2 1.5' },
+  { name: 'services', title: 'Services', key: 'v', daily: true, view: () => html`<services-screen></services-screen>`, topics: () => [], cli: (_, { open }) => (/^[\w.-]+$/.test(open ?? '') ? `stoker service show ${open}` : 'stoker services'), icon: 'M2 8h4m0 0l3-4.5h5M6 8h8M6 8l3 4.5h5' },
+  { name: 'schedules', title: 'Schedules', key: 'd', daily: true, view: () => html`<schedules-screen></schedules-screen>`, topics: () => [], cli: () => 'stoker schedule list', icon: 'M8 14a6 6 0 100-12 6 6 0 000 12zM8 5v3l2 1.5' },
   { name: 'nodes', title: 'Nodes', key: 'n', view: () => html`<nodes-screen></nodes-screen>`, topics: nodes, cli: () => 'stoker nodes', icon: 'M2.5 3h11v4h-11zM2.5 9h11v4h-11zM5 5h.01M5 11h.01' },
   { name: 'gpus', title: 'GPUs', key: 'h', help: 'GPU heatmap', view: () => html`<gpus-screen></gpus-screen>`, topics: () => ['heatmap'], cli: () => 'stoker gpus', icon: 'M4.5 4.5h7v7h-7zM6.5 2v2.5M9.5 2v2.5M6.5 11.5V14M9.5 11.5V14M2 6.5h2.5M2 9.5h2.5M11.5 6.5H14M11.5 9.5H14' },
-  { name: 'queues', title: 'Queues', key: 'q', view: () => html`<queues-screen></queues-screen>`, topics: () => [], cli: () => 'stoker queues', icon: 'M2.5 3.5h11M4 8h8M5.5 12.5h5' },
+  { name: 'queues', title: 'Queues', key: 'q', daily: true, view: () => html`<queues-screen></queues-screen>`, topics: () => [], cli: () => 'stoker queues', icon: 'M2.5 3.5h11M4 8h8M5.5 12.5h5' },
   { name: 'reservations', title: 'Reservations', key: 'r', view: () => html`<reservations-screen></reservations-screen>`, topics: () => [], cli: () => 'stoker reservation list', icon: 'M2.5 3.5h11v10h-11zM2.5 6.5h11M5.5 2v3M10.5 2v3' },
   { name: 'users', title: 'Users', key: 'u', view: () => html`<users-screen></users-screen>`, topics: () => [], cli: () => 'stoker users', icon: 'M8 8a2.8 2.8 0 100-5.6A2.8 2.8 0 008 8zM2.5 14a5.5 4 0 0111 0' },
-  { name: 'cost', title: 'Cost', key: 'c', view: () => html`<cost-screen></cost-screen>`, topics: () => [], cli: (_, { by }) => `stoker usage --by ${by === 'user' || by === 'gpu-type' ? by : 'queue'}`, icon: 'M8 1.5v13M11 4.5H6.8a1.8 1.8 0 000 3.5h2.4a1.8 1.8 0 010 3.5H4.5' },
+  { name: 'cost', title: 'Cost', key: 'c', daily: true, view: () => html`<cost-screen></cost-screen>`, topics: () => [], cli: (_, { by }) => `stoker usage --by ${by === 'user' || by === 'gpu-type' ? by : 'queue'}`, icon: 'M8 1.5v13M11 4.5H6.8a1.8 1.8 0 000 3.5h2.4a1.8 1.8 0 010 3.5H4.5' },
   { name: 'whatif', title: 'What-if', key: 'w', offered: seesAll, help: 'what-if', view: () => html`<whatif-screen></whatif-screen>`, topics: () => [], cli: () => 'stoker whatif', icon: 'M2 8h4l4-4.5h4M6 8l4 4.5h4M12 1.5l2 2-2 2M12 10.5l2 2-2 2' },
   { name: 'health', title: 'Health', key: 'e', view: () => html`<health-screen></health-screen>`, topics: () => [], cli: (_, { open }) => `stoker health ${/^\w[\w.-]*$/.test(open ?? '') ? open : ''}`.trim(), icon: 'M1.5 8.5h3l2-5 3 9 2-4h3' },
   { name: 'faults', title: 'Faults', key: 'f', view: () => html`<faults-screen></faults-screen>`, topics: () => [...nodes(), 'faults', 'events'], cli: () => 'stoker fault ls', icon: 'M9 1.5L3 9h4.2L6.5 14.5 13 6.5H8.6z' },

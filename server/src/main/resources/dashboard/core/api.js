@@ -22,7 +22,10 @@ export async function call(method, path, body, signal, accept = 'application/jso
   }
 }
 
-async function send(method, path, body, signal, headers) {
+// A reply that is read while it arrives.
+export const stream = (path, signal) => send('POST', path, {}, signal, {}, true);
+
+async function send(method, path, body, signal, headers, unread = false) {
   const yaml = typeof body === 'string';
   if (body !== undefined) headers['Content-Type'] = yaml ? 'application/yaml' : 'application/json';
   if (method === 'POST') headers['Idempotency-Key'] = newKey();
@@ -39,6 +42,7 @@ async function send(method, path, body, signal, headers) {
       detail: 'The page reconnects by itself.',
     });
   }
+  if (unread && response.ok) return response;
   const text = await response.text();
   const type = response.headers.get('Content-Type') ?? '';
   const parsed = type.includes('json') && text ? JSON.parse(text) : {};

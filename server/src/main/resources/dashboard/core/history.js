@@ -17,7 +17,7 @@ export const SERIES = {
   finished: (c) => c.rates.finishedPerMinute,
   failed: (c) => c.rates.failedPerMinute,
   faults: (c) => c.openFaults,
-  available: (c) => c.gpus.total - c.gpus.down - c.gpus.faulted - c.gpus.suspect,
+  available: (c) => c.gpus.total - c.gpus.down - c.gpus.faulted - c.gpus.suspect - c.gpus.notReady,
 };
 
 let owner = '';

@@ -49,6 +49,9 @@ export const myToken = () => who()?.token;
 /** Whether the server knows no user, as in the demo; the visitor then chooses a name. */
 export const anonymous = () => !who()?.user;
 
+/** Whether the caller is a known user who operates nothing. */
+export const isOrdinary = () => !anonymous() && !atLeast('operator');
+
 export const myName = () => who()?.user || localStorage.getItem(USER_KEY) || 'visitor';
 
 /** @param {string} name */

@@ -2,6 +2,7 @@
 // word that the server wants beside it for changes.
 import { get, call } from './api.js';
 import { live, leave } from './live.js';
+import { isRedirected, redeem } from './oidc.js';
 
 const KEY = 'stoker-csrf';
 const LINK = /^#sign-in=([0-9a-f]+)$/;
@@ -29,8 +30,10 @@ live.addEventListener('hello', () => {
 export async function begin() {
   const code = LINK.exec(location.hash)?.[1];
   if (code) {
-    location.replace('#/overview');
+    location.replace('#/');
     await signIn({ code });
+  } else if (isRedirected()) {
+    await redeem().then((token) => signIn({ token }), (problem) => set({ needed: true, problem }));
   } else {
     await look();
   }

@@ -27,6 +27,7 @@ export const GPU_STATES = [
   { key: 'faulted', word: 'faulted', tone: 'faulted', glyph: '✖' },
   { key: 'suspect', word: 'suspect', tone: 'quarantined', glyph: '◇' },
   { key: 'down', word: 'down', tone: 'down', glyph: '■' },
+  { key: 'not_ready', word: 'not ready', tone: 'ember', glyph: '◌' },
 ];
 export const gpuState = (key) => GPU_STATES.find((s) => s.key === key) ?? GPU_STATES[0];
 

@@ -15,7 +15,7 @@ function gpuRow(gpu, withNode) {
   const t = gpu.telemetry;
   const state = gpuState(gpu.state);
   return html`<tr>${withNode ? html`<td class="mono"><a href=${link('nodes', '', { q: gpu.node, open: gpu.node })}>${gpu.node}</a></td>` : ''}
-    <td class="num">${gpu.index}</td><td>${gpu.type}</td>
+    <td class="num">${gpu.index}</td><td>${gpu.type} ${gpu.variant ?? ''}</td>
     <td><span class="state" data-tone=${state.tone} data-shape="square"><i></i>${state.word}</span></td>
     <td class="num">${gpu.heldMilli ? trim(gpu.heldMilli / 1000, 2) : '–'}</td>
     <td class="num">${percent(t?.utilizationRatio)}</td>

@@ -38,8 +38,14 @@ export function replacementsPanel(attempts = []) {
 // Replaced workers have a panel of their own.
 export const presentWorkers = (workers = []) => workers.filter((w) => w.memberNumber === undefined || (w.member && w.state !== 'SPARE') || w.holding).sort((a, b) => a.rank - b.rank);
 
-export function workersTable(workers) {
-  return html`<table><thead><tr><th class="num">Rank</th><th>Node</th><th>GPUs</th><th>State</th><th class="num">Ran</th><th>Ended by</th></tr></thead>
+export function workersTable(all) {
+  // Of a large gang, the rarest states come first: a failed rank is usually among them.
+  const counts = new Map();
+  const kind = (w) => `${w.state.toLowerCase()}${w.exitCode === null ? '' : ` with code ${w.exitCode}`}`;
+  for (const w of all) counts.set(kind(w), (counts.get(kind(w)) ?? 0) + 1);
+  const large = all.length > MOST_ROWS;
+  const workers = large ? [...all].sort((a, b) => counts.get(kind(a)) - counts.get(kind(b))) : all;
+  return html`${large ? html`<p class="pager">${[...counts].map(([name, n]) => `${n} ${name}`).join(', ')}</p>` : ''}<table><thead><tr><th class="num">Rank</th><th>Node</th><th>GPUs</th><th>State</th><th class="num">Ran</th><th>Ended by</th></tr></thead>
     <tbody>${workers.slice(0, MOST_ROWS).map((w) => html`<tr>
       <td class="num">${w.rank}${member(w.memberNumber)}</td><td class="mono"><a href=${link('nodes', '', { q: w.node })}>${w.node}</a></td>
       <td class="mono">${w.gpus.length ? w.gpus.join(',') : '–'}${w.milliEach && w.milliEach < 1000 ? ` (${w.milliEach / 1000})` : ''}</td>

@@ -12,7 +12,7 @@ export const COLUMNS = [
   { label: 'User', sort: 'spec.user' }, { label: 'Queue', sort: 'spec.queue' }, { label: 'State', sort: 'status.state' },
   { label: 'Wait', sort: 'status.waitSeconds', num: true }, { label: 'Run', sort: 'status.runSeconds', num: true },
   { label: 'Request' }, { label: 'Prio', sort: 'spec.priority', num: true },
-  { label: 'Nodes, or why it waits' }, { label: 'Submitted', sort: 'status.submittedAt' }, { label: '' },
+  { label: 'Nodes' }, { label: 'Submitted', sort: 'status.submittedAt' }, { label: '' },
 ];
 
 export function jobRow(job, { picked, at, pick, act }) {
@@ -31,11 +31,11 @@ export function jobRow(job, { picked, at, pick, act }) {
     <td class="num">${duration(status.startedAt && status.attempt ? status.runSeconds : null)}</td>
     <td class="mono">${status.request}</td>
     <td class="num muted">${spec.priority}</td>
-    <td class="clip wide">${realmMark(spec.realm)} ${where(status)}</td>
+    <td class="clip" title=${status.nodes.join(' ')}>${realmMark(spec.realm)} ${where(status)}</td>
     <td class="muted">${dateMark(status.submittedAt)}</td>
     <td class="row-actions">${actions(job, act)}</td></tr>
     ${reason || status.tasks ? html`<tr class="reason"><td colspan="2"></td><td class="muted" colspan=${COLUMNS.length - 1}>${
-      status.tasks ? html`<div>${taskCounts(job)}</div>` : ''}${reason}</td></tr>` : ''}`;
+      status.tasks ? html`<div>${taskCounts(job)}</div>` : ''}${whyMark(status.reason)} ${reason}</td></tr>` : ''}`;
 }
 
 // An array's tasks by state, as a link to the list of them.
@@ -47,7 +47,7 @@ export function taskCounts({ metadata, status: { tasks } }) {
 }
 
 function where(status) {
-  if (status.reason) return whyMark(status.reason);
+  if (status.reason) return '';
   const more = status.nodeCount - Math.min(3, status.nodes.length);
   return html`<span class="mono muted">${status.nodes.slice(0, 3).join(' ')}${more > 0 ? ` +${more}` : ''}</span>${
     !isLive(status.state) && status.cause && status.cause !== 'SUCCESS' ? html` <span class="faint">${status.cause.toLowerCase().replaceAll('_', ' ')}</span>` : ''}`;

@@ -18,8 +18,9 @@ function charts() {
 // A live curve over the chosen time range. `series` is [{name, label, colour, fill, dashed}], `ratio` makes
 // the axis 0 to 100 %. With `source`, which gives the points of a name, it shows those instead of the
 // cluster's, and with `whole` all of them, whatever their time and range; `stamp` changes when they do.
+// With `axis`, x is a number of that name, such as `step`, and not a time.
 class LineChart extends Part {
-  static properties = { series: { attribute: false }, label: {}, ratio: { type: Boolean }, unit: {},
+  static properties = { series: { attribute: false }, label: {}, ratio: { type: Boolean }, unit: {}, axis: {},
     source: { attribute: false }, whole: { type: Boolean }, stamp: { attribute: false } };
 
   constructor() {
@@ -85,20 +86,21 @@ class LineChart extends Part {
 
   options(colour) {
     const format = (v) => (this.ratio ? `${Math.round(v * 100)}%` : `${this.short(v)}${this.unit ? ` ${this.unit}` : ''}`);
+    const place = (x) => (this.axis ? String(Math.round(x)) : moment(x));
     const font = { family: getComputedStyle(document.body).fontFamily, size: 11 };
     return {
       animation: false, parsing: false, normalized: true, responsive: true, maintainAspectRatio: false,
-      interaction: { mode: 'index', intersect: false, axis: 'x' },
+      interaction: { mode: this.axis ? 'nearest' : 'index', intersect: false, axis: 'x' },
       plugins: {
         legend: { display: false },
         tooltip: {
           animation: false, backgroundColor: colour('raised'), titleColor: colour('text'), bodyColor: colour('text'),
           borderColor: colour('line-strong'), borderWidth: 1, titleFont: font, bodyFont: font, boxWidth: 8, boxHeight: 8,
-          callbacks: { title: (items) => moment(items[0]?.parsed.x), label: (i) => ` ${i.dataset.label} ${format(i.parsed.y)}` },
+          callbacks: { title: (items) => place(items[0]?.parsed.x), label: (i) => ` ${i.dataset.label} ${format(i.parsed.y)}` },
         },
       },
       scales: {
-        x: { type: 'linear', grid: { display: false }, border: { color: colour('line') }, ticks: { color: colour('faint'), font, maxTicksLimit: 6, maxRotation: 0, autoSkipPadding: 36, align: 'inner', callback: (v) => moment(v) } },
+        x: { type: 'linear', grid: { display: false }, border: { color: colour('line') }, ticks: { color: colour('faint'), font, maxTicksLimit: 6, maxRotation: 0, autoSkipPadding: 36, align: 'inner', callback: place } },
         y: {
           min: this.whole && !this.series[0].fill ? undefined : 0, max: this.ratio ? 1 : undefined, suggestedMax: this.ratio ? 1 : this.whole ? undefined : 4, border: { display: false },
           grid: { color: colour('line') }, ticks: { color: colour('faint'), font, maxTicksLimit: 5, precision: this.ratio || this.whole ? undefined : 0, callback: format },
@@ -123,7 +125,7 @@ class LineChart extends Part {
       this.querySelector(`[data-value="${s.name}"]`).textContent = text;
     });
     if (this.whole) {
-      const last = Math.max(first + 1_000, ...this.chart.data.datasets.map((set) => set.data.at(-1)?.x ?? 0));
+      const last = Math.max(first + (this.axis ? 1 : 1_000), ...this.chart.data.datasets.map((set) => set.data.at(-1)?.x ?? 0));
       Object.assign(this.chart.options.scales.x, { min: first, max: last });
       this.chart.update('none');
       return;

@@ -8,6 +8,7 @@ const KEPT_CHARS = 200_000;
 const TAIL_LINES = 500;
 const MAX_MARKS = 2_000;
 const MAX_DOWNLOADED_RANKS = 64;
+const MAX_LISTED_RANKS = 200;
 
 /** @param {string} text */
 const literal = (text) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
@@ -130,8 +131,10 @@ class LogView extends Part {
           @change=${(e) => { this.search = e.target.value; }} @input=${(e) => { if (!e.target.value) this.search = ''; }}>
         ${this.attempts.length > 1 ? html`<select aria-label="Attempt" @change=${(e) => { this.earlier = e.target.value; }}>
           <option value="">Last attempt</option>${this.attempts.map(({ number }) => html`<option value=${number} .selected=${this.earlier === String(number)}>Attempt ${number}</option>`)}</select>` : ''}
-        ${this.ranks > 1 ? html`<select aria-label="Rank" @change=${(e) => { this.rank = e.target.value; }}>
-          <option value="all">All ranks</option>${Array.from({ length: Math.min(this.ranks, 200) }, (_, i) => html`<option value=${i}>Rank ${i}</option>`)}</select>` : ''}
+        ${this.ranks > MAX_LISTED_RANKS ? html`<input type="number" aria-label="Rank" placeholder="Rank" min="0" max=${this.ranks - 1}
+          @change=${(e) => { if (e.target.reportValidity()) this.rank = e.target.value ? String(e.target.valueAsNumber) : 'all'; }}>` : ''}
+        ${this.ranks > 1 && this.ranks <= MAX_LISTED_RANKS ? html`<select aria-label="Rank" @change=${(e) => { this.rank = e.target.value; }}>
+          <option value="all">All ranks</option>${Array.from({ length: this.ranks }, (_, i) => html`<option value=${i}>Rank ${i}</option>`)}</select>` : ''}
         ${this.single() || this.ranks <= MAX_DOWNLOADED_RANKS ? html`<a class="button" download href=${`/api/v1/jobs/${this.jobId}/logs/download${file}`}>Download</a>` : ''}
         <button @click=${() => { this.large = !this.large; }}>${this.large ? 'Close' : 'Expand'}</button></div>
       <pre class="log" tabindex="0" aria-label="log">${this.text ? this.marked() : this.note || this.search ? '' : 'No output.'}</pre>

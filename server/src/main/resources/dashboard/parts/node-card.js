@@ -40,7 +40,7 @@ class NodeCard extends Part {
   }
 
   foot(status) {
-    const wrong = status.state === 'UP' ? status.drainReason : status.stateReason || 'no heartbeat';
+    const wrong = status.state === 'UP' ? status.drainReason || status.stateReason : status.stateReason || 'no heartbeat';
     if (wrong) {
       return html`<span class="clip-text muted" title=${wrong}>${wrong}${status.state === 'UP' ? ''
         : ` · ${between(Date.parse(status.stateSince))}`}</span>`;

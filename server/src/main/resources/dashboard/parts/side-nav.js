@@ -2,11 +2,11 @@ import { Part, Watch, html, nothing } from '../core/part.js';
 import { live } from '../core/live.js';
 import { icon, brandMark } from './icons.js';
 import { navigation, screenNamed } from '../screens.js';
-import { seesAll } from '../core/roles.js';
+import { isOrdinary, seesAll } from '../core/roles.js';
 
 // The way to every screen, with the counts that call for attention.
 class SideNav extends Part {
-  static properties = { screen: {} };
+  static properties = { screen: {}, unfolded: { state: true } };
 
   constructor() {
     super();
@@ -20,11 +20,14 @@ class SideNav extends Part {
 
   render() {
     const at = screenNamed(this.screen)?.parent ?? this.screen;
+    const folded = isOrdinary() && !this.unfolded;
+    const shown = navigation().filter(({ name, daily }) => !folded || daily || name === at);
     return html`
-      <a class="brand" href="#/overview" aria-label="Stoker, overview">${brandMark()}<b>Stoker</b></a>
-      <nav aria-label="Screens">${navigation().map(({ name, title, key }) => html`
+      <a class="brand" href=${isOrdinary() ? '#/home' : '#/overview'} aria-label="Stoker, first screen">${brandMark()}<b>Stoker</b></a>
+      <nav aria-label="Screens">${shown.map(({ name, title, key }) => html`
         <a class="nav-link" href=${`#/${name}`} title=${`${title} (g ${key})`}
           aria-current=${at === name ? 'page' : nothing}>${icon(name)}<span>${title}</span>${this.badge(name)}</a>`)}
+        ${folded ? html`<button class="nav-link plain" title="All screens" @click=${() => { this.unfolded = true; }}>${icon('overview')}<span>Cluster…</span></button>` : ''}
       </nav>
       <div class="nav-foot">
         <span>${live.cluster ? `v${live.cluster.version}` : ''}</span>

@@ -12,12 +12,15 @@ import { taskCounts } from '../parts/job-row.js';
 import { mayChange, mayReadFiles, mayReadLog, mayRelease } from '../core/roles.js';
 import { priorityName } from '../core/admission.js';
 import { keyed } from 'lit/directives/keyed.js';
+import '../parts/job-console.js';
 import '../parts/job-outputs.js';
 import '../parts/job-update.js';
 import '../parts/job-use.js';
 import '../parts/log-view.js';
 import '../parts/job-curves.js';
 import '../parts/event-list.js';
+
+const LOCAL_PORT = 8888;
 
 // One job, whole: where it stands and why, its attempts and workers, what it says, what happened.
 class JobScreen extends Part {
@@ -79,6 +82,7 @@ class JobScreen extends Part {
           ${this.whyPanel(job)}
           ${isLive(status.state) && mayChange(job.spec) ? html`<job-update .job=${job}></job-update>` : ''}
           <section class="panel"><header><h2>Log</h2></header><div class="body">${this.log(job, ran)}</div></section>
+          ${ran && status.state === 'RUNNING' && mayReadFiles(job.spec) ? html`<job-console .job=${job}></job-console>` : ''}
           ${ran && mayReadFiles(job.spec) ? html`<job-outputs .job=${job}></job-outputs>` : ''}
           <section class="panel"><header><h2>Events</h2></header><div class="body capped"><event-list .events=${this.past.value} most="200"></event-list></div></section>
         </div>
@@ -123,7 +127,7 @@ class JobScreen extends Part {
       ${status.cost ? fact('Cost so far', `${dollars(status.cost.dollars)}${status.cost.dollarsPerHour ? `, ${dollars(status.cost.dollarsPerHour)}/h` : ''}`) : ''}
       ${spec.time.limitSeconds ? fact('Time limit', duration(spec.time.limitSeconds)) : ''}
       ${spec.time.deadline ? fact('Deadline', clockMark(Date.parse(spec.time.deadline))) : ''}
-      ${fact('Nodes', html`<span class="mono">${status.nodes.length ? status.nodes.map((n) => html`<a href=${link('nodes', '', { q: n })}>${n}</a> `) : '–'}</span>`)}
+      ${fact('Nodes', html`<span class="mono">${status.nodes.length ? status.nodes.slice(0, 32).map((n) => html`<a href=${link('nodes', '', { q: n })}>${n}</a> `) : '–'}${status.nodes.length > 32 ? `and ${status.nodes.length - 32} more` : ''}</span>`)}
       ${labels.length ? fact('Labels', labels.map(([k, v]) => `${k}=${v}`).join(', ')) : ''}
       ${status.tasks ? html`<div class="whole"><dt>Array</dt><dd>${taskCounts(job)}</dd></div>` : ''}
       ${spec.env.STOKER_GIT_COMMIT && mayReadLog(spec) ? html`<div class="whole"><dt>Git commit</dt><dd><span class="mono">${spec.env.STOKER_GIT_COMMIT}</span>
@@ -131,7 +135,7 @@ class JobScreen extends Part {
       ${spec.image ? fact('Image', spec.image) : ''}
       ${mayReadLog(spec) ? html`<div class="whole"><dt>Runs</dt><dd class="mono">${workloadText(spec.workload)}</dd></div>` : ''}
       ${status.state === 'RUNNING' && spec.realm === 'real' && !status.tasks && mayReadFiles(spec) ? html`<div class="whole"><dt>Connect</dt>
-        <dd class="mono">stoker exec ${metadata.id}</dd>${spec.ports.map((port) => html`<dd class="mono">stoker port-forward ${metadata.id} ${port}</dd>`)}</div>` : ''}
+        <dd class="mono">stoker exec ${metadata.id}</dd><dd class="mono">stoker ssh ${metadata.id}</dd>${spec.ports.map((port, i) => forward(metadata.id, port, LOCAL_PORT + i))}</div>` : ''}
     </dl>${status.message ? html`<p class="note">${status.message}</p>` : ''}${this.gpuTime(status.gpuSeconds)}</div></section>`;
   }
 
@@ -157,6 +161,12 @@ class JobScreen extends Part {
   }
 }
 customElements.define('job-screen', JobScreen);
+
+// Under another host name than the dashboard, so that the job's program does not get its cookie.
+function forward(id, port, local) {
+  const url = `http://${location.hostname === '127.0.0.1' ? 'localhost' : '127.0.0.1'}:${local}/`;
+  return html`<dd><span class="mono">stoker port-forward ${id} ${local}:${port}</span>, then open <a class="quiet-link" href=${url} target="_blank" rel="noreferrer">${url}</a></dd>`;
+}
 
 function workloadText(workload) {
   if (workload.type === 'exec') return workload.argv.join(' ');

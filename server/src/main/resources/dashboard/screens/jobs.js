@@ -134,6 +134,7 @@ class JobsScreen extends Part {
     return html`<div class="bulk" role="toolbar" aria-label="Selected jobs"><b>${jobs.length} selected</b>
       ${button('hold', 'Hold', waiting.filter((j) => !j.status.heldBy))}${button('release', 'Release', waiting.filter((j) => j.status.heldBy && mayRelease(j)))}
       ${button('requeue', 'Requeue', active.filter((j) => j.status.state !== 'PENDING'))}${button('cancel', 'Cancel', active, true)}
+      <a class="button small" href=${link('compare', '', { jobs: jobs.map((j) => j.metadata.id).join(',') })}>Compare</a>
       <button class="plain small" @click=${() => { this.picked = new Set(); }}>Clear</button></div>`;
   }
 

@@ -78,7 +78,7 @@ class NodesScreen extends Part {
     const { total, allocated, idle, faulted } = status.gpus;
     return html`<tr data-node=${metadata.name}>
       <td><button class="plain small name mono" aria-expanded=${open ? 'true' : 'false'} @click=${() => this.toggle(metadata.name)}>${open ? '▾' : '▸'} ${metadata.name}</button></td>
-      <td>${nodeMark(node)}${detail(status.stateReason || status.drainReason)}</td>
+      <td>${nodeMark(node)}${detail((status.state === 'UP' && status.drainReason) || status.stateReason || status.drainReason)}</td>
       <td title=${`${allocated} allocated, ${idle} idle, ${faulted} faulted, ${total} in all`}><div class="gpu-use">
         ${bar(total ? status.gpus.heldMilli / (total * 1000) : 0, faulted ? 'warn' : undefined, `${allocated} of ${total} GPUs`)}<span>${allocated}/${total}${faulted ? ` ✖${faulted}` : ''}</span></div></td>
       <td class="muted">${types(spec)}${realmMark(spec.realm, status.gpus.virtual)}</td>

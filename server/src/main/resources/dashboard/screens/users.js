@@ -48,7 +48,8 @@ class UsersScreen extends Part {
   /** @param {User} user */
   action({ name, disabled }) {
     if (!mayAdminister() || name === myName()) return nothing;
-    return disabled ? this.users.button('Enable', name) : this.users.button('Disable', name, 'Their sign-ins, shells and scheduled runs end at once. Their jobs continue.');
+    const remove = this.users.button('Delete', name, 'Their tokens, secrets, services and schedules are deleted for good. Ended jobs and usage stay.');
+    return disabled ? [this.users.button('Enable', name), remove] : this.users.button('Disable', name, 'Their sign-ins, shells and scheduled runs end at once. Their jobs continue.');
   }
 
   /** @returns {import('../parts/table.js').Column<Token>[]} */

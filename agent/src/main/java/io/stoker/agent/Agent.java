@@ -20,6 +20,7 @@ import io.stoker.agent.notify.ProgressBoard;
 import io.stoker.agent.notify.Voices;
 import io.stoker.agent.process.LeaseGuard;
 import io.stoker.agent.process.ProcessWorkers;
+import io.stoker.agent.sandbox.ApiFiles;
 import io.stoker.agent.slurm.SlurmDesk;
 import io.stoker.agent.trust.SecureLines;
 import io.stoker.agent.tunnel.TunnelDesk;
@@ -33,7 +34,6 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.Timeline.Fork;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.edge.Periodic;
-import io.stoker.protocol.proto.CheckpointsKept;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.ToAgent;
 import java.io.IOException;
@@ -53,6 +53,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// A running agent: the shell that feeds [AgentCore] and does what it decides. One thread steps the
 /// core; everything else only puts inputs into its queue.
@@ -75,10 +76,12 @@ public final class Agent implements AutoCloseable {
     private final AgentConfig config;
     private final DataDirectory directory;
     private final AgentJournal journal;
-    private final NodeSpec spec;
+
     private final Vitals vitals;
+    private final NodeTestRunner tests;
+    private final PreparedHost host;
     private final Cgroups cgroups;
-    private final Isolation isolation;
+
     private final Directories directories;
     private final ProcessWorkers processes;
     private final SlurmDesk slurm;
@@ -115,26 +118,16 @@ public final class Agent implements AutoCloseable {
         this.timer =
                 new ScheduledThreadPoolExecutor(
                         2, Thread.ofPlatform().daemon().name("stoker-agent-timer").factory());
-        Gpus gpus =
-                Gpus.open(
-                        config.nvmlLibrary(),
-                        config.virtualGpus(),
-                        config.nodeName(),
-                        directory.path().resolve("gpus"));
-        PreparedHost host = PreparedHost.of(config, directory, gpus);
-        this.cgroups = host.cgroups();
-        this.isolation = cgroups.isolation();
-        this.spec = NodeDescription.of(config, gpus, isolation);
-        this.vitals =
-                new Vitals(
-                        gpus,
-                        config,
-                        directory.path(),
-                        (gpu, source, message) ->
-                                tell(new AgentInput.GpuFailed(gpu, message, source)));
-        WorkerListener listener = new Ears();
+        Gpus gpus = config.openGpus();
         this.directories =
                 Directories.below(directory.path(), config.outputs(), config.confinement().user());
+        var api = new ApiFiles(directories.tools());
+        this.host = PreparedHost.of(config, directory, gpus, api);
+        this.cgroups = host.cgroups();
+
+        this.vitals = new Vitals(gpus, config, host, this::idle, this::tell);
+        this.tests = new NodeTestRunner(config, vitals, running::isEmpty, this::say);
+        WorkerListener listener = new Ears();
         this.pulls = host.pulls(config, directories);
         this.processes =
                 new ProcessWorkers(
@@ -176,7 +169,7 @@ public final class Agent implements AutoCloseable {
                                 config.checkpointBytes(),
                                 !config.confinement().user().isEmpty(),
                                 config.credentials()),
-                        this::tellKept);
+                        kept -> say(FromAgent.newBuilder().setCheckpointsKept(kept).build()));
         this.foreignFiles = new ForeignFiles(directory.path(), directories, checkpoints);
         Inheritance inheritance =
                 new Inheritance(journal, processes, directories, voices, this::hear, this::keep);
@@ -187,6 +180,7 @@ public final class Agent implements AutoCloseable {
                 new OldFiles(
                         new Retention(directories.workers(), config.logs()),
                         new EndedFolders(directories, config.outputs()),
+                        processes.setups(),
                         running,
                         this::say);
         this.lease = new LeaseShell(directory.path(), config.address(), this::tell);
@@ -196,13 +190,17 @@ public final class Agent implements AutoCloseable {
                         callable,
                         new ControllerMessages(
                                 foreignFiles,
+                                new ClusterFollower(
+                                        config,
+                                        callable,
+                                        api,
+                                        () -> tell(new AgentInput.DescriptionChanged())),
                                 this::serve,
                                 this::stream,
                                 (input, stream) -> heard.add(new Heard(stream, input))));
         this.launches =
                 new Launches(
-                        spec.gpus(),
-                        vitals.checks(),
+                        vitals,
                         checkpoints,
                         processes,
                         inside,
@@ -220,7 +218,7 @@ public final class Agent implements AutoCloseable {
                         list -> SecureLines.learn(config.credentials(), list));
         this.speaker =
                 new Wire.Speaker(
-                        spec,
+                        tests::description,
                         directory.incarnation(),
                         config.version(),
                         !config.host().registries().allowed().isEmpty());
@@ -247,10 +245,10 @@ public final class Agent implements AutoCloseable {
             LOG.info(
                     "node {}: {} GPUs{}, {} MiB; {}",
                     config.nodeName(),
-                    agent.spec.gpus().size(),
-                    agent.spec.gpus().stream().anyMatch(gpu -> gpu.virtual()) ? " (virtual)" : "",
-                    agent.spec.memoryMib(),
-                    agent.isolation.note());
+                    agent.spec().gpus().size(),
+                    agent.spec().gpus().stream().anyMatch(gpu -> gpu.virtual()) ? " (virtual)" : "",
+                    agent.spec().memoryMib(),
+                    agent.isolation().note());
             agent.tell(new AgentInput.Begin());
             agent.vitals.start();
             agent.thread.start();
@@ -279,7 +277,7 @@ public final class Agent implements AutoCloseable {
 
     /// {@return what this machine offers}
     public NodeSpec spec() {
-        return spec;
+        return vitals.description();
     }
 
     /// {@return whether the controller knows this node now}
@@ -294,7 +292,7 @@ public final class Agent implements AutoCloseable {
 
     /// {@return how this host holds workers to their limits}
     public Isolation isolation() {
-        return isolation;
+        return cgroups.isolation();
     }
 
     /// {@return the workers that run, or are about to}
@@ -426,13 +424,8 @@ public final class Agent implements AutoCloseable {
                     processes.advise(advise.key(), advise.intervalMillis());
             // Work inside the agent has a size of its own and asks nobody for its gang.
             case AgentAction.ShowGang show -> processes.showGang(show.key(), show.gang());
-            case AgentAction.Note note -> {
-                switch (note.level()) {
-                    case INFO -> LOG.info(note.text());
-                    case WARN -> LOG.warn(note.text());
-                    case ERROR -> LOG.error(note.text());
-                }
-            }
+            case AgentAction.Note note ->
+                    LOG.atLevel(Level.valueOf(note.level().name())).log(note.text());
             case AgentAction.RememberStart _,
                     AgentAction.RememberExit _,
                     AgentAction.RememberCheckpoint _,
@@ -447,7 +440,18 @@ public final class Agent implements AutoCloseable {
 
     private boolean serve(ToAgent message) {
         checkpoints.heard(message, running);
+        vitals.heard(message);
+        tests.heard(message);
+        launches.heard(message);
+        if (message.getStart().hasLocation()) {
+            var location = message.getStart().getLocation();
+            host.locate(location.getBlock(), location.getRack());
+        }
         return requests.serve(message);
+    }
+
+    private boolean idle() {
+        return running.isEmpty() && (tests == null || !tests.running());
     }
 
     private long stream() {
@@ -470,10 +474,6 @@ public final class Agent implements AutoCloseable {
         if (checkpoint.saved() && directories.keeps(key)) {
             checkpoints.saved(key, checkpoint);
         }
-    }
-
-    private void tellKept(CheckpointsKept kept) {
-        say(FromAgent.newBuilder().setCheckpointsKept(kept).build());
     }
 
     private void tell(AgentInput input) {
@@ -559,6 +559,7 @@ public final class Agent implements AutoCloseable {
         }
         registered = false;
         link.close("the agent stops");
+        tests.close();
         vitals.close();
         inside.close();
         slurm.close();

@@ -2,8 +2,10 @@ package io.stoker.agent;
 
 import io.stoker.agent.core.AgentCore;
 import io.stoker.agent.gpu.GpuProbe;
+import io.stoker.agent.gpu.Gpus;
 import io.stoker.agent.health.HealthConfig;
 import io.stoker.agent.logs.LogSpace;
+import io.stoker.agent.machine.HardwareConfig;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.agent.work.Executor;
 import io.stoker.agent.work.Executors;
@@ -73,63 +75,8 @@ public record AgentConfig(
         HealthConfig health,
         HostSetup host,
         Optional<Credentials> credentials,
-        NamedResources named) {
-    public AgentConfig(
-            String nodeName,
-            String address,
-            Path dataDirectory,
-            int virtualGpus,
-            long heartbeatMillis,
-            long leaseMillis,
-            String block,
-            String rack,
-            String row,
-            String islands,
-            SortedMap<String, String> labels,
-            List<Executor> executors,
-            String nvmlLibrary,
-            Path controlGroups,
-            String apiUrl,
-            String version,
-            int networkMbps,
-            long scratchMib,
-            Isolation gpuSharing,
-            long checkpointBytes,
-            OutputSpace outputs,
-            LogSpace logs,
-            Confinement confinement,
-            HealthConfig health,
-            HostSetup host,
-            Optional<Credentials> credentials) {
-        this(
-                nodeName,
-                address,
-                dataDirectory,
-                virtualGpus,
-                heartbeatMillis,
-                leaseMillis,
-                block,
-                rack,
-                row,
-                islands,
-                labels,
-                executors,
-                nvmlLibrary,
-                controlGroups,
-                apiUrl,
-                version,
-                networkMbps,
-                scratchMib,
-                gpuSharing,
-                checkpointBytes,
-                outputs,
-                logs,
-                confinement,
-                health,
-                host,
-                credentials,
-                NamedResources.NONE);
-    }
+        NamedResources named,
+        HardwareConfig hardware) {
 
     public AgentConfig {
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
@@ -174,7 +121,9 @@ public record AgentConfig(
                 Confinement.USUAL,
                 HealthConfig.NONE,
                 HostSetup.DEFAULT,
-                Optional.empty());
+                Optional.empty(),
+                NamedResources.NONE,
+                HardwareConfig.DEFAULT);
     }
 
     /// {@return the times that its decisions follow}
@@ -187,6 +136,14 @@ public record AgentConfig(
                 usual.mostReconnectMillis(),
                 usual.resendMillis(),
                 usual.answerMillis());
+    }
+
+    Gpus openGpus() {
+        return Gpus.open(
+                nvmlLibrary,
+                new Gpus.Virtual(nodeName, virtualGpus),
+                hardware,
+                Optional.of(dataDirectory.resolve("gpus")));
     }
 
     /// {@return a builder that starts from this one}
@@ -283,6 +240,7 @@ public record AgentConfig(
         private int networkMbps;
         private long scratchMib;
         private NamedResources named;
+        private HardwareConfig hardware;
         private Isolation gpuSharing;
         private long checkpointBytes;
         private OutputSpace outputs;
@@ -312,6 +270,7 @@ public record AgentConfig(
             networkMbps = from.networkMbps;
             scratchMib = from.scratchMib;
             named = from.named;
+            hardware = from.hardware;
             gpuSharing = from.gpuSharing;
             checkpointBytes = from.checkpointBytes;
             outputs = from.outputs;
@@ -402,6 +361,11 @@ public record AgentConfig(
             return this;
         }
 
+        public Builder hardware(HardwareConfig value) {
+            hardware = value;
+            return this;
+        }
+
         public Builder scratchMib(long value) {
             scratchMib = value;
             return this;
@@ -478,7 +442,8 @@ public record AgentConfig(
                     health,
                     host,
                     credentials,
-                    named);
+                    named,
+                    hardware);
         }
     }
 

@@ -14,6 +14,16 @@ public interface ControllerLines {
     /// @param controller one of [#names], or where the leader says that agents reach another one
     Channel to(String controller);
 
+    /// Keeps the leader's list of controllers for the next start.
+    ///
+    /// @param controllers empty if the one that was called last is the only one
+    default void remember(List<String> controllers) {}
+
+    /// {@return whether the leader's URL replaces [AgentConfig#apiUrl] for jobs}
+    default boolean followsApi() {
+        return false;
+    }
+
     /// {@return the only controller there is}
     static ControllerLines only(Channel channel) {
         return new ControllerLines() {

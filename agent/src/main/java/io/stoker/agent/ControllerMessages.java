@@ -15,6 +15,7 @@ final class ControllerMessages implements Link.Hearer {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerMessages.class);
 
     private final ForeignFiles foreignFiles;
+    private final ClusterFollower cluster;
     private final Predicate<ToAgent> served;
     private final LongSupplier newestStream;
     private final ObjLongConsumer<AgentInput> core;
@@ -26,10 +27,12 @@ final class ControllerMessages implements Link.Hearer {
     /// @param core takes an input with the number of its stream
     ControllerMessages(
             ForeignFiles foreignFiles,
+            ClusterFollower cluster,
             Predicate<ToAgent> served,
             LongSupplier newestStream,
             ObjLongConsumer<AgentInput> core) {
         this.foreignFiles = foreignFiles;
+        this.cluster = cluster;
         this.served = served;
         this.newestStream = newestStream;
         this.core = core;
@@ -46,6 +49,9 @@ final class ControllerMessages implements Link.Hearer {
                     "files of an earlier cluster or journal cannot be set aside (%s); move them by hand"
                             .formatted(failed);
             core.accept(new AgentInput.Refused("foreign_files", why), stream);
+        }
+        if (stream == newestStream.getAsLong()) {
+            cluster.heard(message);
         }
         if (stream == refused || served.test(message)) {
             return;

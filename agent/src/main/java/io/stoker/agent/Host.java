@@ -22,16 +22,6 @@ final class Host {
     private long lastBusy;
     private long lastTotal;
 
-    /// {@return CPU in thousandths of a core}
-    static int cpuMilli() {
-        return Runtime.getRuntime().availableProcessors() * 1_000;
-    }
-
-    /// {@return main memory in MiB}
-    static long memoryMib() {
-        return memoryKib("MemTotal:").orElse(0L) >> 10;
-    }
-
     Usage usage() {
         long total = memoryKib("MemTotal:").orElse(0L);
         long available = memoryKib("MemAvailable:").orElse(total);

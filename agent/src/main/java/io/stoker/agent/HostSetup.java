@@ -2,6 +2,7 @@ package io.stoker.agent;
 
 import io.stoker.agent.container.Registries;
 import io.stoker.agent.mpi.MpiServer;
+import io.stoker.model.feature.BindMount;
 import io.stoker.spec.sbatch.Misuse;
 import io.stoker.spec.sbatch.MpiTypes;
 import java.util.HashMap;
@@ -14,11 +15,15 @@ import java.util.stream.Stream;
 ///
 /// @param pinCores whether whole cores are pinned; empty for only on a node with real GPUs
 /// @param variables given to every worker, below its job's own
+/// @param mounts given to every container
 public record HostSetup(
-        Registries registries, Optional<Boolean> pinCores, Map<String, String> variables) {
+        Registries registries,
+        Optional<Boolean> pinCores,
+        Map<String, String> variables,
+        List<BindMount> mounts) {
     /// No pulls and no variables.
     public static final HostSetup DEFAULT =
-            new HostSetup(Registries.NONE, Optional.empty(), Map.of());
+            new HostSetup(Registries.NONE, Optional.empty(), Map.of(), List.of());
 
     public HostSetup {
         variables = Map.copyOf(variables);
@@ -46,7 +51,8 @@ public record HostSetup(
         return new HostSetup(
                 new Registries(words(imageRegistries, "[,\\s]+"), pullTimeoutMillis),
                 pinCores.equals("auto") ? Optional.empty() : Optional.of(Boolean.valueOf(pinCores)),
-                variables);
+                variables,
+                List.of());
     }
 
     /// {@return the same, with unused images deleted after this time; 0 keeps them}
@@ -56,7 +62,8 @@ public record HostSetup(
         return new HostSetup(
                 new Registries(registries.allowed(), registries.timeoutMillis(), millis, cacheMib),
                 pinCores,
-                variables);
+                variables,
+                mounts);
     }
 
     /// {@return the same with the settings of these names, which reach steps as variables}
@@ -77,7 +84,16 @@ public record HostSetup(
         } catch (Misuse unknown) {
             throw new IllegalArgumentException(unknown.getMessage(), unknown);
         }
-        return new HostSetup(registries, pinCores, all);
+        return new HostSetup(registries, pinCores, all, mounts);
+    }
+
+    /// {@return the same with the setting `nodeMounts`}
+    public HostSetup withMounts(String text) {
+        return new HostSetup(
+                registries,
+                pinCores,
+                variables,
+                BindMount.parse("nodeMounts", words(text.strip(), "\\s*,\\s*")));
     }
 
     private static List<String> words(String text, String separator) {

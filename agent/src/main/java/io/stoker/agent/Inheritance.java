@@ -83,6 +83,7 @@ record Inheritance(
                 }
             }
         }
+        processes.devices().adopt(unfinished.keySet(), alive.keySet());
         LeaseGuard.killUnknown(data, alive.keySet());
         journal.flushOrLog();
         if (!unfinished.isEmpty()) {

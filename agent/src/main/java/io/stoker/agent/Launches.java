@@ -11,17 +11,24 @@ import io.stoker.agent.work.InsideWorkers;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Order;
 import io.stoker.model.Workload;
+import io.stoker.protocol.MalformedException;
+import io.stoker.protocol.proto.ToAgent;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// What happens before a worker starts and after it has ended: the site's prolog, the restoring of
 /// its checkpoint, and the site's epilog.
 final class Launches {
-    private final List<GpuSpec> gpus;
+    private static final Logger LOG = LoggerFactory.getLogger(Launches.class);
+
+    private final Vitals vitals;
     private final SiteChecks checks;
     private final CheckpointKeeper checkpoints;
     private final ProcessWorkers processes;
@@ -35,15 +42,14 @@ final class Launches {
     record Sources(ImagePulls images, NodeUploads.Source uploads) {}
 
     Launches(
-            List<GpuSpec> gpus,
-            SiteChecks checks,
+            Vitals vitals,
             CheckpointKeeper checkpoints,
             ProcessWorkers processes,
             InsideWorkers inside,
             Sources sources,
             LongSupplier leaseEndsAt) {
-        this.gpus = gpus;
-        this.checks = checks;
+        this.vitals = vitals;
+        this.checks = vitals.checks();
         this.checkpoints = checkpoints;
         this.processes = processes;
         this.inside = inside;
@@ -54,17 +60,25 @@ final class Launches {
 
     void start(Order.StartWorker order) {
         WorkerKey key = new WorkerKey(order.jobId(), order.epoch(), order.allocation().rank());
+        List<GpuSpec> gpus = vitals.description().gpus();
         List<String> own =
                 IntStream.range(0, gpus.size())
                         .filter(i -> (order.allocation().gpuMask() >>> i & 1) == 1)
                         .mapToObj(i -> gpus.get(i).uuid())
                         .toList();
         uuids.put(key, own);
+        processes.spares().ordered(order);
 
-        checks.prolog(key, own)
+        processes
+                .devices()
+                .ordered(key, order)
+                .thenCompose(_ -> checks.prolog(key, own))
                 .thenAccept(failure -> {
+                    Optional<String> obstacle = vitals.obstacle(order.allocation());
                     if (failure.isPresent()) {
                         refuse(key, "this node could not prepare it", failure.get());
+                    } else if (obstacle.isPresent()) {
+                        refuse(key, "its GPU is not ready", obstacle.get());
                     } else if (order.spec().workload() instanceof Workload.Builtin builtin) {
                         inside.start(key, order, builtin);
                     } else {
@@ -75,6 +89,26 @@ final class Launches {
                     processes.refuse(key, "this node could not start it", failed);
                     return null;
                 });
+    }
+
+    /// Follows the leader's orders about spares.
+    void heard(ToAgent message) {
+        try {
+            if (message.hasRegistered()) {
+                processes.spares().releaseAll();
+            } else if (message.hasEndSpare()) {
+                processes.spares().release(Wire.order(message.getEndSpare()));
+            } else if (message.hasWarmSpare()) {
+                Order.StartWorker order = Wire.order(message.getWarmSpare());
+                processes
+                        .spares()
+                        .keep(
+                                order,
+                                processes.uploads().fetch(order.jobId(), order.spec(), uploads));
+            }
+        } catch (MalformedException malformed) {
+            LOG.warn("ignored an order about a spare: {}", malformed.getMessage());
+        }
     }
 
     /// Usually the leader has had the image pulled before it placed the gang.

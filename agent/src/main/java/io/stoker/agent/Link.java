@@ -2,13 +2,17 @@ package io.stoker.agent;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.rack.HeartbeatWay;
+import io.stoker.agent.trust.SecureLines;
 import io.stoker.agent.tunnel.TunnelDesk;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.edge.Frames;
+import io.stoker.protocol.MalformedException;
+import io.stoker.protocol.gang.GangLists;
+import io.stoker.protocol.gang.PackedSteps;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.Registered;
@@ -37,7 +41,7 @@ final class Link {
     private final ReentrantLock sending = new ReentrantLock();
     private Optional<ClientCallStreamObserver<FromAgent>> out = Optional.empty();
     private volatile long stream;
-    private volatile Optional<Channel> leader = Optional.empty();
+    private volatile Optional<String> leader = Optional.empty();
     private volatile Optional<Incoming> newest = Optional.empty();
 
     Link(AgentConfig config, ControllerLines controllers, Hearer hearer) {
@@ -57,7 +61,7 @@ final class Link {
         long number = stream + 1;
         stream = number;
         Channel channel = controllers.to(controller);
-        leader = Optional.of(channel);
+        leader = Optional.of(controller);
         if (channel instanceof ManagedChannel managed) {
             managed.resetConnectBackoff();
         }
@@ -74,10 +78,17 @@ final class Link {
 
     /// {@return the channel of the newest stream}
     Optional<Channel> channel() {
-        return leader;
+        return leader.map(controllers::to);
     }
 
     void send(FromAgent message) {
+        if (message.getGangWord().hasStart() && newest.filter(one -> one.unpacks).isEmpty()) {
+            write(
+                    message.toBuilder()
+                            .setGangWord(PackedSteps.unpack(message.getGangWord()))
+                            .build());
+            return;
+        }
         newest.filter(_ -> message.hasHeartbeat())
                 .flatMap(Incoming::heartbeats)
                 .ifPresentOrElse(way -> way.send(message.getHeartbeat()), () -> write(message));
@@ -108,6 +119,8 @@ final class Link {
 
     private final class Incoming implements ClientResponseObserver<FromAgent, ToAgent> {
         private final long number;
+        private volatile boolean unpacks;
+        private final GangLists gangs = new GangLists();
         private Optional<HeartbeatWay> heartbeats = Optional.empty();
         private boolean over;
         private Optional<ClientCallStreamObserver<FromAgent>> call = Optional.empty();
@@ -151,18 +164,22 @@ final class Link {
         @Override
         public void onNext(ToAgent message) {
             if (message.hasRegistered()) {
+                unpacks = message.getRegistered().getFeatureLevel() >= FeatureLevel.RELEASE_0_3;
                 registered(message.getRegistered());
             }
             heartbeats().ifPresent(way -> way.heard(message));
-            hearer.heard(number, message);
+            try {
+                hearer.heard(number, gangs.unpack(message));
+            } catch (MalformedException | IllegalArgumentException damaged) {
+                // Later changes would build on this one, and a new stream starts with whole lists.
+                call().cancel(String.valueOf(damaged.getMessage()), null);
+            }
         }
 
         @Override
         public void onError(Throwable failure) {
-            Status status = Status.fromThrowable(failure);
-            String detail = Optional.ofNullable(status.getDescription()).orElse("no detail");
             over();
-            hearer.ended(number, status.getCode() + ": " + detail);
+            hearer.ended(number, SecureLines.cause(failure));
         }
 
         @Override
@@ -178,7 +195,7 @@ final class Link {
             @Override
             public Frames leader() throws IOException {
                 return TunnelDesk.upload(
-                        leader.orElseThrow(() -> new IOException("no controller is connected")));
+                        channel().orElseThrow(() -> new IOException("no controller is connected")));
             }
 
             @Override

@@ -1,6 +1,8 @@
 package io.stoker.agent;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.process.WarmSpares;
+import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.EndedFolders;
 import io.stoker.agent.workdir.Retention;
 import io.stoker.protocol.proto.EndedJob;
@@ -21,6 +23,7 @@ import org.slf4j.LoggerFactory;
 record OldFiles(
         Retention retention,
         EndedFolders folders,
+        SetupCache setups,
         Set<WorkerKey> running,
         Consumer<FromAgent> controller) {
     private static final Logger LOG = LoggerFactory.getLogger(OldFiles.class);
@@ -29,10 +32,14 @@ record OldFiles(
         Set<String> inUse =
                 running.stream().map(WorkerKey::directoryName).collect(Collectors.toSet());
         try {
-            int deleted = retention.prune(System.currentTimeMillis(), inUse::contains);
+            int deleted =
+                    retention.prune(
+                            System.currentTimeMillis(),
+                            name -> inUse.contains(name) || WarmSpares.isName(name));
             if (deleted > 0) {
                 LOG.info("deleted the files of {} workers that ended", deleted);
             }
+            setups.prune(folders.space(), System.currentTimeMillis(), this::runs);
             // What may go of the rest the controller knows.
             controller.accept(
                     FromAgent.newBuilder()
@@ -42,6 +49,11 @@ record OldFiles(
             // The timer drops a task that throws.
             LOG.warn("old files of workers could not be deleted: {}", keptForNow.toString());
         }
+    }
+
+    private boolean runs(String directory) {
+        return WarmSpares.isName(directory)
+                || running.stream().anyMatch(key -> key.directoryName().equals(directory));
     }
 
     /// A job that is over may have workers here that still save and end.

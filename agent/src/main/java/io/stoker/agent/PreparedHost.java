@@ -3,80 +3,131 @@ package io.stoker.agent;
 import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.cgroup.CorePinning;
 import io.stoker.agent.cgroup.CoreTopology;
+import io.stoker.agent.cgroup.Isolation;
+import io.stoker.agent.cgroup.LatePinning;
 import io.stoker.agent.container.ImagePulls;
-import io.stoker.agent.device.ContainerDevices;
 import io.stoker.agent.device.DriverFiles;
+import io.stoker.agent.device.MpsDaemons;
+import io.stoker.agent.device.NodeDevices;
+import io.stoker.agent.device.NodeMounts;
 import io.stoker.agent.gpu.Gpus;
 import io.stoker.agent.os.LockedMemory;
-import io.stoker.agent.sandbox.ApiToken;
+import io.stoker.agent.sandbox.ApiFiles;
 import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.agent.workdir.Directories;
-import io.stoker.model.GpuSpec;
+import io.stoker.model.health.Finding;
 import io.stoker.spec.text.OwnEnvironment;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.LoggerFactory;
 
 /// This machine, made ready for workers.
-record PreparedHost(Cgroups cgroups, ContainerDevices devices, WorkerEnvironment environment) {
+record PreparedHost(
+        Cgroups cgroups,
+        NodeDevices devices,
+        WorkerEnvironment environment,
+        AtomicReference<WorkerEnvironment.Location> location) {
 
-    static PreparedHost of(AgentConfig config, DataDirectory directory, Gpus gpus) {
+    static PreparedHost of(AgentConfig config, DataDirectory directory, Gpus gpus, ApiFiles api) {
         HostSetup setup = config.host();
-        List<GpuSpec> specs = NodeDescription.gpus(config, gpus);
-        boolean real = specs.stream().anyMatch(gpu -> !gpu.virtual());
-        DriverFiles files = new DriverFiles(Path.of("/"));
+
         LockedMemory.raise();
         warnOfHiddenOutputs(config);
-        if (real) {
-            files.loadUnifiedMemory();
-        }
+
         Map<String, String> inherited = OwnEnvironment.get();
         Map<String, String> variables = new HashMap<>(setup.variables());
         config.credentials()
-                .ifPresent(own -> variables.put(ApiToken.AUTHORITY, own.authoritiesPem()));
-        String mps = ContainerDevices.MPS_VARIABLE;
+                .ifPresent(_ -> variables.put(ApiFiles.AUTHORITY, api.authority().toString()));
+        String mps = MpsDaemons.VARIABLE;
         Optional.ofNullable(inherited.get(mps))
                 .ifPresent(folder -> variables.putIfAbsent(mps, folder));
-        ContainerDevices devices =
-                new ContainerDevices(
-                        files,
-                        specs,
-                        gpus.migInstances(),
-                        variables.getOrDefault(mps, ContainerDevices.NO_GPUS.mpsFolder()));
-        Cgroups cgroups =
-                Cgroups.choose(
-                        new Cgroups.Places(
-                                config.controlGroups(),
-                                Path.of("/proc/self/cgroup"),
-                                "stoker-" + directory.token()),
-                        real);
-        if (setup.pinCores().orElse(real)) {
-            List<Optional<Path>> pci =
-                    devices.nodes().addresses().stream()
-                            .map(address -> address.map(Path.of("/sys/bus/pci/devices")::resolve))
-                            .toList();
-            cgroups =
-                    CorePinning.over(
-                            cgroups,
-                            directory.path().resolve("cores"),
-                            new CoreTopology(Path.of("/sys/devices/system/cpu"), pci));
-        }
+        Map<String, String> ofOperator = new HashMap<>(inherited);
+        ofOperator.putAll(variables);
+        Cgroups cgroups = cgroups(config, directory, gpus);
+        NodeDevices devices =
+                new NodeDevices(
+                        new DriverFiles(config.hardware().root()),
+                        gpus::inventory,
+                        cgroups,
+                        directory.path().resolve("workers"),
+                        mps(config, directory, ofOperator),
+                        new NodeMounts(setup.mounts(), ofOperator, Path.of("/etc/nccl.conf")));
+        var location =
+                new AtomicReference<>(
+                        new WorkerEnvironment.Location(config.block(), config.rack()));
         return new PreparedHost(
                 cgroups,
                 devices,
                 new WorkerEnvironment(
                         config.nodeName(),
                         config.address(),
-                        config.block(),
-                        config.rack(),
+                        location::get,
                         config.apiUrl(),
-                        specs,
+                        () ->
+                                gpus.inventory().specs().stream()
+                                        .map(gpu ->
+                                                gpu.mig()
+                                                        ? gpu
+                                                        : gpu.withSharing(config.gpuSharing()))
+                                        .toList(),
                         inherited,
                         gpus::indexedLikeCuda,
-                        variables));
+                        variables),
+                location);
+    }
+
+    /// Workers that start from now on find these in their variables.
+    void locate(String block, String rack) {
+        location.set(new WorkerEnvironment.Location(block, rack));
+    }
+
+    private static Cgroups cgroups(AgentConfig config, DataDirectory directory, Gpus gpus) {
+        Cgroups plain =
+                Cgroups.choose(
+                        new Cgroups.Places(
+                                config.controlGroups(),
+                                Path.of("/proc/self/cgroup"),
+                                "stoker-" + directory.token()));
+        Path notes = directory.path().resolve("cores");
+        var topology = new CoreTopology(config.hardware().root().resolve("sys"), gpus::inventory);
+        return config.host()
+                .pinCores()
+                .map(pin -> pin ? CorePinning.over(plain, notes, topology) : plain)
+                .orElseGet(() -> new LatePinning(plain, notes, topology));
+    }
+
+    private static MpsDaemons.Setup mps(
+            AgentConfig config, DataDirectory directory, Map<String, String> variables) {
+        Path site = Path.of(variables.getOrDefault(MpsDaemons.VARIABLE, "/tmp/nvidia-mps"));
+        boolean hidden = config.confinement().privateTmp() && site.startsWith("/tmp");
+        return new MpsDaemons.Setup(
+                config.gpuSharing() == io.stoker.model.Isolation.MEMORY,
+                directory.path().resolve("mps"),
+                site,
+                !hidden && !config.confinement().asSubmitter(),
+                variables.getOrDefault("PATH", "/usr/bin:/bin"));
+    }
+
+    /// The isolation that this node can enforce now.
+    ///
+    /// @param sharing between the workers on a GPU that is not in MIG mode
+    /// @param findings why less is in force than the settings ask for
+    record InForce(Isolation limits, io.stoker.model.Isolation sharing, List<Finding> findings) {}
+
+    /// Called before the first registration, and then every few seconds on one thread.
+    InForce refresh(AgentConfig config) {
+        NodeDevices.Status status = devices.refresh();
+        Isolation limits = cgroups.isolation();
+        return new InForce(
+                status.devices() ? limits : limits.without(Isolation.Held.DEVICES),
+                status.memory() ? config.gpuSharing() : io.stoker.model.Isolation.NONE,
+                status.problems().stream()
+                        .map(why -> new Finding(Finding.NODE, "", Finding.Kind.CONFIGURATION, why))
+                        .toList());
     }
 
     private static void warnOfHiddenOutputs(AgentConfig config) {

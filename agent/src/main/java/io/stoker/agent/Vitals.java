@@ -1,25 +1,36 @@
 package io.stoker.agent;
 
-import io.stoker.agent.gpu.GpuReading;
+import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.gpu.GpuReport;
 import io.stoker.agent.gpu.Gpus;
 import io.stoker.agent.health.DiskCheck;
 import io.stoker.agent.health.GpuJudge;
+import io.stoker.agent.health.GpuWatch;
 import io.stoker.agent.health.HealthConfig;
 import io.stoker.agent.health.SiteChecks;
 import io.stoker.agent.health.Uptime;
 import io.stoker.agent.kernel.KernelLog;
+import io.stoker.agent.machine.Baseline;
 import io.stoker.agent.os.DiskSpace;
+import io.stoker.model.Allocation;
+import io.stoker.model.GpuSpec;
+import io.stoker.model.NodeSpec;
 import io.stoker.model.edge.Periodic;
+import io.stoker.model.feature.NodeHardware;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.NodeCheck;
 import io.stoker.model.reason.DrainSource;
-import java.nio.file.Path;
+import io.stoker.model.reason.NotReady;
+import io.stoker.protocol.proto.ToAgent;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +42,11 @@ final class Vitals implements AutoCloseable {
     /// A heartbeat can be lost, and a limit that refused a drain can make room.
     private static final int REPEAT_HEARTBEATS = 30;
 
+    private static final long FIRST_SAMPLE_MILLIS = 3_000;
+
+    /// Each new description is a journal entry, so hardware that flaps returns no sooner.
+    private static final int SETTLE_HEARTBEATS = 3;
+
     /// What a heartbeat says about health.
     record Health(List<Finding> findings, NodeCheck check) {}
 
@@ -40,52 +56,128 @@ final class Vitals implements AutoCloseable {
     private final GpuJudge judge;
     private final SiteChecks checks;
     private final DiskCheck disk;
-    private final Optional<KernelLog> kernelLog;
-    private final long periodMillis;
-    private final long timeoutMillis;
+    private final AgentConfig config;
+    private final GpuWatch watch;
+    private final NodeDescription describer;
+    private final BooleanSupplier idle;
+    private final Consumer<AgentInput> core;
+
+    /// One thread asks the driver, and the other describes the node also while that one hangs.
     private final ScheduledExecutorService sampler =
             new ScheduledThreadPoolExecutor(
-                    1, Thread.ofPlatform().daemon().name("stoker-vitals").factory());
-    private volatile Wire.Readings last = new Wire.Readings(List.of(), host.usage());
-    private volatile String driverProblem = "";
-    private volatile List<GpuReport> reports = List.of();
-    private volatile long askingSince = Long.MAX_VALUE;
+                    2, Thread.ofPlatform().daemon().name("stoker-vitals").factory());
+
+    private volatile Optional<KernelLog> kernelLog = Optional.empty();
+    private volatile Host.Usage usage = host.usage();
+    private volatile NodeDescription.Described described;
+    private volatile boolean drained;
+    private long describedAt;
     private List<Object> told = List.of();
     private int untilRepeat;
 
-    Vitals(Gpus gpus, AgentConfig config, Path directory, GpuJudge.FaultListener listener) {
+    /// @param idle whether nothing of Stoker's runs on the node
+    Vitals(
+            Gpus gpus,
+            AgentConfig config,
+            PreparedHost prepared,
+            BooleanSupplier idle,
+            Consumer<AgentInput> core) {
+        GpuJudge.FaultListener listener =
+                (gpu, source, message) ->
+                        core.accept(new AgentInput.GpuFailed(gpu, message, source));
         HealthConfig health = config.health();
+        Baseline baseline = new Baseline(config.dataDirectory());
         this.gpus = gpus;
-        this.disk = new DiskCheck(directory);
-        this.periodMillis = config.heartbeatMillis();
-        this.timeoutMillis = Math.max(health.timeoutMillis(), HealthConfig.NONE.timeoutMillis());
-        this.judge = new GpuJudge(gpus.specs(), listener);
+        this.config = config;
+        this.idle = idle;
+        this.core = core;
+        this.disk = new DiskCheck(config.dataDirectory());
+        this.judge = new GpuJudge(baseline, listener);
+        this.watch =
+                new GpuWatch(
+                        gpus,
+                        judge,
+                        baseline,
+                        config.hardware(),
+                        config.nodeName(),
+                        uptime::millis,
+                        Math.max(health.timeoutMillis(), HealthConfig.NONE.timeoutMillis()));
         this.checks =
                 new SiteChecks(
                         health,
                         config.nodeName(),
                         uptime,
                         why -> listener.failed(Finding.NODE, DrainSource.HOOK, why));
-        // The host's own log says nothing about virtual GPUs.
-        this.kernelLog =
-                health.kernelLog()
-                        .filter(log ->
-                                !(gpus instanceof Gpus.Virtual && log.equals(HealthConfig.KMSG)))
-                        .map(log ->
-                                new KernelLog(
-                                        log,
-                                        directory.resolve("kernel-log.cursor"),
-                                        uptime.millis(),
-                                        (event, incident) ->
-                                                judge.logged(uptime.millis(), event, incident)));
+        this.describer = new NodeDescription(config, prepared, baseline, gpus.inventory());
+        this.described = describer.of(uptime.millis(), watch.last());
     }
 
     /// Takes the first sample, and goes on in the background.
     void start() {
-        sample();
-        kernelLog.ifPresent(KernelLog::start);
+        long period = config.heartbeatMillis();
+        CompletableFuture<Boolean> sampled = new CompletableFuture<>();
+        Periodic.schedule(
+                sampler,
+                () -> {
+                    watch.sample(drained, idle);
+                    followKernelLog();
+                    if (!sampled.complete(true)) {
+                        describe();
+                    }
+                },
+                0,
+                period,
+                TimeUnit.MILLISECONDS);
+        if (gpus.problem().isEmpty()) {
+            sampled.completeOnTimeout(false, FIRST_SAMPLE_MILLIS, TimeUnit.MILLISECONDS).join();
+        } else {
+            LOG.error("{}", gpus.problem());
+        }
+        synchronized (this) {
+            described = describer.of(uptime.millis(), watch.last());
+        }
+        disk.sample();
         checks.start();
-        Periodic.schedule(sampler, this::sample, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
+        Periodic.schedule(sampler, this::sampleHost, period, period, TimeUnit.MILLISECONDS);
+    }
+
+    /// {@return what the next registration offers}
+    NodeSpec description() {
+        return described.spec();
+    }
+
+    /// {@return why a worker cannot start with these GPUs; the leader may not know it yet}
+    Optional<String> obstacle(Allocation holds) {
+        GpuWatch.Sample now = watch.last();
+        for (int i = 0; i < now.notes().size(); i++) {
+            if ((holds.gpuMask() >>> i & 1) == 0) {
+                continue;
+            }
+            String gpu = "GPU " + i + ": ";
+            Optional<String> why =
+                    now.notes().get(i).stream()
+                            .filter(note ->
+                                    note.notReady()
+                                            .filter(cause -> cause != NotReady.FOREIGN_PROCESS)
+                                            .isPresent())
+                            .map(note -> gpu + note.text())
+                            .findFirst();
+            GpuSpec spec = now.inventory().devices().get(i).spec();
+            if (why.isPresent()
+                    || (holds.migSlices() == 0
+                            ? spec.mig()
+                            : spec.slices().stream()
+                                    .noneMatch(slice -> slice.slices() == holds.migSlices()))) {
+                return why.or(() -> Optional.of(gpu + "its MIG slices have changed"));
+            }
+        }
+        return Optional.empty();
+    }
+
+    void heard(ToAgent message) {
+        if (message.hasHeartbeatSeen()) {
+            drained = message.getHeartbeatSeen().getDrained();
+        }
     }
 
     DiskSpace disk() {
@@ -98,36 +190,36 @@ final class Vitals implements AutoCloseable {
 
     /// {@return the newest readings; unknown ones while the driver hangs}
     Wire.Readings last() {
-        Wire.Readings newest = last;
-        return hangs()
-                ? new Wire.Readings(
-                        newest.gpus().stream().map(gpu -> GpuReading.absent(gpu.index())).toList(),
-                        newest.host())
-                : newest;
+        return new Wire.Readings(watch.last().readings(), usage);
     }
 
     /// {@return the newest reports; none while the driver hangs}
     List<GpuReport> reports() {
-        return hangs() ? List.of() : reports;
+        return watch.last().reports().stream().limit(description().gpus().size()).toList();
     }
 
     Health health() {
         SiteChecks.Verdict site = checks.verdict();
-        String driver =
-                hangs()
-                        ? "a query has hung for more than " + timeoutMillis / 1_000 + " s"
-                        : driverProblem;
-        String problem = driver.isEmpty() ? site.problem() : "NVIDIA's driver: " + driver;
+        GpuWatch.Sample gpu = watch.last();
+        String problem = gpu.node().problem().isEmpty() ? site.problem() : gpu.node().problem();
+        DrainSource source = DrainSource.HEALTH_CHECK;
+        if (!disk.problem().isEmpty()) {
+            problem = disk.problem();
+            source = DrainSource.DISK_FULL;
+        } else if (!gpu.driverProblem().isEmpty()) {
+            problem = gpu.driverProblem();
+            source = DrainSource.NOT_READY;
+        }
         return new Health(
-                judge.findings(),
+                Stream.concat(judge.findings().stream(), described.findings().stream())
+                        .distinct()
+                        .toList(),
                 new NodeCheck(
-                        disk.problem().isEmpty() ? problem : disk.problem(),
+                        problem,
                         site.passedAt() >= 0,
                         site.hooksCleared(),
                         judge.verdicts(uptime.millis(), site.passedAt()),
-                        disk.problem().isEmpty()
-                                ? DrainSource.HEALTH_CHECK
-                                : DrainSource.DISK_FULL));
+                        source));
     }
 
     /// {@return what the next heartbeat should carry} Only the agent's own thread asks.
@@ -155,34 +247,62 @@ final class Vitals implements AutoCloseable {
         untilRepeat = 0;
     }
 
-    private boolean hangs() {
-        return uptime.millis() - askingSince > timeoutMillis;
+    private void sampleHost() {
+        disk.sample();
+        usage = host.usage();
+        GpuWatch.Sample gpu = watch.last();
+        if (gpu.reports().size() < gpu.notes().size()) {
+            describe();
+        }
     }
 
-    private void sample() {
-        try {
-            disk.sample();
-            askingSince = uptime.millis();
-            List<GpuReading> readings = gpus.read();
-            askingSince = Long.MAX_VALUE;
-            last = new Wire.Readings(readings, host.usage());
-            reports = GpuReport.of(gpus, readings);
-            if (!gpus.problem().isEmpty() && !gpus.problem().equals(driverProblem)) {
-                LOG.error("NVIDIA's driver: {}", gpus.problem());
-            }
-            driverProblem = gpus.problem();
-            judge.sampled(uptime.millis(), readings, gpus.status(), gpus.drainXids());
-        } catch (RuntimeException bug) {
-            // An exception would end all sampling without a word.
-            LOG.error("a sample of the GPUs failed", bug);
+    private synchronized void describe() {
+        long now = uptime.millis();
+        NodeDescription.Described next = describer.of(now, watch.last());
+        NodeSpec before = description();
+        boolean worse =
+                (NodeHardware.notReady(next.spec()) & ~NodeHardware.notReady(before)) != 0
+                        || !next.spec().gpus().equals(before.gpus());
+        if (next.spec().equals(before)) {
+            described = next;
+        } else if (worse || now - describedAt >= SETTLE_HEARTBEATS * config.heartbeatMillis()) {
+            LOG.info(
+                    "the hardware has changed: {} GPUs, labels {}",
+                    next.spec().gpus().size(),
+                    next.spec().labels());
+            described = next;
+            describedAt = now;
+            core.accept(new AgentInput.DescriptionChanged());
+        }
+    }
+
+    /// The host's own log says nothing about virtual GPUs.
+    private void followKernelLog() {
+        if (kernelLog.isEmpty() && !sampler.isShutdown()) {
+            kernelLog =
+                    config.health()
+                            .kernelLog()
+                            .filter(log ->
+                                    !log.equals(HealthConfig.KMSG)
+                                            || !gpus.status().isEmpty()
+                                            || !gpus.problem().isEmpty())
+                            .map(log ->
+                                    new KernelLog(
+                                            log,
+                                            config.dataDirectory().resolve("kernel-log.cursor"),
+                                            uptime.millis(),
+                                            (event, incident) ->
+                                                    judge.logged(
+                                                            uptime.millis(), event, incident)));
+            kernelLog.ifPresent(KernelLog::start);
         }
     }
 
     @Override
     public void close() {
         checks.close();
-        kernelLog.ifPresent(KernelLog::close);
         sampler.shutdown();
+        kernelLog.ifPresent(KernelLog::close);
         try {
             if (sampler.awaitTermination(2, TimeUnit.SECONDS)) {
                 gpus.close();

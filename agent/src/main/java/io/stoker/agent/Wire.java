@@ -54,6 +54,7 @@ import io.stoker.protocol.proto.WorkerUse;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /// Between the agent's words and the stream's.
 final class Wire {
@@ -61,7 +62,8 @@ final class Wire {
     /// Who speaks.
     ///
     /// @param incarnation changes when the agent lost its memory of its workers
-    record Speaker(NodeSpec node, String incarnation, String version, boolean pullsImages) {}
+    record Speaker(
+            Supplier<NodeSpec> node, String incarnation, String version, boolean pullsImages) {}
 
     /// What rides along with a heartbeat.
     record Readings(List<GpuReading> gpus, Host.Usage host) {}
@@ -148,7 +150,7 @@ final class Wire {
     private static Register register(Message.Hello hello, Speaker speaker) {
         Register.Builder register =
                 Register.newBuilder()
-                        .setNode(WordsCodec.encode(speaker.node()))
+                        .setNode(WordsCodec.encode(speaker.node().get()))
                         .setIncarnation(speaker.incarnation())
                         .setNumber(hello.number())
                         .setClockMillis(System.currentTimeMillis())
@@ -172,6 +174,7 @@ final class Wire {
                 .setEpoch(one.key().epoch())
                 .setRank(one.key().rank())
                 .setSilentMillis(one.silentMillis())
+                .addAllRanks(one.ranks())
                 .build();
     }
 
@@ -300,11 +303,14 @@ final class Wire {
                     GANG_WORD,
                     OPEN_TUNNEL,
                     PULL_IMAGE,
+                    WARM_SPARE,
+                    END_SPARE,
                     SLURM_ANSWER,
                     COPY_CHECKPOINT,
                     ENDED_JOBS,
                     JOBS_OVER,
                     REVOCATIONS,
+                    ACCESS,
                     HEARTBEATS_SEEN,
                     MESSAGE_NOT_SET ->
                     Optional.empty();
@@ -356,7 +362,7 @@ final class Wire {
                 m.getNewTimeline());
     }
 
-    private static Order.StartWorker order(StartWorker start) throws MalformedException {
+    static Order.StartWorker order(StartWorker start) throws MalformedException {
         var allocation = WordsCodec.decode(start.getAllocation());
         return new Order.StartWorker(
                 allocation.nodeId(),

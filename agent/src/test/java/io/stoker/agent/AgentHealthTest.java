@@ -6,6 +6,8 @@ import io.grpc.ManagedChannel;
 import io.stoker.agent.gpu.StandIn;
 import io.stoker.agent.health.HealthConfig;
 import io.stoker.model.Cause;
+import io.stoker.model.feature.NodeHardware;
+import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.health.TelemetryCodec;
 import io.stoker.protocol.proto.FaultSeen;
 import io.stoker.protocol.proto.FromAgent;
@@ -169,6 +171,8 @@ class AgentHealthTest {
                         .getHeartbeat()
                         .getGpus(1);
         assertThat(TelemetryCodec.restoreUnknown(lost).getPowerWatts()).isNaN();
+        assertThat(WordsCodec.decode(controller.awaitRegistration(2).getNode()).labels())
+                .containsEntry(NodeHardware.NOT_READY, "fault:1");
         controller.start(
                 FakeController.order(
                                 1,
@@ -186,7 +190,14 @@ class AgentHealthTest {
                         controller
                                 .await(
                                         "a finding",
-                                        m -> m.getHeartbeat().getHealth().getFindingsCount() > 0)
+                                        m ->
+                                                m
+                                                        .getHeartbeat()
+                                                        .getHealth()
+                                                        .getFindingsList()
+                                                        .stream()
+                                                        .anyMatch(
+                                                                one -> one.getKind().equals("XID")))
                                 .getHeartbeat()
                                 .getHealth()
                                 .getFindings(0)

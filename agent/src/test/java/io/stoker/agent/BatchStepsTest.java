@@ -12,6 +12,7 @@ import io.stoker.protocol.proto.FromAgent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,6 +99,32 @@ class BatchStepsTest {
                 .hasSize(3);
         assertThat(controller.log(1, 1, 0))
                 .contains("the step asks for 3 GPUs on a worker that has 2");
+    }
+
+    @Test
+    void nodeListsThatAreTooLongForLinuxReachStepsAsFiles() {
+        List<String> nodes =
+                IntStream.range(0, 2_400)
+                        .mapToObj(i -> i == 0 ? "localhost" : "n" + i + "x".repeat(55))
+                        .toList();
+        String script =
+                """
+                scontrol show hostnames | wc -l
+                scontrol show hostnames "$SLURM_JOB_NODELIST" | head -n 1
+                export SLURM_JOB_NODELIST_FILE=/as/on/another/node
+                srun -N1 -n1 sh -c 'echo $SLURM_STEP_NODELIST $(tr , " " <$SLURM_JOB_NODELIST_FILE | wc -w)'
+                srun -N2399 -n2399 sh -c 'echo $(tr , " " <$SLURM_STEP_NODELIST_FILE | wc -w) in the step'
+                """;
+        JobSpec spec =
+                AgentProcessTest.script(script)
+                        .withLaunch(new LaunchRules(LaunchRules.Launcher.BATCH, 1));
+        controller.start(FakeController.order(1, 1, 0, spec, nodes, 1, FreePorts.next()).build());
+
+        // The other nodes do not exist, so the last step never ends.
+        TestWaits.await()
+                .untilAsserted(() -> assertThat(controller.log(1, 1, 0)).contains("in the step"));
+        assertThat(controller.log(1, 1, 0).lines())
+                .endsWith("2400", "localhost", "localhost 2400", "2399 in the step");
     }
 
     @Test

@@ -152,6 +152,17 @@ class ContainerTest {
     }
 
     @Test
+    void logsNoWarningOfTheEngineWhenProcessesOutliveTheProgram() {
+        String forks = "i=0; while [ $((i += 1)) -lt 100 ]; do sleep %s & done";
+        controller.start(1, 1, 0, inside(forks.formatted(SECONDS) + "; echo started"));
+
+        assertThat(controller.awaitExited(1, 1, 0).getCode()).isZero();
+
+        assertThat(controller.log(1, 1, 0).lines()).containsExactly("started");
+        assertThat(sleepers()).isZero();
+    }
+
+    @Test
     void outlivesItsAgentAndLeavesNothingWhenItIsKilled() {
         controller.start(
                 1, 1, 0, inside("trap '' TERM; sleep %1$s & wait; sleep %1$s".formatted(SECONDS)));

@@ -20,6 +20,21 @@ class HostSetupTest {
 
     @Test
     void badSettingsAreRefusedByName() {
+        for (String mounts :
+                List.of(
+                        "data",
+                        "/a:b",
+                        "/a:/b:rx",
+                        "/",
+                        "/a:/dev/x",
+                        "/a/../b",
+                        "/a,/b:/a/.",
+                        "/a\0",
+                        "/a,".repeat(65),
+                        "/" + "a".repeat(1_024))) {
+            assertThatThrownBy(() -> HostSetup.DEFAULT.withMounts(mounts))
+                    .hasMessageStartingWith("nodeMounts: expected");
+        }
         assertThatThrownBy(() -> HostSetup.parse("", 1, "yes", ""))
                 .hasMessageContainingAll("pinCores", "yes");
         assertThatThrownBy(() -> HostSetup.parse("", 1, "auto", "A=1 B"))

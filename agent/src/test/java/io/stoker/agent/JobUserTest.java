@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.ManagedChannel;
 import io.stoker.agent.container.Engine;
+import io.stoker.agent.container.RootlessContainer;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.notify.Places;
 import io.stoker.agent.os.Trees;
@@ -14,6 +15,7 @@ import io.stoker.agent.workdir.Directories;
 import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
+import io.stoker.model.feature.BindMount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +28,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Jobs that run as another user, and try to borrow the rights of their agent.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -219,6 +223,72 @@ class JobUserTest {
 
         assertThat(run(script("cat ../../%d.1.0/container/config.json".formatted(job))))
                 .doesNotContain("STOKER_JOB_ID");
+    }
+
+    private JobSpec mounting(String mounts, String text) throws Exception {
+        return inside("small", text)
+                .withEnvironment(
+                        new TreeMap<>(
+                                Map.of(BindMount.VARIABLE, mounts.replace("~", top.toString()))));
+    }
+
+    @Test
+    @Tag("system")
+    void mountsAreWrittenAsTheUserUnlessReadOnly() throws Exception {
+        asRoot(
+                "mkdir -p 'own/my data'; echo one >'own/my data/file'; chown -R nobody own; ln -s 'my data' own/data");
+        String text =
+                "exec 2>&1; cat file /tmp/a/b/file /etc/one; echo two >/rw/new; echo no >file";
+        JobSpec spec =
+                mounting(
+                        "~/own/data:/rw,~/own/my data:/ro:ro,~/own/data:/tmp/a/b,~/own/data/file:/etc/one,~/own,~/own/inner,/var/tmp:ro",
+                        text);
+        assertThat(run(spec.withWorkingDirectory("/ro")))
+                .contains("one\none\none\n", "Read-only file system");
+        assertThat(Files.getOwner(top.resolve("own/data/new")).getName()).isEqualTo("nobody");
+    }
+
+    @ParameterizedTest
+    @Tag("system")
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "~/closed/open:/a | may read",
+                "~/own/away:/a | may read",
+                "~/none | may read",
+                "~:/a,~/own:/a/made | overlap",
+                "~:/a,~/own:/linked | overlap",
+                "~:/etc | overlap"
+            })
+    void mountsGiveNoRightsOfTheAgent(String mounts, String reason) throws Exception {
+        JobSpec spec = mounting(mounts, "cat /a/file");
+        asRoot("ln -sfn ../closed/open own/away; ln -sfn a/made agent/images/small/linked");
+        assertThat(run(spec)).contains("mounts: ", reason).doesNotContain("hidden");
+        assertThat(controller.awaitExited(job, 1, 0).toString()).contains("USER_ERROR");
+        assertThat(top.resolve("made")).doesNotExist();
+    }
+
+    /// As if a link had been swapped after the agent's own check.
+    @Test
+    @Tag("system")
+    void theRightsToAMountAreCheckedWhenItIsMade() throws Exception {
+        Process staging =
+                new ProcessBuilder(
+                                "unshare",
+                                "--mount",
+                                "sh",
+                                "-c",
+                                RootlessContainer.script("stage.sh"),
+                                "sh",
+                                top + "/staged",
+                                "setpriv --reuid=65534 --regid=65534 --clear-groups",
+                                top + "/closed/open",
+                                "rw",
+                                "--",
+                                "true")
+                        .start();
+        assertThat(staging.errorReader().readLine()).contains("mounts: cannot mount");
+        assertThat(staging.waitFor()).isEqualTo(126);
     }
 
     @Test

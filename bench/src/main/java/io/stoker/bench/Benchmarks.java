@@ -9,6 +9,8 @@ import io.stoker.bench.history.HistoryBenchmark;
 import io.stoker.bench.kubernetes.KubernetesBenchmark;
 import io.stoker.bench.learned.LearnedBenchmark;
 import io.stoker.bench.realistic.BackfillPassBenchmark;
+import io.stoker.bench.realistic.BigGangBenchmark;
+import io.stoker.bench.realistic.EndedJobsBenchmark;
 import io.stoker.bench.realistic.LiveQueueBenchmark;
 import io.stoker.bench.realistic.RealisticBenchmark;
 import io.stoker.bench.recovery.ChaosBenchmark;
@@ -49,6 +51,8 @@ final class Benchmarks {
                     new LearnedBenchmark(),
                     new BackfillPassBenchmark(),
                     new LiveQueueBenchmark(),
+                    new BigGangBenchmark(),
+                    new EndedJobsBenchmark(),
                     new PlacementBenchmark(),
                     new QueueBenchmark(),
                     new GangBenchmark(),

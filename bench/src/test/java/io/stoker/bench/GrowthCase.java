@@ -10,7 +10,7 @@ public interface GrowthCase {
     long run(int size);
 
     /// {@return a variant of this case, for cases that have some}
-    default GrowthCase variant(String policy, String mix) {
+    default GrowthCase variant(String... names) {
         throw new UnsupportedOperationException("this case has no variants");
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.bench;
 
+import io.stoker.bench.realistic.Feature;
 import io.stoker.bench.realistic.Mix;
 import io.stoker.bench.realistic.OverloadedTrace;
 import io.stoker.bench.realistic.PolicySet;
@@ -160,9 +161,9 @@ final class GrowthCases {
         private Mix mix = Mix.GPUS;
 
         @Override
-        public GrowthCase variant(String policyName, String mixName) {
-            policy = PolicySet.valueOf(policyName);
-            mix = Mix.valueOf(mixName);
+        public GrowthCase variant(String... names) {
+            policy = PolicySet.valueOf(names[0]);
+            mix = Mix.valueOf(names[1]);
             return this;
         }
 
@@ -172,6 +173,27 @@ final class GrowthCases {
                     new OverloadedTrace(nodes, 20 * nodes, 1, mix).experiment(policy.spec());
             Steps.reset();
             return Simulation.measure(experiment, ProgressListener.NONE).measures().jobsCompleted();
+        }
+    }
+
+    /// Ten jobs a node on an overloaded cluster with a [Feature].
+    public static final class Features implements GrowthCase {
+        private Feature feature = Feature.NONE;
+        private String backfill = "easy";
+
+        @Override
+        public GrowthCase variant(String... names) {
+            feature = Feature.valueOf(names[0]);
+            backfill = names[1];
+            return this;
+        }
+
+        @Override
+        public long run(int nodes) {
+            Experiment experiment = feature.experiment(nodes, 10 * nodes, 1, backfill);
+            Steps.reset();
+            Simulation.measure(experiment, ProgressListener.NONE);
+            return 10L * nodes;
         }
     }
 

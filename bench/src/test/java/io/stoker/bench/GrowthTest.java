@@ -76,6 +76,34 @@ class GrowthTest {
                 .isLessThanOrEqualTo(max);
     }
 
+    /// Each bound is about a third above what was counted.
+    @ParameterizedTest
+    @CsvSource({
+        "MAINTENANCE, 4.2",
+        "RESERVATIONS, 2.7",
+        "SELECTORS, 3.2",
+        "POWER, 6.9",
+        "TREE, 1.8",
+        "SERVICES, 10.4",
+        "ALL, 42"
+    })
+    void featureCostsABoundedMultipleOfARunWithoutIt(String feature, double max) {
+        assertThat(stepsPerJob(feature, "easy") / stepsPerJob("NONE", "easy"))
+                .isLessThanOrEqualTo(max);
+    }
+
+    @Test
+    void windowsCostConservativeBackfillABoundedMultiple() {
+        assertThat(stepsPerJob("MAINTENANCE", "conservative") / stepsPerJob("NONE", "conservative"))
+                .isLessThanOrEqualTo(32.6);
+    }
+
+    private double stepsPerJob(String feature, String backfill) {
+        return simulated.computeIfAbsent(
+                List.of(feature, backfill),
+                _ -> stepsPerUnit(load("Features").variant(feature, backfill), 70));
+    }
+
     private double stepsPerJob(String policy, String mix, int nodes) {
         return simulated.computeIfAbsent(
                 List.of(policy, mix, nodes),

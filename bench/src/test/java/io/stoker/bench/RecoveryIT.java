@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.bench.harness.Benchmark;
 import io.stoker.bench.harness.Parameters;
+import io.stoker.bench.realistic.EndedJobsBenchmark;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -83,6 +84,15 @@ class RecoveryIT {
     }
 
     @Test
+    void aLargeGangCostsLittleForEachWorker() throws Exception {
+        Map<String, Object> row = onlyRow("big-gang", "workers=300");
+
+        // Plain lists would take 12 KiB. A slow controller may repeat an order.
+        assertThat((double) row.get("bytesPerWorker")).isBetween(100.0, 2_048.0);
+        assertThat((double) row.get("failureBytesPerWorker")).isBetween(50.0, 400.0);
+    }
+
+    @Test
     void fullClusterTakesSubmissionsWhileJobsEndAndArePreempted() throws Exception {
         Map<String, Object> row =
                 onlyRow(
@@ -98,5 +108,12 @@ class RecoveryIT {
         assertThat((int) row.get("waiting")).isGreaterThan(100);
         assertThat((long) row.get("completed")).isPositive();
         assertThat((long) row.get("preempted")).isPositive();
+    }
+
+    @Test
+    void largeEndedJobsAreAllListed() throws Exception {
+        var benchmark = new EndedJobsBenchmark();
+        List<String> changes = List.of("jobs=500", "bytes=100000", "stoker=" + stoker);
+        assertThat(benchmark.run(Parameters.of(benchmark.defaults(), changes)).rows()).hasSize(5);
     }
 }

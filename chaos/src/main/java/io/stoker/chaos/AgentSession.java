@@ -5,6 +5,7 @@ import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.chaos.world.Network;
 import io.stoker.control.Outcome;
+import io.stoker.control.loop.Strays;
 import io.stoker.control.replica.AgentProtocol;
 import io.stoker.control.replica.Lineage;
 import io.stoker.model.Command;
@@ -27,10 +28,11 @@ final class AgentSession implements AgentProtocol.Agent {
     private static final long HEARTBEAT_MILLIS = 1_000;
 
     /// What the agent's shell adds to the messages of its core.
-    record Sender(NodeSpec spec, String incarnation, String lineage, BooleanSupplier diskFull) {}
+    record Sender(
+            Hardware hardware, String incarnation, String lineage, BooleanSupplier diskFull) {}
 
     private final Replica replica;
-    private final DiskReports disk;
+    private final HealthReports health;
     private final AgentProtocol protocol;
     private final NodeSpec spec;
     private final String incarnation;
@@ -52,8 +54,8 @@ final class AgentSession implements AgentProtocol.Agent {
             Network.Wire toAgent,
             Consumer<AgentInput> agent) {
         this.replica = replica;
-        this.spec = sender.spec();
-        this.disk = new DiskReports(sender.diskFull());
+        this.spec = sender.hardware().description();
+        this.health = new HealthReports(sender.diskFull(), sender.hardware());
         this.incarnation = sender.incarnation();
         this.files = new Lineage.Claim(false, Lineage.parse(sender.lineage()), Lineage.parse(""));
         this.controllers = controllers;
@@ -157,6 +159,15 @@ final class AgentSession implements AgentProtocol.Agent {
 
     @Override
     public void stopStrays(List<RunningWorker> strays, boolean newTimeline) {
+        // Only the description that the cluster has decides which workers it counts.
+        if (replica.state().nodesByName().get(spec.name())
+                instanceof io.stoker.control.state.Node node) {
+            Violation.require(
+                    Strays.among(strays, node.spec(), incarnation, replica.state()).equals(strays),
+                    "hardware: a new description of node %d stops %d workers",
+                    node.id(),
+                    strays.size());
+        }
         List<WorkerKey> keys = strays.stream().map(AgentSession::key).toList();
         var stop = new AgentInput.StopStrays("chaos", keys, newTimeline);
         if (newTimeline) {
@@ -185,7 +196,7 @@ final class AgentSession implements AgentProtocol.Agent {
     private void heartbeat(Message.Heartbeat beat) {
         Optional<NodeImage> node = protocol.heartbeat();
         if (node.isPresent()) {
-            disk.heartbeat(replica, protocol, node.get());
+            health.heartbeat(replica, protocol, node.get(), spec);
             replica.proven(() -> sendLoosely(new AgentInput.HeartbeatSeen(beat.sequence())));
         }
     }
@@ -198,7 +209,7 @@ final class AgentSession implements AgentProtocol.Agent {
         way.accept(
                 switch (order) {
                     case Order.AssignWitnesses o -> new AgentInput.WitnessesAssigned(o);
-                    case Order.PullImage _ ->
+                    case Order.PullImage _, Order.WarmSpare _ ->
                             throw new IllegalStateException("simulated nodes pull no images");
                     case Order.QueryWitness o -> new AgentInput.WitnessQueried(o);
                     case Order.StartWorker o -> new AgentInput.StartOrdered(o);

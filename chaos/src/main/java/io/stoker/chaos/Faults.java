@@ -66,6 +66,7 @@ final class Faults {
                 people.ask(at -> new Command.DrainNode(at, who, "chaos", ""), _ -> {});
                 time.after(millis, () -> undrain(who));
             }
+            case HARDWARE -> changeHardware(who, Hardware.Change.values()[it.other()], millis);
             case GPU_FAULT -> gpuFault(who, it.other(), millis);
             case CONTROLLER_KILLED -> {
                 world.killController(who);
@@ -190,6 +191,18 @@ final class Faults {
         people.ask(at -> new Command.ReportFault(at, node, fault), repaired);
     }
 
+    private void changeHardware(int who, Hardware.Change change, long millis) {
+        for (int number = 0; number < world.trial().nodes(); number++) {
+            Node node = world.node(number);
+            if (number == who
+                    || change == Hardware.Change.BOOTING
+                    || change == Hardware.Change.NO_DRIVER) {
+                node.change(change, true);
+                time.after(millis, () -> node.change(change, false));
+            }
+        }
+    }
+
     private void freeze(Program program, long millis) {
         program.freeze();
         time.after(millis, program::thaw);
@@ -213,6 +226,9 @@ final class Faults {
             Node node = world.node(number);
             node.agent().ifPresent(one -> one.program.thaw());
             node.machine().diskFull = false;
+            for (Hardware.Change change : Hardware.Change.values()) {
+                node.change(change, false);
+            }
             node.startAgent();
             undrain(number);
         }

@@ -41,7 +41,9 @@ public record Happening(long at, Kind kind, int who, int other, long millis) {
         WEATHER("messages take up to %2$d ms, and some are lost, for %3$d ms"),
         AGENT_STOPPED("the agent of node %1$d gets TERM, back after %3$d ms"),
         CONTROLLERS_AWAY("all controllers are away for %3$d ms: killed, frozen or cut off (%2$d)"),
-        EXTEND("somebody gives job %1$d a time limit of %3$d ms");
+        EXTEND("somebody gives job %1$d a time limit of %3$d ms"),
+        HARDWARE(
+                "the hardware of node %1$d differs for %3$d ms (%2$d); a boot or a missing driver hits all nodes");
 
         private final String text;
 

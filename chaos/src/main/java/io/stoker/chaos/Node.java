@@ -7,8 +7,10 @@ import io.stoker.chaos.world.Network;
 import io.stoker.chaos.world.Program;
 import io.stoker.chaos.world.Timeline;
 import io.stoker.model.Draws;
+import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +44,7 @@ final class Node implements NodeAgent.Dial {
     private final Network network;
     private final IntFunction<Optional<Replica>> controllers;
     private final NodeSpec spec;
+    private final Hardware hardware;
     private final Program kernel;
     private final Machine machine;
     private final AgentMemory memory = new AgentMemory();
@@ -81,7 +84,11 @@ final class Node implements NodeAgent.Dial {
         this.spec =
                 NodeSpec.simulated("n" + number, GPUS, "H100")
                         .withRealm(Realm.REAL)
-                        .withLease(LEASE_MILLIS);
+                        .withLease(LEASE_MILLIS)
+                        .toBuilder()
+                        .gpus(Collections.nCopies(GPUS, new GpuSpec("", "H100", 81_920, false)))
+                        .build();
+        this.hardware = new Hardware(spec);
         this.kernel = new Program(time);
         this.machine = new Machine(number, trial.seed(), kernel, watcher);
         this.names = IntStream.range(0, trial.controllers()).mapToObj(NodeAgent::nameOf).toList();
@@ -108,6 +115,13 @@ final class Node implements NodeAgent.Dial {
         if (kernel.running()) {
             machine.pause();
             time.after(millis, kernel::thaw);
+        }
+    }
+
+    /// A GPU that has appeared stays, because an agent keeps its index.
+    void change(Hardware.Change change, boolean present) {
+        if ((present || change != Hardware.Change.MORE_GPUS) && hardware.set(change, present)) {
+            agent.ifPresent(one -> one.tell(new AgentInput.DescriptionChanged()));
         }
     }
 
@@ -233,7 +247,7 @@ final class Node implements NodeAgent.Dial {
                                         program,
                                         replica,
                                         new AgentSession.Sender(
-                                                spec,
+                                                hardware,
                                                 "disk",
                                                 memory.lineage,
                                                 () -> machine.diskFull),

@@ -9,6 +9,7 @@ import io.stoker.model.Event;
 import io.stoker.model.Eviction;
 import io.stoker.model.Plan;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.feature.NodeHardware;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ final class PlacementTruth {
     private record Share(String queue, long gpuMilli) {}
 
     private final BitSet drained = new BitSet();
+    private final Map<Integer, Long> notReady = new TreeMap<>();
     private final Map<Long, Event.FaultOpened> quarantines = new TreeMap<>();
     private final Map<String, QueueSpec> queues = new TreeMap<>();
     private final TreeMap<Long, Event.JobSubmitted> submitted = new TreeMap<>();
@@ -33,6 +35,8 @@ final class PlacementTruth {
         switch (event) {
             case Event.JobSubmitted e -> submitted.put(e.jobId(), e);
             case Event.QueueChanged e -> queues.put(e.queue().name(), e.queue());
+            case Event.NodeJoined e -> notReady.put(e.nodeId(), NodeHardware.notReady(e.spec()));
+            case Event.NodeReturned e -> notReady.put(e.nodeId(), NodeHardware.notReady(e.spec()));
             case Event.NodeDrained e -> drained.set(e.nodeId());
             case Event.NodeUndrained e -> drained.clear(e.nodeId());
             case Event.FaultOpened e when e.quarantined() -> quarantines.put(e.faultId(), e);
@@ -54,6 +58,11 @@ final class PlacementTruth {
         for (Allocation one : workers) {
             int node = one.nodeId();
             require(!drained.get(node), "drains: job %d is placed on drained node %d", job, node);
+            require(
+                    (one.gpuMask() & notReady.getOrDefault(node, 0L)) == 0,
+                    "hardware: job %d is placed on a GPU of node %d that is not ready",
+                    job,
+                    node);
             for (Event.FaultOpened open : quarantines.values()) {
                 require(
                         open.nodeId() != node || (one.gpuMask() & (1L << open.fault().gpu())) == 0,

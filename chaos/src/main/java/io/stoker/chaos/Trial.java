@@ -20,6 +20,9 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
 
     private static final int MEAN_GAP_MILLIS = 250;
 
+    /// In one trial of so many, the hardware changes too.
+    private static final int HARDWARE_EVERY = 4;
+
     public Trial {
         happenings = List.copyOf(happenings);
     }
@@ -69,7 +72,12 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
         long at = 2_000;
         for (int step = 0; step < STEPS; step++) {
             at += (long) draws.exponential(MEAN_GAP_MILLIS);
-            happenings.add(draw(draws, at, controllers, nodes));
+            Happening next = draw(draws, kind(draws), at, controllers, nodes);
+            boolean changes =
+                    seed % HARDWARE_EVERY == HARDWARE_EVERY - 1
+                            && next.kind() == READ
+                            && draws.happens(0.04);
+            happenings.add(changes ? draw(draws, Kind.HARDWARE, at, controllers, nodes) : next);
         }
         return new Trial(seed, controllers, nodes, happenings);
     }
@@ -90,8 +98,7 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
         throw new IllegalStateException("the weights do not add up");
     }
 
-    private static Happening draw(Draws draws, long at, int controllers, int nodes) {
-        Kind kind = kind(draws);
+    private static Happening draw(Draws draws, Kind kind, long at, int controllers, int nodes) {
         int job = draws.below(1 << 20);
         int controller = draws.below(controllers);
         int node = draws.below(nodes);
@@ -111,6 +118,13 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
             case AGENT_STOPPED -> new Happening(at, kind, node, 0, millis);
             case CONTROLLERS_AWAY -> new Happening(at, kind, 0, small % 3, 5_000 + millis);
             case NODE_DISK_FULL -> new Happening(at, kind, node, 1 + small % 2, 8_000 + millis);
+            case HARDWARE ->
+                    new Happening(
+                            at,
+                            kind,
+                            node,
+                            job % Hardware.Change.values().length,
+                            3_000 * small + millis);
             case AGENT_KILLED -> new Happening(at, kind, node, small, millis);
             case CONTROLLER_KILLED, CONTROLLER_FROZEN, DISK_FULL ->
                     new Happening(at, kind, controller, 0, millis);

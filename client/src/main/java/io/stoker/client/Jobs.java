@@ -1,6 +1,8 @@
 package io.stoker.client;
 
+import io.stoker.api.CancelRequest;
 import io.stoker.api.ReasonRequest;
+import io.stoker.api.array.TaskSummary;
 import io.stoker.api.cluster.ClusterEvent;
 import io.stoker.api.explain.Why;
 import io.stoker.api.job.CheckpointRequest;
@@ -48,6 +50,11 @@ public final class Jobs extends Resources<Job> {
         return action(id, "cancel", new ReasonRequest(reason));
     }
 
+    /// Kills the job's workers without their grace period, also after the job has ended.
+    public Reply<Job> forceCancel(String id, @Nullable String reason) {
+        return action(id, "cancel", new CancelRequest(reason, true));
+    }
+
     public Reply<Job> requeue(String id, @Nullable String reason) {
         return action(id, "requeue", new ReasonRequest(reason));
     }
@@ -84,6 +91,11 @@ public final class Jobs extends Resources<Job> {
     /// Asks a running job to save, and returns before it has.
     public Reply<Job> checkpoint(String id, @Nullable String timeout) {
         return action(id, "checkpoint", new CheckpointRequest(timeout));
+    }
+
+    /// {@return the tasks of an array by index, at most `max`}
+    public Items<TaskSummary> tasks(String id, int max) {
+        return collection().at(id).at("tasks").list(TaskSummary.class, max);
     }
 
     public Reply<Why> why(String id) {

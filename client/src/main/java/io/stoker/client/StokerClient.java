@@ -91,6 +91,14 @@ public record StokerClient(ServerClient connection) {
         return new Nodes(api("nodes"));
     }
 
+    public NodeTests nodeTests() {
+        return new NodeTests(api("node-tests"));
+    }
+
+    public ClusterTopology topology() {
+        return new ClusterTopology(api("topology"));
+    }
+
     public Queues queues() {
         return new Queues(api("queues"));
     }
@@ -136,6 +144,10 @@ public record StokerClient(ServerClient connection) {
     /// {@return the tokens of calls of models}
     public Reply<TokenUsage> tokenUsage(Query query) {
         return api("usage").at("tokens").with(query).get(TokenUsage.class);
+    }
+
+    public Oidc oidc() {
+        return new Oidc(api("oidc"));
     }
 
     public Users users() {

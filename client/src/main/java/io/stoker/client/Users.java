@@ -5,9 +5,11 @@ import io.stoker.api.access.ClusterUser;
 /// The cluster's users.
 public final class Users {
 
+    private final Endpoint collection;
     private final Resources<ClusterUser> users;
 
     Users(Endpoint collection) {
+        this.collection = collection;
         users = new Resources<>(collection, ClusterUser.class);
     }
 
@@ -17,6 +19,10 @@ public final class Users {
 
     public Reply<ClusterUser> disable(String name) {
         return users.action(name, "disable");
+    }
+
+    public void delete(String name) {
+        collection.at(name).delete();
     }
 
     public Reply<ClusterUser> enable(String name) {

@@ -7,7 +7,6 @@ import io.stoker.control.health.HealthStatus;
 import io.stoker.control.loop.Actions;
 import io.stoker.control.loop.CheckpointLoop;
 import io.stoker.control.loop.DispatchLoop;
-import io.stoker.control.loop.GangWatch;
 import io.stoker.control.loop.GeneratorLoop;
 import io.stoker.control.loop.LeaseLoop;
 import io.stoker.control.loop.Loop;
@@ -30,6 +29,8 @@ import io.stoker.control.service.Gateways;
 import io.stoker.control.service.ServiceLoop;
 import io.stoker.control.size.RightSizeLoop;
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.watch.GangWatch;
+import io.stoker.control.watch.OverrunLoop;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.Order;
@@ -96,6 +97,7 @@ public final class Brain {
                         new PromiseLoop(),
                         new ScheduleLoop(),
                         reservations,
+                        new OverrunLoop(),
                         leases,
                         witnesses,
                         gangs,

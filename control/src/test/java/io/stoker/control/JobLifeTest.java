@@ -368,6 +368,14 @@ class JobLifeTest {
         assertThat(usefulAfterCancel(plain)).isZero();
     }
 
+    @Test
+    void cancelledWorkIsNotLostFromFeatureLevelFifteen() {
+        theatre.joinReal("n1", 2, 0);
+        theatre.ask(new Command.RaiseFeatureLevel(theatre.now, FeatureLevel.RELEASE_0_3));
+
+        assertThat(usefulAfterCancel(JobSpec.named("work"))).isEqualTo(2_000 * 1_000);
+    }
+
     private long usefulAfterCancel(JobSpec spec) {
         long id = theatre.submit(spec);
         theatre.startAll(id);

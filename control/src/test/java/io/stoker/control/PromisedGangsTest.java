@@ -6,6 +6,8 @@ import io.stoker.model.Admission;
 import io.stoker.model.Allocation;
 import io.stoker.model.Command;
 import io.stoker.model.ElasticRules;
+import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Level;
@@ -20,7 +22,12 @@ import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Deadlines promised to gangs that stand together, have roles, or may start small: two racks of
 /// two nodes with 4 GPUs each.
@@ -73,6 +80,84 @@ class PromisedGangsTest {
 
         assertThat(theatre.stateOf(promised)).isEqualTo(JobState.SCHEDULED);
         assertThat(theatre.job(promised).attempts().getLast().size()).isEqualTo(workers);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "none,4,0",
+        "easy,4,0",
+        "conservative,4,0",
+        "none,3,2",
+        "easy,3,2",
+        "conservative,3,2",
+        "easy,4,3"
+    })
+    void aStreamOfPromisesDoesNotStarveAnEarlierJob(String backfill, int workers, int plainEvery) {
+        theatre.ask(new Command.RaiseFeatureLevel(theatre.now, FeatureLevel.RELEASE_0_3));
+        theatre.checksInvariants = false;
+        theatre.ask(
+                new Command.SetPolicy(
+                        theatre.now, PolicySpec.DEFAULT.withBackfill(backfill), "test"));
+        var endAt = new TreeMap<Long, Long>();
+        var open = new TreeSet<Long>();
+        long gang = 0;
+        for (int step = 0; step < 40; step++) {
+            if (step == 4) {
+                gang = theatre.submit(job(workers, 4, 3_600));
+            }
+            theatre.ask(
+                    new Command.SubmitJob(
+                            theatre.now, due(job(1, 4, 3_600), 9_000), Optional.empty()));
+            if (plainEvery > 0 && step % plainEvery == 0) {
+                theatre.submit(job(1, 4, 3_600));
+            }
+            theatre.state().jobs().forEach(job -> open.add(job.id()));
+            for (long id : open) {
+                if (theatre.stateOf(id) == JobState.RUNNING && endAt.get(id) <= theatre.now) {
+                    theatre.exit(id, 0, WorkerExit.SUCCESS);
+                }
+            }
+            if (gang != 0 && theatre.stateOf(gang) != JobState.PENDING) {
+                break;
+            }
+            for (long id : open) {
+                if (theatre.stateOf(id) == JobState.SCHEDULED) {
+                    theatre.startAll(id);
+                    endAt.put(id, theatre.now + 3_500 * SECOND);
+                }
+            }
+            theatre.pass(700 * SECOND);
+        }
+
+        assertThat(theatre.stateOf(gang)).isEqualTo(JobState.SCHEDULED);
+        assertThat(theatre.events).noneMatch(Event.DeadlineAtRisk.class::isInstance);
+    }
+
+    @Test
+    void onlyThePlaceOfAnOverdueJobIsKeptAndOnlyFromJobsBehindIt() {
+        theatre.ask(new Command.RaiseFeatureLevel(theatre.now, FeatureLevel.RELEASE_0_3));
+        theatre.ask(
+                new Command.SetPolicy(
+                        theatre.now, PolicySpec.DEFAULT.withOrder("priority"), "test"));
+        theatre.startAll(theatre.submit(job(4, 4, 3_600)));
+        long gang = theatre.submit(job(3, 4, 100));
+        theatre.pass(600 * SECOND);
+
+        assertThat(theatre.refusal(due(job(2, 4, 50), 9_000)).message())
+                .contains("job " + gang + " is ahead");
+        assertThat(promiseOf(theatre.submit(due(job(1, 4, 50), 9_000))).kept()).isTrue();
+        assertThat(promiseOf(theatre.submit(due(job(2, 4, 50).withPriority(900), 9_000))).kept())
+                .isTrue();
+    }
+
+    @Test
+    void anOlderFeatureLevelKeepsNoPlace() {
+        theatre.ask(new Command.RaiseFeatureLevel(theatre.now, FeatureLevel.RELEASE_0_3 - 1));
+        theatre.startAll(theatre.submit(job(4, 4, 3_600)));
+        theatre.submit(job(3, 4, 100));
+        theatre.pass(600 * SECOND);
+
+        assertThat(promiseOf(theatre.submit(due(job(2, 4, 50), 9_000))).kept()).isTrue();
     }
 
     @Test

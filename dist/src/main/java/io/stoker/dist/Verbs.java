@@ -6,6 +6,7 @@ import io.stoker.cli.verb.access.KeyVerb;
 import io.stoker.cli.verb.access.SecretVerb;
 import io.stoker.cli.verb.access.TokenVerb;
 import io.stoker.cli.verb.access.UserVerb;
+import io.stoker.cli.verb.array.TasksVerb;
 import io.stoker.cli.verb.attach.ExecVerb;
 import io.stoker.cli.verb.attach.PortForwardVerb;
 import io.stoker.cli.verb.cluster.ClustersVerb;
@@ -25,6 +26,7 @@ import io.stoker.cli.verb.cluster.QueueVerb;
 import io.stoker.cli.verb.cluster.ReservationVerb;
 import io.stoker.cli.verb.cluster.SimVerb;
 import io.stoker.cli.verb.cluster.StatusVerb;
+import io.stoker.cli.verb.cluster.TopologyVerb;
 import io.stoker.cli.verb.files.CpVerb;
 import io.stoker.cli.verb.files.DeleteOutputsVerb;
 import io.stoker.cli.verb.job.CheckpointVerb;
@@ -46,6 +48,7 @@ import io.stoker.cli.verb.job.UpdateVerb;
 import io.stoker.cli.verb.job.WaitVerb;
 import io.stoker.cli.verb.job.WhyVerb;
 import io.stoker.cli.verb.service.ServiceVerb;
+import io.stoker.cli.verb.ssh.SshVerb;
 import io.stoker.cli.verb.tool.CompletionVerb;
 import io.stoker.cli.verb.tool.ConfigVerb;
 import io.stoker.cli.verb.tool.VersionVerb;
@@ -98,6 +101,7 @@ public final class Verbs {
                 new SubmitVerb(),
                 new RunVerb(),
                 new ExecVerb(),
+                new SshVerb(),
                 new PortForwardVerb(),
                 new CpVerb(),
                 new DeleteOutputsVerb(),
@@ -105,6 +109,7 @@ public final class Verbs {
                 new ImportVerb(),
                 new JobsVerb(),
                 new JobVerb(),
+                new TasksVerb(),
                 new WhyVerb(),
                 new EstimateVerb(),
                 new DecisionVerb(),
@@ -129,6 +134,7 @@ public final class Verbs {
                 NodeLists.nodes(),
                 new NodeVerb(),
                 NodeLists.gpus(),
+                new TopologyVerb(),
                 new HealthVerb(),
                 new NodeAction(true),
                 new NodeAction(false),

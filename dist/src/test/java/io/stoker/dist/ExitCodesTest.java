@@ -141,6 +141,13 @@ class ExitCodesTest {
     }
 
     @Test
+    void aVerbOfAnotherToolLeadsToOurs() {
+        assertThat(shell.run("ps").err()).contains("did you mean jobs?");
+        assertThat(shell.run("kill", "3").err()).contains("did you mean cancel?");
+        assertThat(shell.run("launch", "a.yaml").err()).contains("did you mean submit?");
+    }
+
+    @Test
     void refusesMissingValueAndSurplusWords() {
         assertThat(shell.run("jobs", "--queue").code()).isEqualTo(ExitCode.USAGE);
         assertThat(shell.run("jobs", "surplus").err()).contains("unexpected argument surplus");

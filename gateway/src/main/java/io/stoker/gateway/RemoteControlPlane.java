@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Controllers over the HTTP API. Its timeouts are shorter than those of `ServerClient`: a new
 /// leader waits only seconds for reports before it ends a drain.
@@ -23,15 +24,42 @@ public final class RemoteControlPlane implements ControlPlane {
     private static final int MAX_REPLY_BYTES = 64 << 20;
 
     private final Map<URI, Optional<String>> tokens;
-    private final List<URI> servers;
+    private final List<URI> given;
+    private volatile List<URI> servers;
     private final Transport transport;
     private volatile int current;
 
     /// @param tokens the controllers, each with the gateway's own token
     public RemoteControlPlane(Map<URI, Optional<String>> tokens, Transport transport) {
         this.tokens = Map.copyOf(tokens);
-        this.servers = List.copyOf(tokens.keySet());
+        this.given = List.copyOf(tokens.keySet());
+        this.servers = given;
         this.transport = transport;
+    }
+
+    /// {@return `HOST:PORT` of each controller's API}
+    public List<String> controllers() throws IOException {
+        return Json.read(
+                        call("GET", "/api/v1/controllers", new byte[0], Optional.empty()),
+                        JsonNode.class)
+                .path("items")
+                .valueStream()
+                .map(one -> one.at("/spec/http").asText())
+                .filter(http -> !http.isEmpty())
+                .toList();
+    }
+
+    /// Also calls these controllers, with the scheme and token of the first that was given.
+    ///
+    /// @param controllers `HOST:PORT` each
+    public void learn(List<String> controllers) {
+        String scheme = given.getFirst().getScheme();
+        servers =
+                Stream.concat(
+                                given.stream(),
+                                controllers.stream().map(http -> URI.create(scheme + "://" + http)))
+                        .distinct()
+                        .toList();
     }
 
     @Override
@@ -71,14 +99,18 @@ public final class RemoteControlPlane implements ControlPlane {
     private String call(String method, String path, byte[] body, Optional<String> callerToken)
             throws IOException {
         int first = current;
+        List<URI> known = servers;
         for (int tried = 0; ; tried++) {
-            int index = (first + tried) % servers.size();
-            URI server = servers.get(index);
+            int index = (first + tried) % known.size();
+            URI server = known.get(index);
             Map<String, String> headers = new LinkedHashMap<>();
             headers.put("Content-Type", "application/json");
             headers.put(GatewayCaller.KEYS_HEADER, "1");
             callerToken
-                    .or(() -> tokens.getOrDefault(server, Optional.empty()))
+                    .or(() ->
+                            tokens.getOrDefault(
+                                    tokens.containsKey(server) ? server : given.getFirst(),
+                                    Optional.empty()))
                     .ifPresent(token -> headers.put("Authorization", "Bearer " + token));
             var request =
                     new Transport.Request(
@@ -90,7 +122,7 @@ public final class RemoteControlPlane implements ControlPlane {
                 }
                 return text;
             } catch (IOException away) {
-                if (tried + 1 == servers.size()) {
+                if (tried + 1 == known.size()) {
                     throw new IOException(server + ": " + away.getMessage(), away);
                 }
             }

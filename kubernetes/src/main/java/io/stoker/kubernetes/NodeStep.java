@@ -174,12 +174,13 @@ final class NodeStep {
     private NodeSpec described(ClusterState state, KubeNode node) {
         if (state.featureLevel() >= FeatureLevel.PODS) {
             NodeSpec spec = new NodeCapacity(cache, node).spec();
-            return Capability.withPods(
-                    spec.toBuilder()
-                            .labels(
-                                    cache.templates.labels(
-                                            node, state.nodesByName().get(spec.name())))
-                            .build());
+            return state.locate(
+                    Capability.withPods(
+                            spec.toBuilder()
+                                    .labels(
+                                            cache.templates.labels(
+                                                    node, state.nodesByName().get(spec.name())))
+                                    .build()));
         }
         return state.featureLevel() < FeatureLevel.RULES
                 ? node.spec()

@@ -138,10 +138,7 @@ final class Places {
             scheduler.answer(
                     one, Extender.Answer.error("waiting for the devices of node " + slot.node()));
         } else {
-            if (othersAccepted(gang, one)) {
-                // This offer holds only beside their places, so it must not narrow the next plan.
-                scheduler.answer(one, Extender.Answer.error("the pod is placed again"));
-            } else {
+            if (!othersAccepted(gang, one)) {
                 nodes.recordOffer(state, gang, one, offered);
             }
             giveUp(
@@ -173,6 +170,9 @@ final class Places {
         }
         if (conflict) {
             gang.planning.backOff(cache.now, why);
+        }
+        if (othersAccepted(gang, one)) {
+            gang.planning.releaseAccepted(cache.now);
         }
         gang.giveUpPlaces(cache.now);
         cache.requeue(state, job, why, false);

@@ -165,6 +165,14 @@ public final class SchedulerCalls {
             return offerPlace(gang, place, call)
                     .or(() -> late ? Optional.of(UNPLANNED) : Optional.empty());
         }
+        // An outdated offer would narrow every later plan: a pod with a place records no offer.
+        return gang.planning.isOutdated(call.since())
+                ? Optional.of(UNPLANNED)
+                : decideUnplaced(state, gang, one, call, late);
+    }
+
+    private Optional<Answer> decideUnplaced(
+            ClusterState state, Gang gang, Tracked one, Filter call, boolean late) {
         boolean gathering = cache.now < gang.recordFilter(cache.now) + GATHER_MILLIS;
         // Only a pod's first call waits for a decision.
         boolean first = one.answered == null && !late;

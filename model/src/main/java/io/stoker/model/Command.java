@@ -31,6 +31,7 @@ public sealed interface Command
                 RightSizeCommand,
                 RecoveryCommand,
                 DecommissionCommand,
+                NodeTestCommand,
                 PodCommand,
                 PoolCommand,
                 ServiceCommand {
@@ -76,6 +77,10 @@ public sealed interface Command
 
     /// Ends a job for good.
     record CancelJob(long at, long jobId, String by, String reason) implements JobCommand {}
+
+    /// Cancels a job if it has not ended, and stops its workers without their grace period. Needs
+    /// [FeatureLevel#RELEASE_0_3].
+    record ForceCancelJob(long at, long jobId, String by, String reason) implements JobCommand {}
 
     /// Keeps a pending job from starting.
     record HoldJob(long at, long jobId, String by) implements JobCommand {}
@@ -262,6 +267,9 @@ public sealed interface Command
         }
     }
 
+    /// Replaces the topology file. Needs [FeatureLevel#RELEASE_0_3].
+    record SetTopology(long at, NodeLocations locations, String by) implements NodeCommand {}
+
     /// Keeps new work off a node; its workers run on.
     record DrainNode(long at, int nodeId, String by, String reason, DrainSource source)
             implements NodeCommand {
@@ -298,6 +306,10 @@ public sealed interface Command
     /// Follows a forward step of the leader's wall clock. The time until `toAt` does not count for
     /// the attempts that run.
     record StepClock(long at, long toAt) implements ClusterCommand {}
+
+    /// Forgets the ended jobs and idempotency keys that exceed their bytes. A leader proposes it
+    /// when it is short of memory. Needs [FeatureLevel#RELEASE_0_3].
+    record FreeMemory(long at) implements ClusterCommand {}
 
     /// Creates or changes a schedule.
     ///

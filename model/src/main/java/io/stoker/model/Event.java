@@ -27,6 +27,7 @@ public sealed interface Event
                 UserEvent,
                 SecretEvent,
                 DecommissionEvent,
+                TopologyEvent,
                 PoolEvent,
                 PriceEvent,
                 ServiceEvent {
@@ -43,6 +44,7 @@ public sealed interface Event
                     JobResumed,
                     PriorityChanged,
                     TimeLimitChanged,
+                    GraceSkipped,
                     QueueOfJobChanged,
                     NodeSelectorChanged,
                     RefusedNodesChanged,
@@ -196,6 +198,9 @@ public sealed interface Event
 
     /// A waiting or running job has another time limit; 0 for none.
     record TimeLimitChanged(long jobId, long limitMillis, String by) implements JobEvent {}
+
+    /// An ended job's remaining workers are killed now.
+    record GraceSkipped(long jobId, String by) implements JobEvent {}
 
     /// A waiting job is in another queue, and has that queue's defaults.
     record QueueOfJobChanged(long jobId, String queue, QueueAdmission defaults, String by)
@@ -390,6 +395,21 @@ public sealed interface Event
 
     /// A node takes new work again.
     record NodeUndrained(int nodeId, String by) implements NodeEvent {}
+
+    /// A node, which may be suspended, has another rack, block, row or islands. Its workers stay.
+    record NodeMoved(int nodeId, NodeSpec spec) implements NodeEvent {}
+
+    record NodeTestChanged(NodeTestStatus test) implements NodeEvent {
+        @Override
+        public int nodeId() {
+            return test.nodeId();
+        }
+    }
+
+    /// The node is gone, or its agent no longer has a test.
+    ///
+    /// @param group the pair test that it leaves, or 0
+    record NodeTestRemoved(int nodeId, long group) implements NodeEvent {}
 
     /// Pods of other schedulers use more or less of a node.
     record ForeignUseChanged(int nodeId, ForeignUse use) implements NodeEvent {}

@@ -1,6 +1,10 @@
 package io.stoker.model;
 
 import io.stoker.model.cost.WaitFor;
+import io.stoker.model.feature.BindMount;
+import io.stoker.model.feature.Matrix;
+import io.stoker.model.feature.NvlinkGang;
+import io.stoker.model.feature.SetupCommand;
 import io.stoker.model.reason.LegacyCodes;
 import io.stoker.model.route.Adapters;
 import io.stoker.model.route.EngineKey;
@@ -121,9 +125,18 @@ public final class FeatureLevel {
                     PodCommand.MoveWorker _,
                     PodCommand.SetProtected _ ->
                     PODS;
-            case PodCommand.PreemptJob _ -> RELEASE_0_3;
+            case PodCommand.PreemptJob _,
+                    Command.SetTopology _,
+                    Command.FreeMemory _,
+                    Command.ForceCancelJob _,
+                    UserCommand.DeleteUser _,
+                    RecoveryCommand.ReplaceHungWorkers _,
+                    NodeTestCommand.RequestNodeTest _,
+                    NodeTestCommand.ReportNodeTest _ ->
+                    RELEASE_0_3;
             case Command.RecordUsage _ -> SHARED_SERVING;
             case Command.CreateToken c when !c.token().scope().isApi() -> SHARED_SERVING;
+            case Command.PutQueue c when c.queue().admission().maxGraceMillis() > 0 -> RELEASE_0_3;
             case Command.PutQueue c when !c.queue().admission().isOpen() -> TEAMS;
             case Command.PutQueue c -> c.queue().limits().any() ? SIXTH : FIRST;
 
@@ -229,7 +242,12 @@ public final class FeatureLevel {
     }
 
     private static int of(JobSpec job) {
-        if (job.labels().containsKey(Adapters.LABEL)) {
+        // Only constants of model.feature, which are inlined: it depends on this package.
+        if (job.labels().containsKey(Adapters.LABEL)
+                || job.labels().containsKey(NvlinkGang.LABEL)
+                || job.environment().containsKey(BindMount.VARIABLE)
+                || job.environment().containsKey(SetupCommand.VARIABLE)
+                || job.environment().containsKey(Matrix.VARIABLE)) {
             return RELEASE_0_3;
         }
         if (job.worker().named().featureLevel() == PODS

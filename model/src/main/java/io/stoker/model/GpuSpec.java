@@ -24,6 +24,12 @@ public record GpuSpec(
         List<MigDevice> slices,
         String variant) {
 
+    /// The type of the GPUs that an agent offers without hardware.
+    public static final String VIRTUAL = "virtual";
+
+    /// Series that people leave out of a type, as in `a6000` or `4090`.
+    public static final List<String> SERIES = List.of("RTX", "GTX", "RX", "PRO", "AIPRO");
+
     private static final String RESOURCE = "resource:";
 
     public GpuSpec {
@@ -101,6 +107,12 @@ public record GpuSpec(
                 ? resource().isEmpty()
                 : types.contains(type) && !NamedResources.isForPodsOnly(resource())
                         || types.contains(exactType());
+    }
+
+    /// {@return whether an agent made it up} Other virtual GPUs model a card, as those of a
+    /// sleeping pool do.
+    public boolean isVirtualSlot() {
+        return virtual && type.equals(VIRTUAL);
     }
 
     /// {@return whether it is given out in MIG slices alone}

@@ -178,6 +178,18 @@ public record JobImage(
                 : Optional.of(attempts.getLast());
     }
 
+    /// {@return whether one of its own workers still holds a place}
+    public boolean holds() {
+        return attempts.stream()
+                .flatMap(attempt -> attempt.workers().stream())
+                .anyMatch(WorkerImage::holding);
+    }
+
+    /// {@return whether it has ended and still holds something}
+    public boolean stopping() {
+        return state.terminal() && holds();
+    }
+
     /// {@return how many attempts there were}
     public int attemptCount() {
         return attempts.isEmpty() ? 0 : attempts.getLast().number();

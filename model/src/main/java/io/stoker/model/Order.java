@@ -131,6 +131,17 @@ public sealed interface Order {
     record SetStopTime(int nodeId, long jobId, long epoch, int rank, long leftMillis, Cause cause)
             implements Order {}
 
+    /// Starts the program of a spare, so that the worker which gets its GPUs begins warm. The node
+    /// reports nothing about it.
+    ///
+    /// @param wanted false when the spare's GPUs were released
+    record WarmSpare(StartWorker start, boolean wanted) implements Order {
+        @Override
+        public int nodeId() {
+            return start.nodeId();
+        }
+    }
+
     /// Fetch a container image, if the node may and does not have it.
     record PullImage(int nodeId, String image) implements Order {}
 

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param memoryMibPerGpu for a worker that asks for no memory
 /// @param cpuMilliPerGpu for a worker that asks for no cores
 /// @param maxWaitingPerUser each task of an array counts
+/// @param maxGraceMillis a longer grace period, and a replica's longer drain time, are cut to it
 public record QueueAdmission(
         List<String> members,
         OptionalInt maxPriority,
@@ -18,7 +19,8 @@ public record QueueAdmission(
         long maxTimeMillis,
         long memoryMibPerGpu,
         int cpuMilliPerGpu,
-        int maxWaitingPerUser) {
+        int maxWaitingPerUser,
+        long maxGraceMillis) {
 
     /// Accepts every job as it is.
     public static final QueueAdmission OPEN =
@@ -28,6 +30,8 @@ public record QueueAdmission(
 
     /// Ten years.
     public static final long MAX_TIME_MILLIS = 3_650L * 86_400_000;
+
+    private static final long DEFAULT_MAX_GRACE_MILLIS = 300_000;
 
     public static final long MAX_MEMORY_MIB_PER_GPU = 1L << 30;
     public static final int MAX_CPU_MILLI_PER_GPU = 10_000_000;
@@ -45,6 +49,27 @@ public record QueueAdmission(
         QueueSpec.require("memoryMibPerGpu", memoryMibPerGpu, 0, MAX_MEMORY_MIB_PER_GPU);
         QueueSpec.require("cpuMilliPerGpu", cpuMilliPerGpu, 0, MAX_CPU_MILLI_PER_GPU);
         QueueSpec.require("maxWaitingPerUser", maxWaitingPerUser, 0, QueueSpec.MAX_JOBS);
+        QueueSpec.require("maxGrace", maxGraceMillis, 0, StopRules.LONGEST_MILLIS);
+    }
+
+    /// The constructor of release 0.2.0.
+    public QueueAdmission(
+            List<String> members,
+            OptionalInt maxPriority,
+            long defaultTimeMillis,
+            long maxTimeMillis,
+            long memoryMibPerGpu,
+            int cpuMilliPerGpu,
+            int maxWaitingPerUser) {
+        this(
+                members,
+                maxPriority,
+                defaultTimeMillis,
+                maxTimeMillis,
+                memoryMibPerGpu,
+                cpuMilliPerGpu,
+                maxWaitingPerUser,
+                0);
     }
 
     /// {@return what holds in a queue} A field that it does not set comes from the nearest queue
@@ -69,7 +94,24 @@ public record QueueAdmission(
                 maxTime,
                 either(memoryMibPerGpu, above.memoryMibPerGpu),
                 (int) either(cpuMilliPerGpu, above.cpuMilliPerGpu),
-                (int) either(maxWaitingPerUser, above.maxWaitingPerUser));
+                (int) either(maxWaitingPerUser, above.maxWaitingPerUser),
+                either(maxGraceMillis, above.maxGraceMillis));
+    }
+
+    /// {@return the rules as they hold at a feature level} Without a bound on the grace period, a
+    /// job could outlast the maximum time by a day.
+    public QueueAdmission at(int featureLevel) {
+        return featureLevel < FeatureLevel.RELEASE_0_3 || maxTimeMillis == 0 || maxGraceMillis > 0
+                ? this
+                : new QueueAdmission(
+                        members,
+                        maxPriority,
+                        defaultTimeMillis,
+                        maxTimeMillis,
+                        memoryMibPerGpu,
+                        cpuMilliPerGpu,
+                        maxWaitingPerUser,
+                        DEFAULT_MAX_GRACE_MILLIS);
     }
 
     private static long either(long first, long second) {
@@ -109,7 +151,8 @@ public record QueueAdmission(
         if (isOpen()) {
             return job;
         }
-        JobSpecBuilder filled = job.toBuilder();
+        JobSpecBuilder filled =
+                (maxGraceMillis > 0 ? StopRules.cut(job, maxGraceMillis) : job).toBuilder();
         boolean replica = job.labels().containsKey(ReplicaTemplate.SERVICE);
         if (job.time().limitMillis() == 0) {
             filled.time(
@@ -148,5 +191,32 @@ public record QueueAdmission(
                 either(
                         worker.memoryMib(),
                         Math.ceilDiv(memoryMibPerGpu * gpuMilli, GpuRequest.WHOLE_MILLI)));
+    }
+
+    /// Part of the state's digest, so an unset `maxGraceMillis` is left out.
+    @Override
+    public String toString() {
+        return "QueueAdmission[members=%s, maxPriority=%s, defaultTimeMillis=%s, maxTimeMillis=%s, memoryMibPerGpu=%s, cpuMilliPerGpu=%s, maxWaitingPerUser=%s%s]"
+                .formatted(
+                        members,
+                        maxPriority,
+                        defaultTimeMillis,
+                        maxTimeMillis,
+                        memoryMibPerGpu,
+                        cpuMilliPerGpu,
+                        maxWaitingPerUser,
+                        maxGraceMillis == 0 ? "" : ", maxGraceMillis=" + maxGraceMillis);
+    }
+
+    public QueueAdmission withMembers(List<String> names) {
+        return new QueueAdmission(
+                names,
+                maxPriority,
+                defaultTimeMillis,
+                maxTimeMillis,
+                memoryMibPerGpu,
+                cpuMilliPerGpu,
+                maxWaitingPerUser,
+                maxGraceMillis);
     }
 }

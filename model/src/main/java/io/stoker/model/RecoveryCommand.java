@@ -71,6 +71,15 @@ public sealed interface RecoveryCommand extends Command {
     record ExcludeSilentWorkers(long at, long jobId, long epoch, int nodeId)
             implements RecoveryCommand {}
 
+    /// The rest of a silent gang waits for these members. Needs [FeatureLevel#RELEASE_0_3].
+    record ReplaceHungWorkers(
+            long at, long jobId, long epoch, List<Integer> members, String message)
+            implements RecoveryCommand {
+        public ReplaceHungWorkers {
+            members = List.copyOf(members);
+        }
+    }
+
     /// The replacement of a member has timed out.
     ///
     /// @param successor as the leader saw it; nothing happens if that has changed

@@ -9,7 +9,9 @@ import java.util.Optional;
 /// @param nextAt the next due time (epoch milliseconds); while paused it means nothing
 /// @param waitingDueAt due time of the run that waits until the last one has ended, 0 for none
 /// @param runs the newest runs, oldest first, at most [#RUNS_KEPT]
-public record ScheduleImage(ScheduleSpec spec, long nextAt, long waitingDueAt, List<Run> runs)
+/// @param pausedBy the operator who paused it; empty while it runs, or only its owner has paused it
+public record ScheduleImage(
+        ScheduleSpec spec, long nextAt, long waitingDueAt, List<Run> runs, String pausedBy)
         implements Resource {
 
     /// How many runs are remembered.
@@ -17,6 +19,10 @@ public record ScheduleImage(ScheduleSpec spec, long nextAt, long waitingDueAt, L
 
     public ScheduleImage {
         runs = List.copyOf(runs);
+    }
+
+    public ScheduleImage(ScheduleSpec spec, long nextAt, long waitingDueAt, List<Run> runs) {
+        this(spec, nextAt, waitingDueAt, runs, "");
     }
 
     /// One run.
@@ -33,5 +39,17 @@ public record ScheduleImage(ScheduleSpec spec, long nextAt, long waitingDueAt, L
     @Override
     public Subject subject() {
         return Subject.of(Subject.SCHEDULE, spec.name()).in(spec.job().queue());
+    }
+
+    /// Part of the state's digest, so an empty `pausedBy` is left out.
+    @Override
+    public String toString() {
+        return "ScheduleImage[spec=%s, nextAt=%s, waitingDueAt=%s, runs=%s%s]"
+                .formatted(
+                        spec,
+                        nextAt,
+                        waitingDueAt,
+                        runs,
+                        pausedBy.isEmpty() ? "" : ", pausedBy=" + pausedBy);
     }
 }

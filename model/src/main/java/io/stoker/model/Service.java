@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /// @param desired how many replicas it should have
 /// @param decisions the newest changes of `desired`, oldest first
 /// @param keptOwner the owner while the replicas run as another user, otherwise empty
+/// @param scaledDownBy the operator who lowered its bounds of replicas, otherwise empty
 public record Service(
         ServiceSpec spec,
         long version,
@@ -20,7 +21,8 @@ public record Service(
         int desired,
         List<ScaleDecision> decisions,
         ServiceStatus status,
-        String keptOwner)
+        String keptOwner,
+        String scaledDownBy)
         implements Resource {
     /// The kind of its [Subject].
     public static final String KIND = "service";
@@ -85,6 +87,21 @@ public record Service(
         this(spec, version, revisions, desired, decisions, status, "");
     }
 
+    public Service(
+            ServiceSpec spec,
+            long version,
+            List<Revision> revisions,
+            int desired,
+            List<ScaleDecision> decisions,
+            ServiceStatus status,
+            String keptOwner) {
+        this(spec, version, revisions, desired, decisions, status, keptOwner, "");
+    }
+
+    public Service withScaledDownBy(String by) {
+        return new Service(spec, version, revisions, desired, decisions, status, keptOwner, by);
+    }
+
     /// {@return the user who may change it, beside operators}
     public String owner() {
         return keptOwner.isEmpty() ? spec.template().job().user() : keptOwner;
@@ -110,7 +127,8 @@ public record Service(
 
     /// {@return the next version, with this status}
     public Service withStatus(ServiceStatus value) {
-        return new Service(spec, version + 1, revisions, desired, decisions, value, keptOwner);
+        return new Service(
+                spec, version + 1, revisions, desired, decisions, value, keptOwner, scaledDownBy);
     }
 
     /// {@return the next version, with the nearest allowed number of replicas}
@@ -120,7 +138,7 @@ public record Service(
         if (to != desired) {
             all.add(new ScaleDecision(at, desired, to, trigger, reason));
         }
-        return new Service(spec, version + 1, revisions, to, all, status, keptOwner);
+        return new Service(spec, version + 1, revisions, to, all, status, keptOwner, scaledDownBy);
     }
 
     /// {@return the revision that a rollback returns to; 0 for none}
@@ -187,10 +205,10 @@ public record Service(
                 : Math.ceilDiv(desired * (100 - percent), 100);
     }
 
-    /// Part of the state's digest, so an empty `keptOwner` is left out.
+    /// Part of the state's digest, so empty names are left out.
     @Override
     public String toString() {
-        return "Service[spec=%s, version=%s, revisions=%s, desired=%s, decisions=%s, status=%s%s]"
+        return "Service[spec=%s, version=%s, revisions=%s, desired=%s, decisions=%s, status=%s%s%s]"
                 .formatted(
                         spec,
                         version,
@@ -198,6 +216,7 @@ public record Service(
                         desired,
                         decisions,
                         status,
-                        keptOwner.isEmpty() ? "" : ", keptOwner=" + keptOwner);
+                        keptOwner.isEmpty() ? "" : ", keptOwner=" + keptOwner,
+                        scaledDownBy.isEmpty() ? "" : ", scaledDownBy=" + scaledDownBy);
     }
 }

@@ -222,7 +222,11 @@ public record ServiceStatus(
     }
 
     public int count(Phase phase) {
-        return (int) replicas.stream().filter(one -> one.phase() == phase).count();
+        int count = 0;
+        for (int i = 0; i < replicas.size(); i++) {
+            count += replicas.get(i).phase() == phase ? 1 : 0;
+        }
+        return count;
     }
 
     public ServiceStatus withReplicas(List<Replica> value) {

@@ -91,6 +91,11 @@ public record TimeRules(
         return expectedMillis > 0 ? expectedMillis : limitMillis;
     }
 
+    /// {@return the limit, else the expected run time, else 0}
+    public long longestMillis() {
+        return limitMillis > 0 ? limitMillis : expectedMillis;
+    }
+
     private static void requireNotNegative(String field, long value) {
         if (value < 0) {
             throw new IllegalArgumentException(field + ": expected 0 or more, found " + value);

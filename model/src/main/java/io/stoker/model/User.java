@@ -10,8 +10,14 @@ import java.util.stream.Stream;
 /// @param unixGroups as the leader's machine last listed them
 /// @param issuerGroups from the user's last OpenID Connect token
 /// @param disabledBy the administrator who disabled the user; empty for an enabled one
+/// @param deleted a deleted user stays disabled, because an account or an issuer may still sign
+///   them in
 public record User(
-        String name, List<String> unixGroups, List<String> issuerGroups, String disabledBy)
+        String name,
+        List<String> unixGroups,
+        List<String> issuerGroups,
+        String disabledBy,
+        boolean deleted)
         implements Resource {
 
     /// The kind of its [Subject].
@@ -29,6 +35,11 @@ public record User(
         JobSpec.requireText("user", name, MAX_NAME);
         unixGroups = List.copyOf(unixGroups);
         issuerGroups = List.copyOf(issuerGroups);
+    }
+
+    public User(
+            String name, List<String> unixGroups, List<String> issuerGroups, String disabledBy) {
+        this(name, unixGroups, issuerGroups, disabledBy, false);
     }
 
     /// {@return an enabled user without groups}
@@ -58,12 +69,19 @@ public record User(
 
     public User withGroups(boolean ofIssuer, List<String> groups) {
         return ofIssuer
-                ? new User(name, unixGroups, groups, disabledBy)
-                : new User(name, groups, issuerGroups, disabledBy);
+                ? new User(name, unixGroups, groups, disabledBy, deleted)
+                : new User(name, groups, issuerGroups, disabledBy, deleted);
     }
 
     public User withDisabledBy(String by) {
         return new User(name, unixGroups, issuerGroups, by);
+    }
+
+    /// Part of the state's digest, so `deleted` is left out unless it is set.
+    @Override
+    public String toString() {
+        return "User[name=%s, unixGroups=%s, issuerGroups=%s, disabledBy=%s%s]"
+                .formatted(name, unixGroups, issuerGroups, disabledBy, deleted ? ", deleted" : "");
     }
 
     @Override

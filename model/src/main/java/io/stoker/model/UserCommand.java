@@ -16,6 +16,14 @@ public sealed interface UserCommand extends Command {
         }
     }
 
+    /// Removes all that a user and their guests own, except ended jobs and usage.
+    record DeleteUser(long at, String name, String by) implements UserCommand {
+        public DeleteUser {
+            JobSpec.requireText("user", name, 64);
+            JobSpec.requireText("by", by, 128);
+        }
+    }
+
     record SetUserDisabled(long at, String name, boolean disabled, String by)
             implements UserCommand {
         public SetUserDisabled {

@@ -15,5 +15,7 @@ public sealed interface UserEvent extends Event {
 
     record UserDisabled(User user) implements UserEvent {}
 
+    record UserDeleted(User user) implements UserEvent {}
+
     record UserEnabled(User user, String by) implements UserEvent {}
 }

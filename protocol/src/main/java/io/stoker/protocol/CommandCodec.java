@@ -7,6 +7,7 @@ import io.stoker.model.Command;
 import io.stoker.model.DecommissionCommand;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.IssuerUserCommand;
+import io.stoker.model.NodeTestCommand;
 import io.stoker.model.PodCommand;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.PriceCommand;
@@ -158,6 +159,7 @@ public final class CommandCodec {
                                     .setJobId(c.jobId())
                                     .setBy(c.by())
                                     .setReason(c.reason()));
+            case Command.ForceCancelJob c -> record.setForceCancelJob(JobUpdateCodec.encode(c));
             case Command.HoldJob c ->
                     record.setHoldJob(
                             CommandRecord.HoldJob.newBuilder().setJobId(c.jobId()).setBy(c.by()));
@@ -245,6 +247,7 @@ public final class CommandCodec {
             case Command.DeletePowerBudget c -> record.setDeletePowerBudget(PowerCodec.encode(c));
             case PriceCommand.SetRate c -> record.setSetRate(CostCodec.encode(c));
             case IssuerUserCommand c -> IssuerUserCodec.encode(c, record);
+            case NodeTestCommand c -> NodeTestCodec.encode(c, record);
             case DecommissionCommand c -> DecommissionCodec.encode(c, record);
             case RecoveryCommand c -> ReplacementCodec.encode(c, record);
             case RightSizeCommand c -> RightSizeCodec.encode(c, record);
@@ -288,6 +291,8 @@ public final class CommandCodec {
                             CommandRecord.SetPolicy.newBuilder()
                                     .setPolicy(RecordCodec.encode(c.policy()))
                                     .setBy(c.by()));
+            case Command.FreeMemory _ ->
+                    record.setFreeMemory(CommandRecord.FreeMemory.getDefaultInstance());
             case Command.StepClock c ->
                     record.setStepClock(CommandRecord.StepClock.newBuilder().setToAt(c.toAt()));
             case Command.SetGenerator c ->
@@ -350,12 +355,16 @@ public final class CommandCodec {
                         LeaseCodec.decode(record.getAt(), record.getReportForeignUse());
                 case SET_RATE -> CostCodec.decode(record.getAt(), record.getSetRate());
                 case LINK_ISSUER_USER, UNLINK_ISSUER_USER -> IssuerUserCodec.decode(record);
+                case REQUEST_NODE_TEST, REPORT_NODE_TEST -> NodeTestCodec.decode(record);
+                case SET_TOPOLOGY -> TopologyCodec.decode(record);
                 case DECOMMISSION_NODE, CANCEL_DECOMMISSION -> DecommissionCodec.decode(record);
                 case RECOVER_JOB -> PlanCodec.decode(record.getAt(), record.getRecoverJob());
                 case REPLACEMENT ->
                         ReplacementCodec.decode(record.getAt(), record.getReplacement());
                 case SET_NODE_SELECTOR ->
                         JobUpdateCodec.decode(record.getAt(), record.getSetNodeSelector());
+                case FORCE_CANCEL_JOB ->
+                        JobUpdateCodec.decode(record.getAt(), record.getForceCancelJob());
                 case UPDATE_JOB -> JobUpdateCodec.decode(record.getAt(), record.getUpdateJob());
                 case POD -> JobUpdateCodec.decode(record.getAt(), record.getPod());
                 case USER -> UserCodec.decode(record.getAt(), record.getUser());
@@ -376,6 +385,7 @@ public final class CommandCodec {
                 case CREATE_RESERVATION, DELETE_RESERVATION, TURN_RESERVATION ->
                         ReservationCodec.command(record);
                 case PUT_QUEUE, DELETE_QUEUE, SET_POLICY, SET_GENERATOR -> settingCommand(record);
+                case FREE_MEMORY -> new Command.FreeMemory(record.getAt());
                 case STEP_CLOCK ->
                         new Command.StepClock(record.getAt(), record.getStepClock().getToAt());
                 case COMMAND_NOT_SET -> throw WordsCodec.unknown("command", "none");

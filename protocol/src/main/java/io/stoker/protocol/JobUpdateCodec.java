@@ -13,6 +13,17 @@ final class JobUpdateCodec {
 
     private JobUpdateCodec() {}
 
+    static CommandRecord.CancelJob.Builder encode(Command.ForceCancelJob c) {
+        return CommandRecord.CancelJob.newBuilder()
+                .setJobId(c.jobId())
+                .setBy(c.by())
+                .setReason(c.reason());
+    }
+
+    static Command.ForceCancelJob decode(long at, CommandRecord.CancelJob body) {
+        return new Command.ForceCancelJob(at, body.getJobId(), body.getBy(), body.getReason());
+    }
+
     static CommandRecord.SetNodeSelector.Builder encode(Command.SetNodeSelector c) {
         return CommandRecord.SetNodeSelector.newBuilder()
                 .setJobId(c.jobId())

@@ -14,6 +14,8 @@ final class NodeCommandCodec {
 
     static void encode(Command.NodeCommand command, CommandRecord.Builder record) {
         switch (command) {
+            case Command.SetTopology c ->
+                    record.setSetTopology(TopologyCodec.encode(c.locations()).setBy(c.by()));
             case Command.RegisterNode c -> register(c, record);
             case Command.SuspectNode c ->
                     record.setSuspectNode(

@@ -4,6 +4,7 @@ import io.stoker.model.RecoveryCommand;
 import io.stoker.model.RecoveryCommand.ExcludeSilentWorkers;
 import io.stoker.model.RecoveryCommand.ExpireReplacement;
 import io.stoker.model.RecoveryCommand.RecoverJob;
+import io.stoker.model.RecoveryCommand.ReplaceHungWorkers;
 import io.stoker.model.RecoveryCommand.ReplaceWorkers;
 import io.stoker.model.RecoveryCommand.ReportWorkerJoined;
 import io.stoker.model.Replacement;
@@ -36,6 +37,11 @@ final class ReplacementCodec {
             case ReportWorkerJoined c -> begin(record, c.jobId(), c.epoch()).setJoined(c.member());
             case ExcludeSilentWorkers c ->
                     begin(record, c.jobId(), c.epoch()).setSilentNode(c.nodeId());
+            case ReplaceHungWorkers c ->
+                    begin(record, c.jobId(), c.epoch())
+                            .getHungBuilder()
+                            .addAllMembers(c.members())
+                            .setMessage(c.message());
             case ExpireReplacement c ->
                     begin(record, c.jobId(), c.epoch())
                             .getExpireBuilder()
@@ -72,6 +78,13 @@ final class ReplacementCodec {
                                     LegacyCodes.move(replace.getMoveReason())));
             case JOINED -> new ReportWorkerJoined(at, jobId, epoch, record.getJoined());
             case SILENT_NODE -> new ExcludeSilentWorkers(at, jobId, epoch, record.getSilentNode());
+            case HUNG ->
+                    new ReplaceHungWorkers(
+                            at,
+                            jobId,
+                            epoch,
+                            record.getHung().getMembersList(),
+                            record.getHung().getMessage());
             case EXPIRE ->
                     new ExpireReplacement(
                             at,

@@ -61,7 +61,8 @@ final class ScheduleCodec {
                 ScheduleImageRecord.newBuilder()
                         .setSchedule(encode(image.spec()))
                         .setNextAt(image.nextAt())
-                        .setWaitingDueAt(image.waitingDueAt());
+                        .setWaitingDueAt(image.waitingDueAt())
+                        .setPausedBy(image.pausedBy());
         for (ScheduleImage.Run run : image.runs()) {
             record.addRuns(
                     ScheduleImageRecord.Run.newBuilder()
@@ -77,7 +78,11 @@ final class ScheduleCodec {
             runs.add(new ScheduleImage.Run(run.getDueAt(), run.getJobId()));
         }
         return new ScheduleImage(
-                decode(record.getSchedule()), record.getNextAt(), record.getWaitingDueAt(), runs);
+                decode(record.getSchedule()),
+                record.getNextAt(),
+                record.getWaitingDueAt(),
+                runs,
+                record.getPausedBy());
     }
 
     static Command command(CommandRecord record) throws MalformedException {

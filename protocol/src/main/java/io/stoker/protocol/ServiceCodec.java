@@ -27,6 +27,7 @@ final class ServiceCodec {
                         .setVersion(service.version())
                         .setDesired(service.desired())
                         .setKeptOwner(service.keptOwner())
+                        .setScaledDownBy(service.scaledDownBy())
                         .setStatus(encode(service.status()));
         for (Service.Revision one : service.revisions()) {
             var revision =
@@ -78,7 +79,8 @@ final class ServiceCodec {
                                         one.getReason()))
                         .toList(),
                 decode(record.getStatus()),
-                record.getKeptOwner());
+                record.getKeptOwner(),
+                record.getScaledDownBy());
     }
 
     private static Service.Settings decode(ServiceRecord.Settings record) {

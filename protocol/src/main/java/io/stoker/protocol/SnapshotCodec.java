@@ -8,6 +8,7 @@ import io.stoker.model.Decommission;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.ForeignUse;
+import io.stoker.model.ForgottenJobs;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.GpuTime;
 import io.stoker.model.HeldName;
@@ -17,6 +18,8 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.LoadHistory;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeLease;
+import io.stoker.model.NodeLocations;
+import io.stoker.model.NodeTestStatus;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Pool;
 import io.stoker.model.PowerBudget;
@@ -130,6 +133,10 @@ public final class SnapshotCodec {
             case UsageEntry entry -> PieceRecord.newBuilder().setUsageEntry(KeyCodec.encode(entry));
             case User user -> PieceRecord.newBuilder().setUser(UserCodec.encode(user));
             case UserSecret secret -> PieceRecord.newBuilder().setSecret(UserCodec.encode(secret));
+            case NodeTestStatus test ->
+                    PieceRecord.newBuilder().setNodeTest(NodeTestCodec.encode(test));
+            case NodeLocations all ->
+                    PieceRecord.newBuilder().setTopology(TopologyCodec.encode(all));
             case IssuerUser user ->
                     PieceRecord.newBuilder().setIssuerUser(IssuerUserCodec.encode(user));
             case Decommission one ->
@@ -150,6 +157,8 @@ public final class SnapshotCodec {
                                             .setId(one.id())
                                             .setFirstJobId(one.start().jobId())
                                             .setFirstEpoch(one.start().epoch()));
+            case ForgottenJobs(long untilAt) ->
+                    PieceRecord.newBuilder().setJobsForgottenUntil(untilAt);
             case ForeignUse use -> PieceRecord.newBuilder().setForeignUse(LeaseCodec.encode(use));
             case RateImage(Rate rate) -> PieceRecord.newBuilder().setRate(CostCodec.encode(rate));
             case Pool pool -> PieceRecord.newBuilder().setPool(PoolCodec.encode(pool));
@@ -406,6 +415,8 @@ public final class SnapshotCodec {
                 case USAGE_ENTRY -> resources.add(KeyCodec.decode(piece.getUsageEntry()));
                 case USER -> resources.add(UserCodec.decode(piece.getUser()));
                 case SECRET -> resources.add(UserCodec.decode(piece.getSecret()));
+                case NODE_TEST -> resources.add(NodeTestCodec.decode(piece.getNodeTest()));
+                case TOPOLOGY -> resources.add(TopologyCodec.decode(piece.getTopology()));
                 case ISSUER_USER -> resources.add(IssuerUserCodec.decode(piece.getIssuerUser()));
                 case DECOMMISSION ->
                         resources.add(DecommissionCodec.decode(piece.getDecommission()));
@@ -415,6 +426,8 @@ public final class SnapshotCodec {
                                         ImageCodec.decode(piece.getSuspendedNode().getNode()),
                                         piece.getSuspendedNode().getDescribed()));
                 case TIMELINE -> resources.add(timeline(piece.getTimeline()));
+                case JOBS_FORGOTTEN_UNTIL ->
+                        resources.add(new ForgottenJobs(piece.getJobsForgottenUntil()));
                 case NODE_FAULTS -> resources.add(NodeFaultsCodec.decode(piece.getNodeFaults()));
                 case FOREIGN_USE -> resources.add(LeaseCodec.decode(piece.getForeignUse()));
                 case RATE -> resources.add(new RateImage(CostCodec.decode(piece.getRate())));

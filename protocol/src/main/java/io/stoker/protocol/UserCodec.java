@@ -22,7 +22,8 @@ final class UserCodec {
                 .setName(user.name())
                 .addAllUnixGroups(user.unixGroups())
                 .addAllIssuerGroups(user.issuerGroups())
-                .setDisabledBy(user.disabledBy());
+                .setDisabledBy(user.disabledBy())
+                .setDeleted(user.deleted());
     }
 
     static SecretRecord.Builder encode(UserSecret secret) {
@@ -41,7 +42,8 @@ final class UserCodec {
                         .setMaxTimeMillis(rules.maxTimeMillis())
                         .setMemoryMibPerGpu(rules.memoryMibPerGpu())
                         .setCpuMilliPerGpu(rules.cpuMilliPerGpu())
-                        .setMaxWaitingPerUser(rules.maxWaitingPerUser());
+                        .setMaxWaitingPerUser(rules.maxWaitingPerUser())
+                        .setMaxGraceMillis(rules.maxGraceMillis());
         rules.maxPriority().ifPresent(record::setMaxPriority);
         return record;
     }
@@ -54,6 +56,7 @@ final class UserCodec {
                             UserCommandRecord.Groups.newBuilder()
                                     .setOfIssuer(c.ofIssuer())
                                     .addAllNames(c.groups()));
+            case UserCommand.DeleteUser c -> record.setDeleted(true).setBy(c.by());
             case UserCommand.SetUserDisabled c -> record.setDisabled(c.disabled()).setBy(c.by());
         };
     }
@@ -72,7 +75,8 @@ final class UserCodec {
                 record.getName(),
                 record.getUnixGroupsList(),
                 record.getIssuerGroupsList(),
-                record.getDisabledBy());
+                record.getDisabledBy(),
+                record.getDeleted());
     }
 
     static UserSecret decode(SecretRecord record) {
@@ -90,7 +94,8 @@ final class UserCodec {
                 record.getMaxTimeMillis(),
                 record.getMemoryMibPerGpu(),
                 record.getCpuMilliPerGpu(),
-                record.getMaxWaitingPerUser());
+                record.getMaxWaitingPerUser(),
+                record.getMaxGraceMillis());
     }
 
     static Command decode(long at, UserCommandRecord record) {
@@ -104,6 +109,7 @@ final class UserCodec {
                             record.getGroups().getNamesList());
             case DISABLED ->
                     new UserCommand.SetUserDisabled(at, user, record.getDisabled(), record.getBy());
+            case DELETED -> new UserCommand.DeleteUser(at, user, record.getBy());
             case PUT_SECRET -> new SecretCommand.PutSecret(at, decode(record.getPutSecret()));
             case DELETE_SECRET ->
                     new SecretCommand.DeleteSecret(

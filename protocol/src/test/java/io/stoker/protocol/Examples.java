@@ -104,6 +104,7 @@ final class Examples {
                 new Command.UpdateJob(
                         AT, 17, OptionalLong.of(0), OptionalInt.of(-5), Optional.of("nlp"), "ada"));
         all.put("SetUserGroups", new UserCommand.SetUserGroups(AT, "ada", true, List.of("nlp")));
+        all.put("DeleteUser", new UserCommand.DeleteUser(AT, "ada", "root"));
         all.put("SetUserDisabled", new UserCommand.SetUserDisabled(AT, "ada", false, "root"));
         all.put(
                 "PutSecret",
@@ -117,6 +118,14 @@ final class Examples {
                         AT,
                         new QueueSpec("nlp", false).toBuilder().admission(admission).build(),
                         "root"));
+        var grace = new QueueAdmission(List.of(), OptionalInt.empty(), 0, 0, 0, 0, 0, 6);
+        all.put(
+                "PutQueue.maxGrace",
+                new Command.PutQueue(
+                        AT,
+                        new QueueSpec("nlp", false).toBuilder().admission(grace).build(),
+                        "root"));
+        all.put("ForceCancelJob", new Command.ForceCancelJob(AT, 17, "root", "stuck"));
         all.put("SetNodeSelector", new Command.SetNodeSelector(AT, 17, "a", "nvme", "ada"));
         all.put("SetPriority", new Command.SetPriority(AT, 17, -300, "ada"));
         all.put(

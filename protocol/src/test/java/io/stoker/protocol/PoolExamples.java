@@ -16,6 +16,7 @@ import io.stoker.model.Realm;
 import io.stoker.model.RecoveryCommand.ExcludeSilentWorkers;
 import io.stoker.model.RecoveryCommand.ExpireReplacement;
 import io.stoker.model.RecoveryCommand.RecoverJob;
+import io.stoker.model.RecoveryCommand.ReplaceHungWorkers;
 import io.stoker.model.RecoveryCommand.ReplaceWorkers;
 import io.stoker.model.RecoveryCommand.ReportWorkerJoined;
 import io.stoker.model.Resource;
@@ -118,6 +119,7 @@ final class PoolExamples {
                                         new Recovery.Option(Recovery.Strategy.WAIT, 900))),
                         List.of(new Allocation(0, 3, 1, 1_000, 0, 0))));
         addReplacements(at, all);
+        NodeExamples.addCommands(at, all);
         return all;
     }
 
@@ -133,6 +135,7 @@ final class PoolExamples {
                         List.of(4),
                         "drained"));
         all.put("ReportWorkerJoined", new ReportWorkerJoined(at, 7, 8, 0));
+        all.put("ReplaceHungWorkers", new ReplaceHungWorkers(at, 7, 8, List.of(3, 5), "hangs"));
         all.put("ExcludeSilentWorkers", new ExcludeSilentWorkers(at, 7, 8, 3));
         all.put("ExpireReplacement", new ExpireReplacement(at, 7, 8, 2, -1, "no GPUs"));
     }

@@ -51,16 +51,26 @@ final class RandomCommands extends RandomCluster {
             case 61 ->
                     new UserCommand.SetUserGroups(
                             at, "ada", draws.happens(0.5), list(3, () -> text(1, 9)));
-            case 62 -> new UserCommand.SetUserDisabled(at, "ada", draws.happens(0.5), "root");
+            case 62 ->
+                    draws.happens(0.5)
+                            ? new UserCommand.DeleteUser(at, "ada", "root")
+                            : new UserCommand.SetUserDisabled(
+                                    at, "ada", draws.happens(0.5), "root");
             case 63 ->
                     new SecretCommand.PutSecret(
                             at, new UserSecret("ada", "hub", text(0, 30), number()));
             case 64 -> new SecretCommand.DeleteSecret(at, text(1, 9), text(0, 9), text(0, 9));
-            case 58 -> new Command.StepClock(at, at + draws.below(1_000_000));
+            case 58 ->
+                    at % 2 == 0
+                            ? new Command.FreeMemory(at)
+                            : new Command.StepClock(at, at + draws.below(1_000_000));
             case 57 ->
                     new Command.SetNodeSelector(at, number(), text(0, 9), text(0, 30), text(0, 9));
             case 0 -> new Command.SubmitJob(at, job(), maybe(this::key));
-            case 1 -> new Command.CancelJob(at, number(), text(0, 9), text(0, 30));
+            case 1 ->
+                    at % 2 == 0
+                            ? new Command.CancelJob(at, number(), text(0, 9), text(0, 30))
+                            : new Command.ForceCancelJob(at, number(), text(0, 9), text(0, 30));
             case 2 -> new Command.HoldJob(at, number(), text(0, 9));
             case 3 -> new Command.ReleaseJob(at, number(), text(0, 9));
             case 4 -> new Command.RequeueJob(at, number(), text(0, 9), text(0, 30));

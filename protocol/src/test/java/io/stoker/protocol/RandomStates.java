@@ -72,7 +72,8 @@ final class RandomStates extends RandomCluster {
                                         schedule(),
                                         number(),
                                         number(),
-                                        list(3, () -> new ScheduleImage.Run(number(), number())))),
+                                        list(3, () -> new ScheduleImage.Run(number(), number())),
+                                        "root")),
                 list(3, this::usage),
                 list(3, this::powerBudget),
                 gpuTime(),
@@ -95,11 +96,14 @@ final class RandomStates extends RandomCluster {
                                                 ? (draws.happens(0.5)
                                                         ? (draws.happens(0.5)
                                                                 ? ServiceExamples.service(job())
+                                                                        .withScaledDownBy("root")
                                                                 : draws.happens(0.5)
                                                                         ? ServiceExamples.HISTORY
                                                                         : ServiceExamples.HELD)
-                                                        : PoolExamples.RESOURCES.get(
-                                                                draws.below(3)))
+                                                        : (draws.happens(0.5)
+                                                                        ? PoolExamples.RESOURCES
+                                                                        : NodeExamples.RESOURCES)
+                                                                .get(draws.below(3)))
                                                 : draws.happens(0.5)
                                                         ? new RateImage(
                                                                 new Rate(

@@ -5,6 +5,7 @@ import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
 import io.stoker.raft.storage.Seat;
+import io.stoker.raft.storage.StoredMembers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,6 +79,17 @@ public final class Membership {
     /// {@return the seat of the member whose journal is in a directory; empty when there is none}
     public static Optional<String> seatOf(Path directory) throws JournalException {
         return Seat.read(directory).map(Seat::id);
+    }
+
+    /// {@return the members as the journal in a directory last knew them}
+    public static List<JournalMember> stored(Path directory) throws JournalException {
+        Optional<Seat> seat = Seat.read(directory);
+        return seat.isEmpty()
+                ? List.of()
+                : StoredMembers.peers(seat.get().group(directory)).stream()
+                        .map(ProtoUtils::toRaftPeer)
+                        .map(RatisSettings::member)
+                        .toList();
     }
 
     /// {@return this member}

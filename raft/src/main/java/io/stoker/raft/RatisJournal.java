@@ -6,6 +6,7 @@ import io.stoker.model.StateImage;
 import io.stoker.model.edge.FileTree;
 import io.stoker.protocol.CommandCodec;
 import io.stoker.protocol.MalformedException;
+import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.api.Admission;
 import io.stoker.raft.api.JournalConfig;
 import io.stoker.raft.api.JournalException;
@@ -19,7 +20,6 @@ import io.stoker.raft.storage.StateNote;
 import io.stoker.raft.storage.StoredMembers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -433,8 +433,8 @@ public final class RatisJournal implements AutoCloseable {
 
     /// Ratis' own reaction to a taken port is to end the process.
     private static void requireFree(JournalMember me) throws JournalException {
-        try (ServerSocket probe = new ServerSocket()) {
-            probe.bind(new InetSocketAddress(me.host(), me.port()));
+        try {
+            FreePorts.probe(new InetSocketAddress(me.host(), me.port()));
         } catch (IOException taken) {
             throw portTaken(me, taken);
         }

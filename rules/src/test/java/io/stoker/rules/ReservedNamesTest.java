@@ -3,10 +3,12 @@ package io.stoker.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.NodeSelector;
+import io.stoker.model.NodeTestStatus;
 import io.stoker.model.Workload;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.KubeNodes;
+import io.stoker.model.feature.NodeHardware;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +33,16 @@ class ReservedNamesTest {
                                 KubeNodes.TEMPLATE,
                                 NodeSelector.GPU_COUNT,
                                 Workload.PODS_LABEL_PREFIX,
-                                Capability.RUNTIME));
+                                Capability.RUNTIME,
+                                NodeHardware.NOT_READY,
+                                NodeHardware.GPU_NUMA,
+                                NodeHardware.NVLINK_DOMAIN,
+                                NodeHardware.PORTS_DOWN,
+                                NodeHardware.EXCLUSIVE,
+                                NodeTestStatus.LABEL,
+                                "stoker/own-rack",
+                                "stoker/own-block",
+                                "stoker/own-row"));
         Stream.of(JobFeature.values()).forEach(one -> known.addAll(one.reservedNames()));
 
         // That module names the labels of Kubernetes objects.

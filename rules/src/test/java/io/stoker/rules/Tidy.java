@@ -148,7 +148,8 @@ final class Tidy {
         if (PACKAGE_HOST.matcher(line).find()) {
             found.add("the address of a package host");
         }
-        if (DECIMAL_UNIT.matcher(line).find()) {
+        // Drivers name cards, and nccl-tests their results, in these units.
+        if (DECIMAL_UNIT.matcher(line.replaceAll("NVIDIA( [A-Z\\d]\\w*)+|GB/s", "")).find()) {
             found.add("a unit that people read in two ways: write GiB or MiB");
         }
         return found;

@@ -15,6 +15,7 @@ class VersionTest {
         "deploy/helm/stoker/Chart.yaml, version: %s",
         "examples/custom-executor/pom.xml, <artifactId>stoker-agent</artifactId><version>%s<",
         "examples/library/pom.xml, <artifactId>stoker-dist</artifactId><version>%s<",
+        "python/stoker/__init__.py, __version__ = \"%s\"",
         "CHANGELOG.md, ## %s"
     })
     void namesTheVersionOfTheBuild(String file, String text) {

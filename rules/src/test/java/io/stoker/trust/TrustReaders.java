@@ -8,7 +8,8 @@ public final class TrustReaders {
 
     private TrustReaders() {}
 
-    public static Object revocations(String text, Authority authority) throws UntrustedException {
+    public static Object revocations(String text, Authority authority)
+            throws UntrustedException, IOException {
         return Revocations.read(text, List.of(authority.certificate()));
     }
 

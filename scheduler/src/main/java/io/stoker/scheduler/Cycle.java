@@ -13,6 +13,8 @@ import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.defrag.Defragmentation;
 import io.stoker.scheduler.elastic.ElasticGrowth;
 import io.stoker.scheduler.elastic.ElasticShrink;
+import io.stoker.scheduler.job.CutOff;
+import io.stoker.scheduler.job.CutOffCounts;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.placement.ClaimedPlaces;
@@ -44,17 +46,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /// One run of the planner: what was kept or promised before comes first, then each realm's jobs in
 /// line ([RealmPass]). It collects what the passes decide.
 final class Cycle {
-    /// The counted work after which a cycle ends and leaves the rest to the next one: some tens of
-    /// milliseconds. It is counted, not timed, so that a run stays deterministic.
-    static final long BUDGET = 200_000;
+    /// The counted work after which a cycle ends and leaves the rest to the next one.
+    static final long BUDGET = CutOff.CYCLE_STEPS.limit();
 
     /// What the turn of one job counts as, beside what it tries out on nodes.
     static final long TURN_WORK = 4;
+
+    /// Shapes that are read without a turn in the time of one step.
+    static final int READS_PER_STEP = 8;
 
     final SchedulerState state;
     final PendingQueue queue;
@@ -155,8 +160,20 @@ final class Cycle {
                         placements.size(),
                         refusals,
                         blockedBy,
-                        reasons),
+                        reasons,
+                        cutOffTotals()),
                 goesOn ? now : againAt());
+    }
+
+    private SortedMap<CutOff, Long> cutOffTotals() {
+        CutOffCounts counts = free.listing().cutOffs();
+        if (preemption.isPresent() && preemption.get().steps() >= CutOff.PREEMPTION_STEPS.limit()) {
+            counts.reached(CutOff.PREEMPTION_STEPS);
+        }
+        if (goesOn) {
+            counts.reached(CutOff.CYCLE_STEPS);
+        }
+        return counts.totals();
     }
 
     /// A promised start needs a cycle of its own when no gang ends by then: the gangs that it
@@ -287,7 +304,10 @@ final class Cycle {
 
     /// {@return the counted work so far}
     long work() {
-        return work + free.steps() + (preemption.isPresent() ? preemption.get().steps() : 0);
+        return work
+                + free.steps()
+                + rules.steps()
+                + (preemption.isPresent() ? preemption.get().work() : 0);
     }
 
     /// {@return the work that counts against the budget: starts have `mostPlacements` as their

@@ -2,9 +2,11 @@ package io.stoker.scheduler;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
+import io.stoker.scheduler.job.CutOff;
 import io.stoker.scheduler.queue.Reasons;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /// What one cycle found out; immutable. Soft state: lost at a failover, made again by the next
 /// cycle.
@@ -17,6 +19,7 @@ import java.util.Optional;
 /// @param refusals what was refused in this cycle, in the order met; at most [#MOST_REFUSALS]
 /// @param blockedBy the job that others may not pass; the first realm's when both have one
 /// @param reasons why jobs wait, also those that rest since an earlier cycle
+/// @param cutOffs how often each limit was reached since the state was loaded
 public record CycleReport(
         long at,
         int considered,
@@ -25,7 +28,8 @@ public record CycleReport(
         int placed,
         List<Refusal> refusals,
         Optional<Long> blockedBy,
-        Reasons reasons) {
+        Reasons reasons,
+        SortedMap<CutOff, Long> cutOffs) {
 
     /// Refusals listed in one report; the reasons of all jobs are kept, listed or not.
     public static final int MOST_REFUSALS = 1_000;

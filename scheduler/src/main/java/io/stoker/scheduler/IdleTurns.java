@@ -92,14 +92,12 @@ final class IdleTurns {
         Run run = lane.sample();
         PendingReason quota = cycle.rules.quota().flatMap(rule -> rule.refuses(run)).orElse(null);
         if (quota != null) {
-            // A turn sets an alarm for the end of a victim's minimum run time.
-            return !lane.hasOneSize()
-                            || screen.isPresent() && cycle.state.running().anyMinRun(lane.queue())
+            return needsTurnAtQuota(lane)
                     ? Skip.NOTHING
                     : new Skip(exhausted ? Effect.NONE : Effect.LIMITED, window, false, quota);
         }
         Effect effect =
-                window == Openings.ANY
+                window == Openings.ANY || lane.statesPower() && cycle.free.power().active()
                         ? Effect.UNKNOWN
                         : effects.computeIfAbsent(
                                 new Size(lane.demand(), lane.workers()), _ -> effect(lane));
@@ -108,6 +106,12 @@ final class IdleTurns {
         }
         boolean asksRules = !lane.isUniform() || !cycle.rules.admitsSimilarButForQuota(run);
         return asksRules && !mayAskRules ? Skip.NOTHING : new Skip(effect, window, asksRules, null);
+    }
+
+    private boolean needsTurnAtQuota(Lane lane) {
+        // A turn sets an alarm for the end of a victim's minimum run time.
+        return !lane.hasOneSize()
+                || screen.isPresent() && cycle.state.running().anyMinRun(lane.queue());
     }
 
     private Effect effect(Lane lane) {
@@ -120,7 +124,7 @@ final class IdleTurns {
     }
 
     /// {@return the first position from this one on whose shape must take its turn, or the end}
-    int find(Lane lane, int from, Skip skip) {
+    int find(Lane lane, int from, Skip skip, RuleRefusals refusals) {
         if (!skip.asksRules() && skip.windowMillis() < lane.minRunMillis()) {
             return lane.end();
         }
@@ -130,15 +134,7 @@ final class IdleTurns {
                     : findPreemptor(lane, from, Openings.within(skip.windowMillis()));
         }
         int found = lane.find(from, Openings.within(skip.windowMillis()), Optional.empty());
-        for (int at = from; skip.asksRules() && at < found; at = lane.next(at)) {
-            Shape shape = lane.at(at);
-            if (shape.rest() == Shape.Rest.READY
-                    && (shape.key().topology().preferredForMillis() > 0
-                            || cycle.sizes.refuses(shape.last()).isPresent())) {
-                return at;
-            }
-        }
-        return found;
+        return skip.asksRules() ? refusals.first(lane, from, found) : found;
     }
 
     private int findPreemptor(Lane lane, int from, Openings room) {
@@ -147,8 +143,14 @@ final class IdleTurns {
         for (; at < lane.end(); at = lane.find(lane.next(at), room, out)) {
             Shape shape = lane.at(at);
             if (shape.placed().passed() == 0) {
+                cycle.count(1);
                 PendingJob job = shape.head().job();
-                QuotaScreen.Result result = screen.orElseThrow().test(lane, job);
+
+                // A review cannot end at the budget, but turns can.
+                QuotaScreen.Result result =
+                        cycle.spent() > Cycle.BUDGET
+                                ? QuotaScreen.Result.UNKNOWN
+                                : screen.orElseThrow().test(lane, job);
                 if (result == QuotaScreen.Result.UNKNOWN) {
                     break;
                 }

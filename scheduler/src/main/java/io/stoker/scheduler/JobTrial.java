@@ -33,6 +33,9 @@ final class JobTrial {
 
     private static final Placer.Outcome NOWHERE = new Placer.Outcome(0, List.of());
 
+    /// The owner may start later in the same cycle, which no event tells.
+    private static final long OWNER_RETRY_MILLIS = 10_000;
+
     private final Cycle cycle;
 
     private final PendingQueue queue;
@@ -44,6 +47,7 @@ final class JobTrial {
     private final TimeGuard guard;
     private final MadeRoom made;
     private final Protection protection;
+    private final QuotaOwners owners;
     private final List<QueuedJob> leftOut = new ArrayList<>();
     private final Set<Demand.Key> passedOver = new LinkedHashSet<>();
     private final Set<Demand> passedOverDemands = new LinkedHashSet<>();
@@ -51,6 +55,7 @@ final class JobTrial {
     JobTrial(Cycle cycle, Realm realm, TimeGuard guard) {
         this.cycle = cycle;
         this.protection = new Protection(cycle, realm);
+        this.owners = new QuotaOwners(cycle, realm);
         this.queue = cycle.queue;
         this.free = cycle.free;
 
@@ -96,7 +101,9 @@ final class JobTrial {
     /// Stops gangs for the head of a shape that was refused, or lets elastic ones shrink, if that
     /// makes room for it.
     boolean makesRoom(Shape shape) {
-        return !waitsBehind(shape.demand()) && made.makes(shape);
+        return !waitsBehind(shape.demand())
+                && owners.delayedByStartOf(shape.head()).isEmpty()
+                && made.makes(shape);
     }
 
     /// {@return the place that the last job got for which others made room}
@@ -130,6 +137,15 @@ final class JobTrial {
         }
         cycle.look();
         Optional<PendingReason> refusal = sizes.refuses(head);
+        Optional<QueuedJob> owner =
+                refusal.isEmpty() ? owners.delayedByStartOf(head) : Optional.empty();
+        if (owner.isPresent()) {
+            cycle.barred.put(shape.key(), new PendingReason.Priority(owner.get().job().jobId()));
+            queue.alarms().set(shape, now + OWNER_RETRY_MILLIS);
+            passOver(demand);
+            cycle.skip(shape);
+            return false;
+        }
         if (refusal.isEmpty()) {
             return seek(demand, head);
         }
@@ -200,9 +216,7 @@ final class JobTrial {
 
     private boolean seek(Demand demand, QueuedJob head) {
         Shape shape = head.shape();
-        boolean tooLong =
-                head.runMillis() >= shape.placed().tooLongMillis()
-                        && guard.promisedPlace(head).isEmpty();
+        boolean tooLong = shape.placed().isTooLong(head) && guard.promisedPlace(head).isEmpty();
         TimeGuard.Room room = tooLong ? TimeGuard.Room.NONE : guard.enter(head);
         if (room == TimeGuard.Room.NONE) {
             leaveOut(demand, head);
@@ -211,7 +225,7 @@ final class JobTrial {
         Target target = demand.target(free);
         long before = cycle.work();
         Run run = Run.start(head.job(), now);
-        Exclusions excluded = cycle.rules.exclusions(run);
+        Exclusions excluded = exclusions(run, room);
         Shape.Key gang = shape.key().at(head.job(), now);
         Placer.Outcome outcome =
                 room == TimeGuard.Room.TOO_LITTLE
@@ -251,11 +265,19 @@ final class JobTrial {
         return false;
     }
 
+    private Exclusions exclusions(Run run, TimeGuard.Room room) {
+        return room == TimeGuard.Room.TOO_LITTLE ? Exclusions.NONE : cycle.rules.exclusions(run);
+    }
+
     private void noteExcluded(QueuedJob head, TimeGuard.Room room, Exclusions excluded) {
         Shape shape = head.shape();
         // Promises go by a job's time limit, which its expected run time does not tell.
-        if (cycle.state.promised().isEmpty()) {
-            shape.placed().setTooLongMillis(head.runMillis());
+        if (cycle.state.promised().isEmpty() || room == TimeGuard.Room.TOO_LITTLE) {
+            if (excluded.isEmpty() || !cycle.state.windows().anyReserved()) {
+                shape.placed().setTooLongMillis(head.runMillis());
+            } else {
+                shape.placed().setTooLongByLimit(head, room == TimeGuard.Room.OPEN);
+            }
         }
         if (room == TimeGuard.Room.OPEN && !protection.affects(excluded)) {
             excluded.reason().ifPresent(why -> cycle.barred.put(shape.key(), why));
@@ -280,9 +302,12 @@ final class JobTrial {
 
     /// Leaves the job out of this cycle alone: another of its shape may end in time.
     private void leaveOut(Demand demand, QueuedJob job) {
-        guard.refused(job);
+        boolean keepsRoom = keepsRoomFor(job);
+        if (keepsRoom) {
+            guard.refused(job);
+        }
         passOver(demand);
-        if (guard.head().isEmpty()) {
+        if (keepsRoom && guard.head().isEmpty()) {
             protection.refused(job);
             if (startsDespitePromises(demand, job)) {
                 return;
@@ -364,12 +389,17 @@ final class JobTrial {
                 && makesRoom(shape)) {
             return;
         }
-        if ((guard.asksForMore() || !anyRefused()) && mayStart(head)) {
+        if ((guard.asksForMore() || !anyRefused()) && mayStart(head) && keepsRoomFor(head)) {
             guard.refused(head);
             if (guard.head().isEmpty()) {
                 protection.refused(head);
             }
         }
+    }
+
+    /// Room that is kept for a borrower would keep the owner of a quota from reclaiming.
+    private boolean keepsRoomFor(QueuedJob job) {
+        return !guard.asksForMore() && anyRefused() || owners.competingWith(job).isEmpty();
     }
 
     boolean mayStart(QueuedJob job) {

@@ -9,6 +9,7 @@ import io.stoker.scheduler.queue.JobCursor;
 import io.stoker.scheduler.queue.Lane;
 import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.OrderedLine;
+import io.stoker.scheduler.queue.RankedLine;
 import io.stoker.scheduler.queue.RuledOut;
 import io.stoker.scheduler.queue.Shape;
 import java.util.ArrayList;
@@ -49,10 +50,11 @@ final class LaneFeed {
     private static final int FEW_SHAPES = 32;
 
     /// Finding the idle turns costs a step for each lane, or for each shape where the rules are
-    /// asked. A cycle with more changes than this takes the turns instead.
-    private static final int MAX_REVIEWS = 32;
+    /// asked. A cycle with so many changes that either exceeds this for each waiting shape takes
+    /// the turns instead.
+    private static final int REVIEW_STEPS_PER_SHAPE = 4;
 
-    private static final int MAX_REVIEWS_WITH_RULES = 4;
+    private static final int MIN_REVIEWS = 32;
 
     private static final class Feed {
         private final Lane lane;
@@ -72,6 +74,7 @@ final class LaneFeed {
         private List<Feed> deferred = List.of();
 
         private boolean begun;
+        private boolean reached;
 
         /// No shape that was left out is within these.
         private Optional<Openings> openings = Optional.empty();
@@ -94,6 +97,12 @@ final class LaneFeed {
     private final List<Feed> large = new ArrayList<>();
     private final List<Feed> others = new ArrayList<>();
     private final Set<Shape> ahead = new LinkedHashSet<>();
+    private final RuleRefusals refusals;
+
+    /// The feeds of `others` by queue, until the queue's first turn. Most changes come before that,
+    /// and then cost them no review.
+    private final Map<String, List<Feed>> unreached = new LinkedHashMap<>();
+
     private boolean skips;
     private int taken;
     private int claims;
@@ -111,6 +120,7 @@ final class LaneFeed {
         this.guard = guard;
         this.trial = trial;
         this.line = line;
+        this.refusals = new RuleRefusals(cycle);
         this.walk = cycle.queue.lanes().nextWalk();
     }
 
@@ -120,21 +130,20 @@ final class LaneFeed {
                 cycle.queue.shapeCount() > FEW_SHAPES
                         && cycle.defragmentation.isEmpty()
                         && !cycle.mayGrow(realm)
-                        && cycle.view.isPlain()
+                        && cycle.view.kept().isEmpty()
                         && !guard.hearsAll()
                         && !cycle.queue.hasOwnOrders();
         Map<String, List<Feed>> byQueue = new LinkedHashMap<>();
         for (Lane lane : lanes) {
-            Feed feed = new Feed(lane);
             String queue = lane.queue();
-            if (!cycle.queue.paused(queue)) {
+            if (!cycle.queue.paused(queue) && (isLarge(lane) || anyTakesTurns(lane))) {
+                Feed feed = new Feed(lane);
                 feeds.put(lane, feed);
-                if (lane.size() > SMALL_LANE
-                        && lane.plain()
-                        && cycle.state.running().tenants().isUnlimited(queue)) {
+                if (isLarge(lane)) {
                     large.add(feed);
                 } else if (skipsIdle && lane.plain()) {
                     others.add(feed);
+                    feed.reached = !(line instanceof RankedLine);
                     feed.deferred = byQueue.computeIfAbsent(queue, _ -> new ArrayList<>());
                     feed.deferred.add(feed);
                     continue;
@@ -142,7 +151,31 @@ final class LaneFeed {
                 offer(feed);
             }
         }
+        cycle.count(lanes.size());
+        if (line instanceof RankedLine) {
+            byQueue.forEach((queue, ofQueue) -> unreached.put(queue, List.copyOf(ofQueue)));
+        }
         byQueue.values().forEach(this::defer);
+    }
+
+    private boolean isLarge(Lane lane) {
+        return lane.size() > SMALL_LANE
+                && lane.plain()
+                && cycle.state.running().tenants().isUnlimited(lane.queue());
+    }
+
+    /// A lane that its quota refused rests whole until a gang ends.
+    private boolean anyTakesTurns(Lane lane) {
+        if (takesTurns(lane.first().shape())) {
+            return true;
+        }
+        cycle.count(lane.size() / SHAPES_PER_STEP);
+        for (Shape shape : lane.between(0, lane.end())) {
+            if (takesTurns(shape)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Most lanes are skipped before their queue has a turn. Until then its first job stands for
@@ -202,6 +235,20 @@ final class LaneFeed {
         }
     }
 
+    /// Reviews the lanes of each queue that is about to have its first turn.
+    void beforeTurn() {
+        while (!unreached.isEmpty() && line instanceof RankedLine ranked) {
+            List<Feed> ofQueue = ranked.nextQueue().map(unreached::remove).orElse(null);
+            if (ofQueue == null) {
+                return;
+            }
+            ofQueue.forEach(feed -> feed.reached = true);
+            if (idle != null) {
+                skipIdleTurns(ofQueue, idle);
+            }
+        }
+    }
+
     /// A shape had a turn.
     void after(Shape shape) {
         Feed feed = Objects.requireNonNull(feeds.get(shape.lane()));
@@ -233,7 +280,8 @@ final class LaneFeed {
     }
 
     private OptionalLong window() {
-        if (reviews >= MAX_REVIEWS || trial.unpassed().isPresent()) {
+        if (reviews >= MIN_REVIEWS && (long) reviews * others.size() > maxReviewSteps()
+                || trial.unpassed().isPresent()) {
             return OptionalLong.empty();
         }
         if (guard.head().isPresent()) {
@@ -251,10 +299,20 @@ final class LaneFeed {
         }
         windowMillis = window;
         reviewDue = false;
-        idle = new IdleTurns(cycle, guard, window, ++reviews <= MAX_REVIEWS_WITH_RULES);
+        reviews++;
+        idle = new IdleTurns(cycle, guard, window, refusals.asked() < maxReviewSteps());
+        skipIdleTurns(others, idle);
+    }
+
+    private long maxReviewSteps() {
+        return (long) REVIEW_STEPS_PER_SHAPE * cycle.queue.shapeCount();
+    }
+
+    private void skipIdleTurns(List<Feed> some, IdleTurns turns) {
+        cycle.count(some.size());
         List<Feed> withdrawn = new ArrayList<>();
-        for (Feed feed : others) {
-            IdleTurns.Skip next = idle.of(feed.lane);
+        for (Feed feed : some) {
+            IdleTurns.Skip next = feed.reached ? turns.of(feed.lane) : IdleTurns.Skip.NOTHING;
             if (!next.continues(feed.skip)) {
                 if (feed.offered != null) {
                     line.withdraw(feed.offered);
@@ -281,8 +339,7 @@ final class LaneFeed {
             return;
         }
         if (!complete) {
-            feed.position =
-                    Math.clamp(lane.firstAfter(line::hadTurn), feed.skippedFrom, feed.position);
+            feed.position = lane.firstAfter(line::hadTurn, feed.skippedFrom, feed.position);
         }
         if (effect == IdleTurns.Effect.NONE || feed.skippedFrom == feed.position) {
             return;
@@ -296,7 +353,9 @@ final class LaneFeed {
                 retryAt = cycle.preemption.get().quotaRetryAt();
             }
         }
-        for (Shape shape : lane.between(feed.skippedFrom, feed.position)) {
+        Shape[] skipped = lane.between(feed.skippedFrom, feed.position);
+        cycle.count(skipped.length / SHAPES_PER_STEP);
+        for (Shape shape : skipped) {
             if (shape.rest() != Shape.Rest.READY || shape.hasJoined(walk)) {
                 continue;
             }
@@ -358,7 +417,7 @@ final class LaneFeed {
     private boolean maySkip() {
         return guard.head().isPresent()
                 && !guard.asksForMore()
-                && cycle.view.isPlain()
+                && cycle.view.kept().isEmpty()
                 && !cycle.policy.elastic()
                 && !cycle.queue.hasOwnOrders();
     }
@@ -403,7 +462,9 @@ final class LaneFeed {
 
     private int find(Feed feed) {
         if (feed.skip != IdleTurns.Skip.NOTHING && feed.position < feed.lane.end()) {
-            feed.position = Objects.requireNonNull(idle).find(feed.lane, feed.position, feed.skip);
+            feed.position =
+                    Objects.requireNonNull(idle)
+                            .find(feed.lane, feed.position, feed.skip, refusals);
         }
         if (feed.openings.isPresent() && feed.position < feed.lane.end()) {
             int found = feed.lane.find(feed.position, feed.openings.get(), feed.ruledOut);

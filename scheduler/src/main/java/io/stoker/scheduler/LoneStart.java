@@ -66,7 +66,8 @@ final class LoneStart {
                                 1,
                                 List.of(),
                                 Optional.empty(),
-                                state.pending().end(List.of(), Collections.emptyMap())),
+                                state.pending().end(List.of(), Collections.emptyMap()),
+                                free.listing().cutOffs().totals()),
                         0));
     }
 

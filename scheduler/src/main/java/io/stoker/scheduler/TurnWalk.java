@@ -42,6 +42,10 @@ final class TurnWalk {
     private boolean toResume;
     private boolean resumed;
     private long limit;
+    private long countedLineSteps;
+
+    /// Whether a job had its first turn of the round since the walk resumed.
+    private boolean advanced;
 
     TurnWalk(Cycle cycle, Realm realm, TimeGuard guard, JobTrial trial, Optional<Line> turns) {
         this.cycle = cycle;
@@ -62,7 +66,9 @@ final class TurnWalk {
         boolean suspended = false;
         boolean complete = false;
         while (cycle.placements.size() < cycle.mostPlacements) {
+            feed.ifPresent(LaneFeed::beforeTurn);
             Optional<Shape> next = line.next();
+            countLineSteps();
             complete = next.isEmpty();
             suspended = next.isPresent() && !trial.allWait() && cycle.spent() > limit && mustStop();
             if (next.isEmpty() || trial.allWait() || suspended) {
@@ -73,6 +79,7 @@ final class TurnWalk {
             }
             visit(next.get());
         }
+        countLineSteps();
         if (feed.isPresent()) {
             feed.get().end(complete);
         }
@@ -89,24 +96,41 @@ final class TurnWalk {
         }
     }
 
+    private void countLineSteps() {
+        cycle.count(line.steps() - countedLineSteps);
+        countedLineSteps = line.steps();
+    }
+
     private long version() {
         return cycle.free.version(realm) + queue.changes();
     }
 
     private void start() {
+        long before = cycle.spent();
         List<Lane> lanes = queue.lanes().of(realm, queue.shapes());
         toResume = queue.lanes().isUnfinished(realm);
-        long front = queue.lanes().isDisturbed(realm, version()) ? Cycle.BUDGET / 2 : 0;
-        limit = cycle.spent() + (toResume ? front : Cycle.BUDGET);
+
         for (Lane lane : lanes) {
             boolean paused = queue.paused(lane.queue());
-            if (paused ? !lane.at(0).demand().ready().isEmpty() : feed.isEmpty()) {
+            List<Shape> ready = lane.demand().ready().items();
+            if (paused && ready.size() < lane.size()) {
+                cycle.count(ready.size() / Cycle.READS_PER_STEP);
+                ready.stream()
+                        .filter(shape -> shape.lane() == lane)
+                        .toList()
+                        .forEach(shape -> enter(shape, true));
+            } else if (paused || feed.isEmpty()) {
+                cycle.count(lane.size() / Cycle.READS_PER_STEP);
                 for (int at = 0; at < lane.end(); at = lane.next(at)) {
                     enter(lane.at(at), paused);
                 }
             }
         }
         feed.ifPresent(lazily -> lazily.start(realm, lanes));
+        countLineSteps();
+        long front = queue.lanes().isDisturbed(realm, version()) ? Cycle.BUDGET / 2 : 0;
+        // However much it took to form the line, some jobs get a turn.
+        limit = toResume ? before + front : Math.max(before + Cycle.BUDGET, cycle.spent());
     }
 
     private void enter(Shape shape, boolean paused) {
@@ -120,7 +144,8 @@ final class TurnWalk {
     /// The budget is spent. Nobody is jumped over before it is known who must not be passed.
     private boolean mustStop() {
         if (!toResume) {
-            return true;
+            // Finding the place to go on from may itself take the budget.
+            return !resumed || advanced;
         }
         if (trial.anyRefused() && (guard.hearsAll() || !guard.asksForMore())) {
             toResume = false;
@@ -141,6 +166,7 @@ final class TurnWalk {
             againOrLeave(shape, tried);
         } else {
             lane.reach(shape.head());
+            advanced = resumed;
             cycle.count(Cycle.TURN_WORK);
             boolean exhausted = shape.demand().exhausted().isPresent();
             takeTurn(shape);

@@ -17,6 +17,7 @@ import io.stoker.scheduler.queue.Promises;
 import io.stoker.testing.SeededRange;
 import io.stoker.testing.Seeds;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,33 +101,79 @@ class BackfillPropertyTest {
     @SeededRange(last = 12)
     void underEasyNobodyThatPassesDelaysTheHead(long seed) {
         Draws draws = Draws.stream(seed, "backfill");
-        int[] heads = {0};
         boolean single = seed % 3 == 0;
-        new Rehearsal(nodes(draws, single))
-                .run(
-                        jobs(draws, single),
-                        PLAIN.withBackfill("easy"),
-                        100,
-                        (now, plan) -> {
-                            List<Long> placed = Clusters.placed(plan);
-                            for (PendingJob job : now.state.pending().inOrder()) {
-                                long id = job.jobId();
-                                if (placed.contains(id)) {
-                                    continue;
-                                }
-                                Optional<Long> alone =
-                                        soonest(now, job, with(now, plan, other -> other < id));
-                                if (alone.isPresent()) {
-                                    heads[0]++;
-                                    assertThat(soonest(now, job, with(now, plan, _ -> true)))
-                                            .describedAs("job %d at %d", id, now.now)
-                                            .hasValueSatisfying(at ->
-                                                    assertThat(at)
-                                                            .isLessThanOrEqualTo(alone.get()));
-                                    return;
-                                }
-                            }
-                        });
+        checkEasy(new Rehearsal(nodes(draws, single)), jobs(draws, single));
+    }
+
+    @SeededRange(last = 12)
+    void aFarWindowTakesNoGuaranteeAway(long seed) {
+        Draws draws = Draws.stream(seed, "backfill");
+        List<NodeSpec> nodes = nodes(draws, false);
+        List<PendingJob> jobs = jobs(draws, false);
+        checkEasy(withFarWindow(nodes), jobs);
+        checkConservative(withFarWindow(nodes), jobs, 100);
+    }
+
+    @SeededRange(last = 2)
+    void aGangBehindHundredsOfEndsStartsWhenTheyAreOver(long seed) {
+        Draws draws = Draws.stream(seed, "backfill");
+        List<PendingJob> jobs = new ArrayList<>();
+        for (int id = 1; id <= 420; id++) {
+            JobSpec spec = id == 385 ? Clusters.spec(46, 8) : Clusters.spec(1, 1);
+            long millis =
+                    id <= 385 ? draws.between(1_000, 100_000) : draws.between(50_000, 200_000);
+            jobs.add(
+                    new PendingJob(
+                            id, spec.withTime(new TimeRules(0, 0, 0, millis)), 0, id, List.of()));
+        }
+        for (String backfill : List.of("easy", "conservative")) {
+            Rehearsal rehearsal =
+                    withFarWindow(Collections.nCopies(48, NodeSpec.simulated("n", 8, "H100")));
+            long[] soonest = {0};
+            rehearsal.run(
+                    jobs,
+                    PLAIN.withBackfill(backfill).withBackfillDepth(2),
+                    100,
+                    (now, _) -> {
+                        if (now.now == 385) {
+                            soonest[0] = soonest(now, jobs.get(384), now.running).orElseThrow();
+                        }
+                    });
+            assertThat(rehearsal.startedAt).as(backfill).containsEntry(385L, soonest[0]);
+        }
+    }
+
+    private static Rehearsal withFarWindow(List<NodeSpec> nodes) {
+        var rehearsal = new Rehearsal(nodes);
+        rehearsal.state.reserve(Clusters.window("far", true, 1_000_000_000, 3_600_000, "", 0));
+        return rehearsal;
+    }
+
+    private static void checkEasy(Rehearsal rehearsal, List<PendingJob> jobs) {
+        int[] heads = {0};
+        rehearsal.run(
+                jobs,
+                PLAIN.withBackfill("easy"),
+                100,
+                (now, plan) -> {
+                    List<Long> placed = Clusters.placed(plan);
+                    for (PendingJob job : now.state.pending().inOrder()) {
+                        long id = job.jobId();
+                        if (placed.contains(id)) {
+                            continue;
+                        }
+                        Optional<Long> alone =
+                                soonest(now, job, with(now, plan, other -> other < id));
+                        if (alone.isPresent()) {
+                            heads[0]++;
+                            assertThat(soonest(now, job, with(now, plan, _ -> true)))
+                                    .describedAs("job %d at %d", id, now.now)
+                                    .hasValueSatisfying(
+                                            at -> assertThat(at).isLessThanOrEqualTo(alone.get()));
+                            return;
+                        }
+                    }
+                });
         if (Seeds.areFixed()) {
             assertThat(heads[0]).isPositive();
         }
@@ -142,10 +189,13 @@ class BackfillPropertyTest {
         Draws draws = Draws.stream(seed, "backfill");
         boolean single = seed % 3 == 0;
         int percent = seed % 2 == 0 ? 100 : 50;
+        checkConservative(new Rehearsal(nodes(draws, single)), jobs(draws, single), percent);
+    }
+
+    private static void checkConservative(Rehearsal rehearsal, List<PendingJob> jobs, int percent) {
         Map<Long, Long> promised = new LinkedHashMap<>();
-        Rehearsal rehearsal = new Rehearsal(nodes(draws, single));
         rehearsal.run(
-                jobs(draws, single),
+                jobs,
                 PLAIN.withBackfill("conservative"),
                 percent,
                 (now, plan) -> {

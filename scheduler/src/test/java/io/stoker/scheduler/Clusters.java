@@ -1,6 +1,7 @@
 package io.stoker.scheduler;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.CronRule;
 import io.stoker.model.Draws;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.GpuRequest;
@@ -12,6 +13,8 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.Plan;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
+import io.stoker.model.ReservationImage;
+import io.stoker.model.ReservationSpec;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.PendingJob;
@@ -21,6 +24,7 @@ import io.stoker.scheduler.queue.PendingQueue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /// Small clusters and jobs for tests.
 public final class Clusters {
@@ -78,6 +82,25 @@ public final class Clusters {
 
     public static PendingJob job(long id, JobSpec spec) {
         return new PendingJob(id, spec, spec.priority(), id, List.of());
+    }
+
+    /// @param cron empty for one time
+    static ReservationImage window(
+            String name, boolean maintenance, long startAt, long millis, String cron, int node) {
+        var spec =
+                new ReservationSpec(
+                        name,
+                        maintenance,
+                        startAt,
+                        millis,
+                        cron.isEmpty()
+                                ? Optional.empty()
+                                : Optional.of(new CronRule(cron, CronRule.DEFAULT_ZONE)),
+                        ReservationSpec.Place.nodes(List.of("n" + node)),
+                        List.of(),
+                        List.of(),
+                        "");
+        return new ReservationImage(spec, startAt, false, List.of(node));
     }
 
     public static PendingQueue queue(PendingJob... jobs) {

@@ -3,15 +3,20 @@ package io.stoker.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
+import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.order.Orders;
+import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.queue.Promises;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -121,6 +126,60 @@ class CycleBudgetTest {
             assertThat(++cycles).isLessThan(12);
         }
         assertThat(cycles).isGreaterThan(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fair", "multifactor"})
+    void readingTheSharesOfQueuesIsWork(String order) {
+        SchedulerState state = SchedulerState.of(Clusters.queue(), Clusters.eights(1));
+        PolicySpec policy = Clusters.PLAIN.withOrder(order);
+        state.pending().setPolicy(policy);
+        for (int i = 0; i < 500; i++) {
+            state.define(new QueueSpec("d" + i % 2 + "/q" + i, false));
+        }
+        state.pending()
+                .add(Clusters.job(1, Clusters.spec(1, 1).toBuilder().queue("d0/q0").build()));
+        state.pending()
+                .add(Clusters.job(2, Clusters.spec(1, 1).toBuilder().queue("d1/q1").build()));
+
+        assertThat(Planner.plan(state, policy, _ -> false, NOW, 99).report().work())
+                .isBetween(500L, 600L);
+    }
+
+    /// Each waiting gang reads the 800 that fill the quota, and finds that they hold too little.
+    @Test
+    void searchesInsideAQuotaEndAtTheBudget() {
+        SchedulerState state =
+                SchedulerState.of(new PendingQueue(new Orders.Priority(0)), Clusters.eights(200));
+        JobSpec small = Clusters.spec(1, 1);
+        state.define(new QueueSpec(small.queue(), false).withQuota(800_000));
+        for (int i = 0; i < 800; i++) {
+            Allocation held = Clusters.whole(i / 8, i % 8, 1);
+            state.free().allocate(held);
+            state.running()
+                    .placed(
+                            new PendingJob(1 + i, small, 100, 0, List.of()),
+                            1 + i,
+                            0,
+                            List.of(held));
+        }
+        for (int i = 0; i < 400; i++) {
+            state.pending()
+                    .add(new PendingJob(1_000 + i, Clusters.spec(801 + i, 1), 900, 0, List.of()));
+        }
+        state.pending().add(new PendingJob(2_000, small, 800, 0, List.of()));
+        PolicySpec policy =
+                Clusters.PLAIN
+                        .withOrder("priority")
+                        .withBackfill("easy")
+                        .withPreemption("priority");
+
+        CyclePlan first = Planner.plan(state, policy, _ -> false, NOW, 99);
+
+        assertThat(first.report().work()).isBetween(Cycle.BUDGET, Cycle.BUDGET + 2_000);
+        assertThat(first.againAt()).isEqualTo(NOW);
+        assertThat(Stream.generate(() -> Planner.plan(state, policy, _ -> false, NOW, 99)).limit(3))
+                .anyMatch(later -> later.plan().evictions().size() == 1);
     }
 
     private static PendingJob real(PendingJob job) {

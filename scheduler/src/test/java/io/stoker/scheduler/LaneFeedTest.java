@@ -41,10 +41,15 @@ class LaneFeedTest {
                 : queue.withLimits(0, limit);
     }
 
-    private static List<GangPlacement> starts(List<PendingJob> jobs, PolicySpec policy, int limit) {
+    private static List<GangPlacement> starts(
+            List<PendingJob> jobs, PolicySpec policy, int limit, int windows) {
         NodeSpec node = Clusters.node(Clusters.gpus(8, "H100", 80_000), 64_000, 64);
         Rehearsal rehearsal = new Rehearsal(Collections.nCopies(6, node));
         rehearsal.state.define(queue(limit));
+        for (int i = 0; i < windows; i++) {
+            rehearsal.state.reserve(
+                    Clusters.window("w" + i, i % 2 == 0, 1_500L * (i + 1), 60_000, "", i));
+        }
         List<GangPlacement> starts = new ArrayList<>();
         rehearsal.run(jobs, policy, 60, (_, cycle) -> starts.addAll(cycle.plan().placements()));
         return starts;
@@ -52,8 +57,8 @@ class LaneFeedTest {
 
     @Seeded
     @ParameterizedTest
-    @CsvSource({"easy,4", "conservative,1"})
-    void leavingShapesOutChangesNoStart(String backfill, int seeds) {
+    @CsvSource({"easy,4,0", "easy,3,2", "conservative,1,0"})
+    void leavingShapesOutChangesNoStart(String backfill, int seeds, int windows) {
         PolicySpec policy = Clusters.PLAIN.withBackfill(backfill).withBackfillDepth(5);
         for (long seed = Seeds.of(0); seed < Seeds.of(seeds); seed++) {
             Draws draws = Draws.stream(seed, "lanes");
@@ -73,11 +78,11 @@ class LaneFeedTest {
                                 List.of()));
             }
 
-            assertThat(starts(jobs, policy, 0))
+            assertThat(starts(jobs, policy, 0, windows))
                     .as("seed %d", seed)
                     .hasSize(jobs.size())
-                    .isEqualTo(starts(jobs, policy, 1_000))
-                    .isEqualTo(starts(jobs, policy, EACH_TURN));
+                    .isEqualTo(starts(jobs, policy, 1_000, windows))
+                    .isEqualTo(starts(jobs, policy, EACH_TURN, windows));
         }
     }
 
@@ -237,6 +242,52 @@ class LaneFeedTest {
 
         state.running().released(8, Clusters.whole(0, 7, 1));
         assertThat(Clusters.placed(planEasy(state))).containsExactly(100L);
+    }
+
+    /// Forty short jobs pass a gang in one cycle. Behind them wait 2,000 users' long jobs, in a
+    /// queue where one user is at the limit.
+    @Test
+    void manyStartsInOneCycleGiveIdleShapesNoTurn() {
+        SchedulerState state =
+                SchedulerState.of(new PendingQueue(Clusters.FIFO), Clusters.eights(8));
+        state.define(queue(0).withUserLimits(0, 1));
+        run(state, 9_000, 500, Clusters.whole(0, 0, 1));
+        state.pending().add(Clusters.job(1, spec(8, 8, 50).toBuilder().queue("other").build()));
+        for (int i = 0; i < 2_000; i++) {
+            state.pending().add(Clusters.job(2 + 2 * i, ofUser("u" + i)));
+            if (i < 40) {
+                state.pending()
+                        .add(
+                                Clusters.job(
+                                        3 + 2 * i,
+                                        spec(1, 1, 50).toBuilder().queue("other").build()));
+            }
+        }
+
+        CyclePlan cycle = planEasy(state);
+
+        assertThat(Clusters.placed(cycle)).hasSize(40);
+        assertThat(cycle.report().considered()).isLessThan(200);
+    }
+
+    @Test
+    void aReportKeepsItsReasonsWhenLaterCyclesChangeThem() {
+        SchedulerState state = fortyUsers(queue(0).withUserLimits(0, 1));
+        CycleReport before = planEasy(state).report();
+
+        state.running().released(8, Clusters.whole(0, 7, 1));
+        CycleReport after = planEasy(state).report();
+
+        for (int user = 0; user < 40; user++) {
+            JobSpec job = ofUser("u" + user);
+            assertThat(before.reasonFor(100 + user, job, List.of()))
+                    .containsInstanceOf(PendingReason.UserLimit.class);
+            assertThat(after.reasonFor(100 + user, job, List.of()))
+                    .containsInstanceOf(
+                            user == 7
+                                    ? PendingReason.NotEvaluated.class
+                                    : PendingReason.UserLimit.class);
+        }
     }
 
     private static void run(SchedulerState state, long id, int priority, Allocation held) {

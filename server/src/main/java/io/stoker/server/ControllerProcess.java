@@ -8,8 +8,12 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.stoker.control.Fleet;
 import io.stoker.model.Decommission;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.NodeImage;
+import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.StateImage;
+import io.stoker.model.feature.Capability;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.raft.AgreedClock;
 import io.stoker.raft.api.JournalConfig;
@@ -28,11 +32,13 @@ import io.stoker.server.slurm.SlurmCommands;
 import io.stoker.server.trust.Doorkeeper;
 import io.stoker.server.trust.OwnUser;
 import io.stoker.server.trust.Refusals;
+import io.stoker.server.trust.Rotation;
 import io.stoker.trust.EncryptionKeys;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +49,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -163,7 +170,11 @@ public final class ControllerProcess implements AutoCloseable {
             shell.close();
             throw refused;
         }
-        config.door().ifPresent(door -> door.shareWith(() -> otherAgentsPorts(journal)));
+        config.door()
+                .ifPresent(door ->
+                        door.shareWith(
+                                () -> List.copyOf(otherAgentsPorts(journal).values()),
+                                () -> members(journal, shell)));
         // Messages of one agent are handled where they arrive: each is a few map look-ups and a
         // hand-over.
         Server local =
@@ -225,14 +236,36 @@ public final class ControllerProcess implements AutoCloseable {
         return threads;
     }
 
-    private static List<String> otherAgentsPorts(JournalLink journal) {
+    private static Map<String, String> otherAgentsPorts(JournalLink journal) {
         JournalStatus status = journal.membership().status();
         return status.members().stream()
                 .map(JournalStatus.Seen::member)
                 .filter(member -> !member.name().equals(status.self()))
-                .map(JournalMember::agents)
-                .filter(address -> !address.isEmpty())
-                .toList();
+                .filter(member -> !member.agents().isEmpty())
+                .collect(Collectors.toMap(JournalMember::name, JournalMember::agents));
+    }
+
+    private static Rotation.Members members(JournalLink journal, LiveShell shell) {
+        Map<String, String> others = otherAgentsPorts(journal);
+        String self = journal.membership().self().name();
+        List<NodeSpec> nodes =
+                shell.views().nodes().stream()
+                        .map(NodeImage::spec)
+                        .filter(node -> !Capability.withPods(node).equals(node))
+                        .toList();
+        return new Rotation.Members(
+                others,
+                // The agent of `stoker up` presents its controller's certificate.
+                nodes.stream()
+                        .map(NodeSpec::name)
+                        .filter(name -> !name.equals(self) && !others.containsKey(name))
+                        .toList(),
+                shell.views().featureLevel() < FeatureLevel.RELEASE_0_3
+                        ? List.of("the controllers")
+                        : nodes.stream()
+                                .filter(node -> node.labels().containsKey(Capability.RUNTIME))
+                                .map(node -> "node " + node.name())
+                                .toList());
     }
 
     private static boolean suspended(LiveShell shell, String name) {

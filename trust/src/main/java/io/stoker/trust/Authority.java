@@ -18,7 +18,6 @@ import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
 import java.time.Duration;
@@ -32,6 +31,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The cluster's own certificate authority. Every controller has its key, so that the loss of one
 /// loses nothing; nobody else ever sees it. Safe for use by several threads and processes.
@@ -55,16 +56,12 @@ public final class Authority {
 
     private final Path directory;
     private final InstantSource clock;
-    private final PrivateKey key;
-    private final X509Certificate certificate;
+
     private final SecureRandom random = new SecureRandom();
 
-    private Authority(
-            Path directory, InstantSource clock, PrivateKey key, X509Certificate certificate) {
+    private Authority(Path directory, InstantSource clock) {
         this.directory = directory;
         this.clock = clock;
-        this.key = key;
-        this.certificate = certificate;
     }
 
     /// {@return whether a directory has an authority's key}
@@ -77,10 +74,114 @@ public final class Authority {
         if (!isIn(directory)) {
             make(directory, clock);
         }
-        Path keyFile = directory.resolve(KEY);
-        PrivateKey key = Pem.key(keyFile.toString(), KeyFiles.read(keyFile));
-        X509Certificate certificate = trustIn(directory).authorities().getFirst();
-        return new Authority(directory, clock, key, certificate);
+        Authority authority = new Authority(directory, clock);
+        authority.keyOf(authority.certificate());
+        return authority;
+    }
+
+    /// Keys of retired authorities stay, because they decrypt older secrets.
+    private List<PrivateKey> keys() throws IOException {
+        Path file = directory.resolve(KEY);
+        return Pem.keys(file.toString(), KeyFiles.read(file));
+    }
+
+    private PrivateKey keyOf(X509Certificate authority) throws IOException {
+        for (PrivateKey key : keys()) {
+            if (Signatures.isPair(key, authority.getPublicKey())) {
+                return key;
+            }
+        }
+        throw new IOException(
+                "%s: expected the key of %s, found another; copy both from a controller or a backup"
+                        .formatted(directory.resolve(KEY), CERTIFICATE));
+    }
+
+    private void addKeys(List<PrivateKey> more) throws IOException {
+        KeyFiles.write(
+                directory.resolve(KEY),
+                text(Stream.concat(more.stream(), keys().stream()).toList()));
+    }
+
+    private static String text(List<PrivateKey> keys) {
+        return keys.stream().map(Pem::text).distinct().collect(Collectors.joining());
+    }
+
+    /// Makes a successor, which signs from now on. The old authority stays trusted until [#retire].
+    public void rotate() throws IOException {
+        change(trust -> {
+            X509Certificate old = trust.authorities().getFirst();
+            KeyPair pair = Credentials.newKey();
+            Instant now = clock.instant();
+            BigInteger serial = serial(Revocations.generation(old) + 1);
+            String name = CertificateRequest.commonName(old);
+            Instant from = now.minus(CLOCK_SKEW);
+            Instant until = now.plus(OWN_LIFE);
+
+            List<X509Certificate> all = new ArrayList<>(trust.published());
+            all.add(
+                    new CertificateRequest(serial, name, pair.getPublic(), from, until)
+                            .signAsAuthority(pair.getPrivate()));
+            all.add(
+                    new CertificateRequest(serial.flipBit(0), name, pair.getPublic(), from, until)
+                            .signAsAuthority(old.getPublicKey(), keyOf(old)));
+            addKeys(List.of(pair.getPrivate()));
+            store(trust, Rollover.after(trust, all));
+        });
+    }
+
+    /// Stops trusting all but the newest authority.
+    public void retire() throws IOException {
+        change(trust ->
+                store(
+                        trust,
+                        new Trust(
+                                trust.authorities().subList(0, 1),
+                                trust.revocations(),
+                                "",
+                                trust.links())));
+    }
+
+    /// Takes over a rotation that another controller has begun or finished.
+    ///
+    /// @param published from [Trust#publishedPem]
+    /// @param keyText from [#keyText]; may be empty unless there is a new authority
+    public void follow(String published, String keyText) throws IOException {
+        if (published.equals(trust().publishedPem())) {
+            return;
+        }
+        change(trust -> {
+            Trust next = Rollover.after(trust, Certificates.parse("authorities", published));
+            if (!next.authorities().equals(trust.authorities())) {
+                if (!keyText.isEmpty()) {
+                    addKeys(Pem.keys("the authority's key", keyText));
+                }
+                store(trust, next);
+            }
+        });
+    }
+
+    private void store(Trust before, Trust after) throws IOException, GeneralSecurityException {
+        Rollover.store(
+                directory,
+                before,
+                after,
+                before.revocations().signed(keyOf(after.authorities().getFirst())));
+    }
+
+    /// {@return whether a member's directory trusts an authority, or did before a rotation}
+    public static boolean wasIn(Path directory, byte[] fingerprint) throws IOException {
+        List<X509Certificate> all = new ArrayList<>(trustIn(directory).authorities());
+        all.addAll(Rollover.read(directory, Rollover.RETIRED));
+        try {
+            for (X509Certificate one : all) {
+                if (MessageDigest.isEqual(fingerprint(one), fingerprint)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (GeneralSecurityException never) {
+            throw new IOException(never);
+        }
     }
 
     private static void make(Path directory, InstantSource clock) throws IOException {
@@ -114,27 +215,31 @@ public final class Authority {
     public static void copyTo(
             Path directory, String keyText, List<byte[]> authorities, String revocations)
             throws IOException {
-        PrivateKey key = Pem.key("the authority's key", keyText);
+        List<PrivateKey> keys = Pem.keys("the authority's key", keyText);
         Credentials.keepTrust(directory, authorities, revocations);
-        KeyFiles.write(directory.resolve(KEY), Pem.text(key));
+        KeyFiles.write(directory.resolve(KEY), text(keys));
     }
 
     /// {@return whom to believe by the files of a directory}
     static Trust trustIn(Path directory) throws IOException {
-        Path file = directory.resolve(CERTIFICATE);
-        List<X509Certificate> authorities = Certificates.read(file);
+        // In this order, because a rotation stores the new signer before what it has signed.
         Path revoked = directory.resolve(REVOKED);
         String signed = SmallFile.text(revoked, Revocations.MOST_CHARACTERS);
+        List<X509Certificate> authorities = Certificates.read(directory.resolve(CERTIFICATE));
         try {
-            return new Trust(authorities, Revocations.read(signed, authorities), signed);
+            return new Trust(
+                    authorities,
+                    Revocations.read(signed, authorities),
+                    signed,
+                    Rollover.read(directory, Rollover.LINKS));
         } catch (UntrustedException damaged) {
             throw new IOException(revoked + ": " + damaged.getMessage(), damaged);
         }
     }
 
     /// {@return its own certificate, which everybody may see}
-    public X509Certificate certificate() {
-        return certificate;
+    public X509Certificate certificate() throws IOException {
+        return trust().authorities().getFirst();
     }
 
     /// {@return what everybody here believes}
@@ -147,23 +252,30 @@ public final class Authority {
         return trust().signedRevocations();
     }
 
-    /// {@return its key, for another controller only}
-    public String keyText() {
-        return Pem.text(key);
+    /// {@return its keys, for another controller only}
+    public String keyText() throws IOException {
+        return text(keys());
     }
 
-    /// {@return the private number, which unlike the key's encoding is the same in every JDK}
-    byte[] keyMaterial() {
-        return ((ECPrivateKey) key).getS().toByteArray();
+    /// {@return the private numbers, which unlike a key's encoding are the same in every JDK} The
+    /// first is that of the oldest trusted authority, which every controller has.
+    List<byte[]> keyMaterial() throws IOException {
+        Trust trust = trust();
+        return Stream.concat(
+                        Stream.of(
+                                keyOf(
+                                        trust.rotating()
+                                                ? trust.authorities().getLast()
+                                                : trust.authorities().getFirst())),
+                        keys().stream())
+                .distinct()
+                .map(key -> ((ECPrivateKey) key).getS().toByteArray())
+                .toList();
     }
 
     /// {@return a certificate as text that other tools read}
-    public static String pem(X509Certificate certificate) throws IOException {
-        try {
-            return Pem.text(List.of(certificate));
-        } catch (CertificateException unreadable) {
-            throw new IOException(unreadable);
-        }
+    public static String pem(X509Certificate certificate) {
+        return Pem.text(List.of(certificate));
     }
 
     /// {@return the SHA-256 of a certificate}
@@ -220,15 +332,18 @@ public final class Authority {
         return issue(holder, member, hosts, generation);
     }
 
+    private BigInteger serial(long leastGeneration) {
+        return BigInteger.valueOf(Math.max(clock.millis(), leastGeneration))
+                .shiftLeft(Revocations.DRAWN_BITS)
+                .or(new BigInteger(Revocations.DRAWN_BITS, random));
+    }
+
     private X509Certificate issue(
             Holder holder, PublicKey member, List<String> hosts, long leastGeneration)
             throws IOException {
         Instant now = clock.instant();
-        long generation = Math.max(now.toEpochMilli(), leastGeneration);
-        BigInteger serial =
-                BigInteger.valueOf(generation)
-                        .shiftLeft(Revocations.DRAWN_BITS)
-                        .or(new BigInteger(Revocations.DRAWN_BITS, random));
+        BigInteger serial = serial(leastGeneration);
+        X509Certificate certificate = certificate();
         try {
             X509Certificate issued =
                     new CertificateRequest(
@@ -237,7 +352,7 @@ public final class Authority {
                                     member,
                                     now.minus(CLOCK_SKEW),
                                     now.plus(MEMBER_LIFE))
-                            .signAsMember(holder, hosts, certificate, key);
+                            .signAsMember(holder, hosts, certificate, keyOf(certificate));
             KeyFiles.write(member(holder), Pem.text(List.of(issued)));
             return issued;
         } catch (GeneralSecurityException unusable) {
@@ -289,7 +404,7 @@ public final class Authority {
     public void revoke(Holder holder) throws IOException {
         // A day ahead, for certificates that came from a controller whose clock is ahead.
         long through = clock.instant().plus(Duration.ofDays(1)).toEpochMilli();
-        change(known -> {
+        changeRevocations(known -> {
             TreeMap<Holder, Long> one = new TreeMap<>();
             one.put(holder, Math.max(through, known.through(holder) + 1));
             return known.and(new Revocations(one));
@@ -303,13 +418,25 @@ public final class Authority {
         Trust trust = trust();
         Revocations heard = Revocations.read(text, trust.authorities());
         if (!trust.revocations().and(heard).equals(trust.revocations())) {
-            change(known -> known.and(heard));
+            changeRevocations(known -> known.and(heard));
         }
     }
 
-    /// Changes what is revoked. `stoker certs revoke` is another process than the controller, and
-    /// neither may write over what the other has just revoked.
-    private synchronized void change(UnaryOperator<Revocations> change) throws IOException {
+    private void changeRevocations(UnaryOperator<Revocations> change) throws IOException {
+        change(trust ->
+                KeyFiles.write(
+                        directory.resolve(REVOKED),
+                        change.apply(trust.revocations())
+                                .signed(keyOf(trust.authorities().getFirst()))));
+    }
+
+    private interface Change {
+        void make(Trust before) throws IOException, GeneralSecurityException;
+    }
+
+    /// `stoker certs revoke` is another process than the controller, and neither may write over
+    /// what the other has just changed.
+    private synchronized void change(Change change) throws IOException {
         try (FileChannel file =
                         FileChannel.open(
                                 directory.resolve(LOCK),
@@ -317,7 +444,9 @@ public final class Authority {
                                 PosixFilePermissions.asFileAttribute(
                                         PosixFilePermissions.fromString("rw-------")));
                 FileLock _ = lock(file)) {
-            keep(change.apply(trust().revocations()));
+            change.make(trust());
+        } catch (GeneralSecurityException unusable) {
+            throw new IOException("the authority cannot sign: " + unusable, unusable);
         }
     }
 
@@ -332,14 +461,6 @@ public final class Authority {
                 }
                 LockSupport.parkNanos(LOOK_NANOS);
             }
-        }
-    }
-
-    private void keep(Revocations revocations) throws IOException {
-        try {
-            KeyFiles.write(directory.resolve(REVOKED), revocations.signed(key));
-        } catch (GeneralSecurityException unusable) {
-            throw new IOException("revocations cannot be signed: " + unusable, unusable);
         }
     }
 }

@@ -43,11 +43,25 @@ record CertificateRequest(
 
     /// {@return the self-signed certificate of an authority that signs members only}
     X509Certificate signAsAuthority(PrivateKey own) throws GeneralSecurityException, IOException {
+        return signAsAuthority(key, own);
+    }
+
+    /// {@return an authority's certificate, signed by an authority of the same name}
+    X509Certificate signAsAuthority(PublicKey issuer, PrivateKey issuerKey)
+            throws GeneralSecurityException, IOException {
         return sign(
-                builder(name(), key)
+                builder(name(), issuer)
                         .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
                         .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign)),
-                own);
+                issuerKey);
+    }
+
+    static String commonName(X509Certificate certificate) {
+        return JcaX500NameUtil.getSubject(certificate)
+                .getRDNs(BCStyle.CN)[0]
+                .getFirst()
+                .getValue()
+                .toString();
     }
 
     /// {@return a member's certificate, for both ends of a TLS connection}

@@ -10,7 +10,6 @@ import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
@@ -20,9 +19,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -47,7 +48,8 @@ public final class Credentials {
     private volatile long lookedAt;
 
     /// What the files said.
-    private record Loaded(List<FileTime> stamps, OwnKeys.Identity identity, Trust trust) {}
+    private record Loaded(
+            List<FileTime> stamps, OwnKeys.Identity identity, Trust trust, boolean current) {}
 
     private Credentials(
             Path own, Path common, InstantSource clock, Consumer<UntrustedException> refused)
@@ -89,13 +91,9 @@ public final class Credentials {
     /// connection on.
     public static void keep(Path own, PrivateKey key, X509Certificate certificate)
             throws IOException {
-        try {
-            // Both in one file, because two could not be replaced in one step.
-            KeyFiles.write(own.resolve(KEY), Pem.text(key) + Pem.text(List.of(certificate)));
-            KeyFiles.write(own.resolve(CERTIFICATE), Pem.text(List.of(certificate)));
-        } catch (CertificateException never) {
-            throw new IOException("certificate: " + never.getMessage(), never);
-        }
+        // Both in one file, because two could not be replaced in one step.
+        KeyFiles.write(own.resolve(KEY), Pem.text(key) + Pem.text(List.of(certificate)));
+        KeyFiles.write(own.resolve(CERTIFICATE), Pem.text(List.of(certificate)));
     }
 
     /// Keeps a process's key and its certificate, as they came from an authority.
@@ -103,7 +101,7 @@ public final class Credentials {
         keep(own, key, Certificates.decode("the new certificate", certificate));
     }
 
-    /// Keeps what an authority says of itself.
+    /// Keeps what an authority says of itself: its certificates, their links, and the revocations.
     public static void keepTrust(Path common, List<byte[]> authorities, String revocations)
             throws IOException {
         List<X509Certificate> read = new ArrayList<>();
@@ -115,12 +113,19 @@ public final class Credentials {
 
     static void keepCertificates(Path common, List<X509Certificate> authorities, String revocations)
             throws IOException {
-        try {
-            KeyFiles.write(common.resolve(Authority.CERTIFICATE), Pem.text(authorities));
-            KeyFiles.write(common.resolve(Authority.REVOKED), revocations);
-        } catch (CertificateException never) {
-            throw new IOException("certificate: " + never.getMessage(), never);
+        Map<Boolean, List<X509Certificate>> selfSigned =
+                authorities.stream()
+                        .collect(Collectors.partitioningBy(one -> Rollover.signed(one, one)));
+        List<X509Certificate> links = selfSigned.getOrDefault(false, List.of());
+        if (links.isEmpty()) {
+            Files.deleteIfExists(common.resolve(Rollover.LINKS));
+        } else {
+            KeyFiles.write(common.resolve(Rollover.LINKS), Pem.text(links));
         }
+        KeyFiles.write(
+                common.resolve(Authority.CERTIFICATE),
+                Pem.text(selfSigned.getOrDefault(true, List.of())));
+        KeyFiles.write(common.resolve(Authority.REVOKED), revocations);
     }
 
     private Loaded newest() {
@@ -156,9 +161,12 @@ public final class Credentials {
         X509Certificate certificate = Certificates.parse(file.toString(), text).getFirst();
         Trust trust = Authority.trustIn(common);
         List<X509Certificate> chain = new ArrayList<>(List.of(certificate));
-        chain.addAll(trust.signers(certificate));
+        chain.addAll(trust.published());
         return new Loaded(
-                stamps, new OwnKeys.Identity(key, chain.toArray(X509Certificate[]::new)), trust);
+                stamps,
+                new OwnKeys.Identity(key, chain.toArray(X509Certificate[]::new)),
+                trust,
+                trust.isCurrent(certificate));
     }
 
     private List<FileTime> stamps() throws IOException {
@@ -196,9 +204,12 @@ public final class Credentials {
         return newest().trust();
     }
 
-    /// {@return whether a third of the certificate's time is left or less, so that a new one is
-    /// due}
+    /// {@return whether the authority has a successor, or at most a third of the certificate's time
+    /// is left}
     public boolean renewalDue() {
+        if (!newest().current()) {
+            return true;
+        }
         X509Certificate certificate = certificate();
         Instant from = certificate.getNotBefore().toInstant();
         Instant until = certificate.getNotAfter().toInstant();
@@ -219,6 +230,21 @@ public final class Credentials {
         }
     }
 
+    /// Takes over a rotation on a node. Controllers use [Authority#follow].
+    ///
+    /// @param published from [Trust#publishedPem]
+    /// @param revocations signed by the newest of those authorities
+    public synchronized void follow(String published, String revocations)
+            throws IOException, UntrustedException {
+        Trust known = trust();
+        Trust next = Rollover.after(known, Certificates.parse("authorities", published));
+        if (!next.authorities().equals(known.authorities())) {
+            Revocations.read(revocations, next.authorities());
+            Rollover.store(common, known, next, revocations);
+            loaded = load();
+        }
+    }
+
     /// {@return shows this process's certificate}
     public X509ExtendedKeyManager keys() {
         return keys;
@@ -230,7 +256,8 @@ public final class Credentials {
     public X509ExtendedTrustManager peers(Holder.Kind... kinds) {
         Set<Holder.Kind> wanted = EnumSet.noneOf(Holder.Kind.class);
         wanted.addAll(Arrays.asList(kinds));
-        return new PeerTrust(this::trust, wanted, clock, refused);
+        return new PeerTrust(
+                this::trust, () -> List.of(newest().identity().chain()), wanted, clock, refused);
     }
 
     /// {@return a connection's settings for those who take the JDK's}
@@ -244,14 +271,5 @@ public final class Credentials {
                 peers.map(one -> new TrustManager[] {one}).orElseGet(() -> new TrustManager[0]),
                 new SecureRandom());
         return context;
-    }
-
-    /// {@return the cluster's CA certificates, for programs that call its API}
-    public String authoritiesPem() {
-        try {
-            return Pem.text(trust().authorities());
-        } catch (CertificateException impossible) {
-            throw new IllegalStateException("a decoded certificate can be encoded", impossible);
-        }
     }
 }

@@ -141,7 +141,9 @@ public final class EncryptionKeys {
         List<SecretKeySpec> keys = new ArrayList<>();
         fileText().ifPresent(text -> keys.add(derive(HexFormat.of().parseHex(text))));
         if (Authority.isIn(directory)) {
-            keys.add(derive(Authority.open(directory, InstantSource.system()).keyMaterial()));
+            Authority.open(directory, InstantSource.system())
+                    .keyMaterial()
+                    .forEach(material -> keys.add(derive(material)));
         }
         cached = keys;
         return keys;

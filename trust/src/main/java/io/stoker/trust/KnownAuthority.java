@@ -25,7 +25,7 @@ public final class KnownAuthority implements X509TrustManager {
         for (X509Certificate authority : chain) {
             if (known(authority)) {
                 Trust trust = new Trust(List.of(authority), Revocations.NONE, "");
-                Holder holder = trust.check(chain[0], Instant.now());
+                Holder holder = trust.check(List.of(chain), Instant.now());
                 if (holder.kind() == Holder.Kind.CONTROLLER) {
                     return;
                 }

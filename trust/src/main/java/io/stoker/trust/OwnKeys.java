@@ -48,8 +48,10 @@ final class OwnKeys extends X509ExtendedKeyManager {
     }
 
     private Identity named(String alias) {
+        // The same certificate comes with other authorities after a rotation.
+        Identity newer = last;
         Identity older = beforeLast;
-        return older.alias().equals(alias) ? older : last;
+        return !newer.alias().equals(alias) && older.alias().equals(alias) ? older : newer;
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
 import java.util.List;
 import org.bouncycastle.util.encoders.DecoderException;
 import org.bouncycastle.util.io.pem.PemObject;
@@ -24,12 +25,27 @@ final class Pem {
 
     private Pem() {}
 
-    static String text(List<X509Certificate> certificates) throws CertificateException {
+    static String text(List<X509Certificate> certificates) {
         StringBuilder out = new StringBuilder();
-        for (X509Certificate certificate : certificates) {
-            out.append(text(new PemObject("CERTIFICATE", certificate.getEncoded())));
+        try {
+            for (X509Certificate certificate : certificates) {
+                out.append(text(new PemObject("CERTIFICATE", certificate.getEncoded())));
+            }
+        } catch (CertificateException impossible) {
+            throw new IllegalStateException("a decoded certificate can be encoded", impossible);
         }
         return out.toString();
+    }
+
+    /// {@return all private keys in a text, at least one}
+    static List<PrivateKey> keys(String name, String text) throws IOException {
+        List<PrivateKey> keys = new ArrayList<>();
+        for (String block :
+                text.substring(Math.max(0, text.indexOf(BEGIN_KEY)))
+                        .split("(?=" + BEGIN_KEY + ")")) {
+            keys.add(key(name, block));
+        }
+        return keys;
     }
 
     static String text(PrivateKey key) {

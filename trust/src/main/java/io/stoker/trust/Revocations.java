@@ -41,7 +41,7 @@ public record Revocations(SortedMap<Holder, Long> through) {
     }
 
     /// {@return whether a certificate of this holder no longer counts}
-    boolean cover(Holder holder, X509Certificate certificate) {
+    public boolean cover(Holder holder, X509Certificate certificate) {
         Long last = through.get(holder);
         return last != null && generation(certificate) <= last;
     }

@@ -30,8 +30,9 @@ public final class SchedulerKey {
     public static boolean renewalDue(String text, Trust trust, Instant now) {
         try {
             X509Certificate certificate = Certificates.parse("certificate", text).getFirst();
-            return !trust.check(certificate, now.plus(Authority.MEMBER_LIFE.dividedBy(3)))
-                    .equals(HOLDER);
+            return !trust.isCurrent(certificate)
+                    || !trust.check(certificate, now.plus(Authority.MEMBER_LIFE.dividedBy(3)))
+                            .equals(HOLDER);
         } catch (IOException | UntrustedException invalid) {
             return true;
         }

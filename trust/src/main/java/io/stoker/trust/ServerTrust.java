@@ -1,5 +1,6 @@
 package io.stoker.trust;
 
+import io.stoker.model.edge.AtomicFile;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -25,11 +26,13 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /// usual.
 public final class ServerTrust extends X509ExtendedTrustManager {
 
-    private final Trust controllers;
+    private final Path file;
+    private Trust controllers;
     private final X509ExtendedTrustManager others;
 
-    private ServerTrust(Trust controllers, List<X509Certificate> ofOthers)
+    private ServerTrust(Path file, Trust controllers, List<X509Certificate> ofOthers)
             throws GeneralSecurityException, IOException {
+        this.file = file;
         this.controllers = controllers;
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
@@ -53,7 +56,7 @@ public final class ServerTrust extends X509ExtendedTrustManager {
     /// @throws IOException when it holds no certificate; the message names it
     public static SSLContext context(Path authorities) throws IOException {
         Trust trust = trust(authorities);
-        return context(trust, trust.authorities());
+        return context(authorities, trust, trust.authorities());
     }
 
     /// {@return connections to a cluster's controllers, and to other servers such as its proxy}
@@ -61,14 +64,16 @@ public final class ServerTrust extends X509ExtendedTrustManager {
     /// @param others the authorities of other servers; empty for those that Java trusts
     public static SSLContext context(Path cluster, Optional<Path> others) throws IOException {
         return context(
-                trust(cluster), others.isPresent() ? Certificates.read(others.get()) : List.of());
+                cluster,
+                trust(cluster),
+                others.isPresent() ? Certificates.read(others.get()) : List.of());
     }
 
-    private static SSLContext context(Trust controllers, List<X509Certificate> ofOthers)
+    private static SSLContext context(Path file, Trust controllers, List<X509Certificate> ofOthers)
             throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            ServerTrust trust = new ServerTrust(controllers, ofOthers);
+            ServerTrust trust = new ServerTrust(file, controllers, ofOthers);
             context.init(null, new TrustManager[] {trust}, new SecureRandom());
             return context;
         } catch (GeneralSecurityException missing) {
@@ -86,16 +91,42 @@ public final class ServerTrust extends X509ExtendedTrustManager {
     }
 
     /// {@return whether the certificate was that of a member of a cluster, and counts}
-    private boolean controller(X509Certificate[] chain) throws CertificateException {
+    private synchronized boolean controller(X509Certificate[] chain) throws CertificateException {
         if (Holder.of(chain[0]).isEmpty()) {
             return false;
         }
-        Holder holder = controllers.check(chain[0], Instant.now());
+        Holder holder = controllers.check(List.of(chain), Instant.now());
         if (holder.kind() != Holder.Kind.CONTROLLER) {
             throw new UntrustedException(
                     Refusal.WRONG_KIND, "expected a controller, found " + holder);
         }
+        Trust next = Rollover.after(controllers, List.of(chain));
+        // A member's files, which have revocations, are kept by its daemon.
+        if (!next.authorities().equals(controllers.authorities())
+                && controllers.signedRevocations().isEmpty()) {
+            replaceFile(next);
+        }
+        controllers = next;
         return true;
+    }
+
+    /// Follows a rotation in a file of this user that holds nothing but certificates.
+    private void replaceFile(Trust next) {
+        try {
+            Path real = file.toRealPath();
+            if (Files.isWritable(real)
+                    && Files.getOwner(real).getName().equals(System.getProperty("user.name"))
+                    && KeyFiles.read(real).strip().equals(controllers.authoritiesPem().strip())) {
+                var permissions = Files.getPosixFilePermissions(real);
+                AtomicFile.secret(real)
+                        .writeDurably(unfinished ->
+                                Files.setPosixFilePermissions(
+                                        Files.writeString(unfinished, next.authoritiesPem()),
+                                        permissions));
+            }
+        } catch (IOException readOnly) {
+            // The links still lead from the old authority to the new one.
+        }
     }
 
     @Override

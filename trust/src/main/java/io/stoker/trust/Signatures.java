@@ -29,4 +29,13 @@ final class Signatures {
             return false;
         }
     }
+
+    static boolean isPair(PrivateKey key, PublicKey other) {
+        byte[] probe = {1};
+        try {
+            return verify(other, probe, sign(key, probe));
+        } catch (GeneralSecurityException unusable) {
+            return false;
+        }
+    }
 }

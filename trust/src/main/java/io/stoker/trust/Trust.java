@@ -1,30 +1,71 @@
 package io.stoker.trust;
 
-import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Whom a process believes.
 ///
-/// @param authorities certificates of the cluster's authority: one, or two while it is replaced
+/// @param authorities the cluster's authority; while it is rotated, the new one and then the old
 /// @param revocations what it took back
 /// @param signedRevocations the same as text that others believe
+/// @param links see [Rollover]
 public record Trust(
-        List<X509Certificate> authorities, Revocations revocations, String signedRevocations) {
+        List<X509Certificate> authorities,
+        Revocations revocations,
+        String signedRevocations,
+        List<X509Certificate> links) {
 
     public Trust {
         authorities = List.copyOf(authorities);
+        links = List.copyOf(links);
+    }
+
+    public Trust(
+            List<X509Certificate> authorities, Revocations revocations, String signedRevocations) {
+        this(authorities, revocations, signedRevocations, List.of());
+    }
+
+    /// {@return whether an old authority is still trusted beside the new one}
+    public boolean rotating() {
+        return authorities.size() > 1 && !links.isEmpty();
+    }
+
+    /// {@return whether the newest authority signed a certificate}
+    public boolean isCurrent(X509Certificate certificate) {
+        return Rollover.signed(authorities.getFirst(), certificate);
+    }
+
+    /// {@return what a member presents after its own certificate}
+    List<X509Certificate> published() {
+        return Stream.concat(links.stream(), authorities.stream()).toList();
+    }
+
+    /// {@return the links and authorities as PEM, for other members to follow}
+    public String publishedPem() {
+        return Pem.text(published());
+    }
+
+    /// {@return the authorities as PEM, for clients of the API}
+    public String authoritiesPem() {
+        return Pem.text(authorities);
     }
 
     /// {@return whom a certificate is for, when it counts}
     ///
     /// @throws UntrustedException when it does not; the message says why
     public Holder check(X509Certificate certificate, Instant now) throws UntrustedException {
+        return check(List.of(certificate), now);
+    }
+
+    /// {@return the holder of a chain's first certificate} A successor of a trusted authority may
+    /// have signed it.
+    public Holder check(List<X509Certificate> chain, Instant now) throws UntrustedException {
+        X509Certificate certificate = chain.getFirst();
         Holder holder =
                 Holder.of(certificate)
-                        .filter(_ -> signer(certificate).isPresent())
+                        .filter(_ -> issued(chain))
                         .orElseThrow(() ->
                                 new UntrustedException(
                                         Refusal.FOREIGN,
@@ -59,22 +100,11 @@ public record Trust(
         }
     }
 
-    /// {@return who signed a certificate: one authority, or none}
-    List<X509Certificate> signers(X509Certificate certificate) {
-        return signer(certificate).stream().toList();
-    }
-
-    private Optional<X509Certificate> signer(X509Certificate certificate) {
-        return authorities.stream().filter(authority -> signed(authority, certificate)).findFirst();
-    }
-
-    /// The authority signs every certificate itself, so there is no chain to follow.
-    private static boolean signed(X509Certificate authority, X509Certificate certificate) {
-        try {
-            certificate.verify(authority.getPublicKey());
-            return certificate.getBasicConstraints() < 0;
-        } catch (GeneralSecurityException anotherKey) {
-            return false;
-        }
+    /// {@return whether a trusted authority or its successor signed a chain's first certificate}
+    public boolean issued(List<X509Certificate> chain) {
+        X509Certificate member = chain.getFirst();
+        return member.getBasicConstraints() < 0
+                && Rollover.reachable(this, chain).stream()
+                        .anyMatch(by -> Rollover.signed(by, member));
     }
 }

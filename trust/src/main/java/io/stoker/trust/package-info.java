@@ -12,7 +12,8 @@
 ///
 /// A certificate names an identity in the cluster (`stoker://node/n02`); host names do not count.
 /// Every controller has the authority's key. A revocation names a holder and its last invalid
-/// generation, so lists can be merged in any order. Changed files are read again at run time.
+/// generation, so lists can be merged in any order. `Rollover` describes how the authority is
+/// rotated. Changed files are read again at run time.
 @NullMarked
 package io.stoker.trust;
 

@@ -194,6 +194,7 @@ class AuthorityTest {
         Authority authority = authority();
         Files.write(directory.resolve("ca").resolve(Authority.REVOKED), new byte[(16 << 20) + 1]);
         assertThatThrownBy(authority::trust).hasMessageContaining("at most 16 MiB");
+        Files.writeString(directory.resolve("ca").resolve(Authority.REVOKED), "");
         Files.write(
                 directory.resolve("ca").resolve(Authority.CERTIFICATE), new byte[(1 << 20) + 1]);
         assertThatThrownBy(authority::trust).hasMessageContaining("at most 1 MiB");

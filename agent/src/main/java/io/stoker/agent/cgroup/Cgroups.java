@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /// The host's control groups, as far as this process may use them. Chosen once at start: version 2
 /// where it has the memory controller, else version 1, else none, with a note that says why.
-public sealed interface Cgroups permits Version1, Version2, CorePinning, Cgroups.None {
+public sealed interface Cgroups permits Version1, Version2, CorePinning, LatePinning, Cgroups.None {
 
     /// How often groups are tried that cannot be removed yet.
     int REMOVE_ATTEMPTS = 5;
@@ -35,6 +35,13 @@ public sealed interface Cgroups permits Version1, Version2, CorePinning, Cgroups
 
     /// {@return the groups of a worker that an agent before this one made}
     Cell find(String name);
+
+    /// Sets the devices that a worker cannot open, also while it runs.
+    ///
+    /// @param closed all of them, as `c MAJOR:MINOR`
+    /// @param changed the devices that may have been opened or closed since the last call
+    default void closeDevices(String name, Set<String> closed, Set<String> changed)
+            throws IOException {}
 
     /// Prepares the cpuset controller.
     ///
@@ -109,17 +116,13 @@ public sealed interface Cgroups permits Version1, Version2, CorePinning, Cgroups
 
     /// {@return the control groups of this host, ready to use}
     static Cgroups choose(Places places) {
-        return choose(places, false);
-    }
 
-    /// @param realGpus whether groups are worth having only to hide devices
-    static Cgroups choose(Places places, boolean realGpus) {
         List<String> tried = new ArrayList<>();
         Optional<Cgroups> chosen = Version2.open(places, tried);
         if (chosen.isEmpty()) {
             chosen = Version1.open(places, tried);
         }
-        if (chosen.isEmpty() && realGpus) {
+        if (chosen.isEmpty()) {
             chosen = Version2.forDevicesOnly(places);
         }
         return chosen.orElseGet(() -> new None(String.join("; ", tried)));

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -67,6 +68,7 @@ public final class CorePinning implements Cgroups {
                 .filter(one -> !Files.isDirectory(parent.resolve(one)))
                 .forEach(this::release);
         Path group = Files.createDirectories(parent.resolve(name));
+        restrictMemory(group, limits.gpuMask());
         Cpusets.inherit(group);
         int count = limits.cpuMilli() % 1_000 == 0 ? limits.cpuMilli() / 1_000 : 0;
         SortedSet<Integer> free = free();
@@ -87,6 +89,29 @@ public final class CorePinning implements Cgroups {
         if (pinned.remove(name) != null) {
             notes.resolve(name).toFile().delete();
             moveUnpinned();
+        }
+    }
+
+    @Override
+    public void closeDevices(String name, Set<String> closed, Set<String> changed)
+            throws IOException {
+        inner.closeDevices(name, closed, changed);
+    }
+
+    /// On Grace, the kernel would otherwise put a worker's pages into other jobs' GPUs.
+    private void restrictMemory(Path group, long gpuMask) throws IOException {
+        Path effective = parent.resolve("cpuset.mems.effective");
+        if (!Files.exists(effective)) {
+            // Version 1 does not hand down the nodes that a late driver has added.
+            effective = parent.resolve("cpuset.mems");
+            SortedSet<Integer> above = Cpusets.read(parent.resolveSibling("cpuset.mems"));
+            if (!Cpusets.read(effective).containsAll(above)) {
+                Cpusets.write(effective, above);
+            }
+        }
+        SortedSet<Integer> nodes = Cpusets.read(effective);
+        if (nodes.removeAll(topology.memoryOfOtherGpus(gpuMask)) && !nodes.isEmpty()) {
+            Cpusets.write(group.resolve("cpuset.mems"), nodes);
         }
     }
 

@@ -1,32 +1,48 @@
 package io.stoker.agent.cgroup;
 
+import io.stoker.agent.gpu.GpuDevice;
+import io.stoker.agent.gpu.GpuInventory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /// Which CPUs are near which GPU, and which are threads of one physical core.
 ///
-/// @param cpuFolder usually `/sys/devices/system/cpu`
-/// @param pciDevices for each GPU of the node, its folder in sysfs; empty where unknown
-public record CoreTopology(Path cpuFolder, List<Optional<Path>> pciDevices) {
+/// @param sys usually `/sys`
+public record CoreTopology(Path sys, Supplier<GpuInventory> gpus) {
+    /// {@return the NUMA nodes that are the memory of GPUs outside the mask}
+    Set<Integer> memoryOfOtherGpus(long gpuMask) {
+        GpuInventory now = gpus.get();
+        Set<Integer> nodes = new TreeSet<>();
+        now.devices().forEach(gpu -> nodes.add(gpu.memoryNode()));
+        now.excluded().forEach(gpu -> nodes.add(gpu.memoryNode()));
+        within(gpuMask).forEach(gpu -> nodes.remove(gpu.memoryNode()));
+        return nodes;
+    }
+
+    private List<GpuDevice> within(long mask) {
+        List<GpuDevice> all = gpus.get().devices();
+        return IntStream.range(0, all.size())
+                .filter(i -> (mask >>> i & 1) == 1)
+                .mapToObj(all::get)
+                .toList();
+    }
 
     /// {@return `count` of the free CPUs} The GPUs take turns, each with the nearest CPU that is
     /// left, and the threads of a core follow each other.
     SortedSet<Integer> choose(int count, long gpuMask, SortedSet<Integer> free) {
         List<SortedSet<Integer>> near = new ArrayList<>();
-        for (int gpu = 0; gpu < pciDevices.size(); gpu++) {
-            if ((gpuMask >>> gpu & 1) == 1) {
-                pciDevices
-                        .get(gpu)
-                        .ifPresent(
-                                device -> near.add(Cpusets.read(device.resolve("local_cpulist"))));
+        for (GpuDevice gpu : within(gpuMask)) {
+            if (!gpu.pci().isEmpty()) {
+                near.add(Cpusets.read(sys.resolve("bus/pci/devices", gpu.pci(), "local_cpulist")));
             }
         }
         Map<Integer, Integer> cores = new HashMap<>();
@@ -46,7 +62,9 @@ public record CoreTopology(Path cpuFolder, List<Optional<Path>> pciDevices) {
 
     private int core(int cpu) {
         SortedSet<Integer> threads =
-                Cpusets.read(cpuFolder.resolve("cpu" + cpu + "/topology/thread_siblings_list"));
+                Cpusets.read(
+                        sys.resolve(
+                                "devices/system/cpu/cpu" + cpu + "/topology/thread_siblings_list"));
         return threads.isEmpty() ? cpu : threads.first();
     }
 }

@@ -12,6 +12,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
@@ -27,6 +28,10 @@ final class DeviceFilter {
     // From linux/bpf.h and fcntl.h.
     private static final int PROG_LOAD = 5;
     private static final int PROG_ATTACH = 8;
+    private static final int PROG_DETACH = 9;
+    private static final int PROG_GET_FD_BY_ID = 13;
+    private static final int PROG_QUERY = 16;
+    private static final int MAX_PROGRAMS = 64;
     private static final int PROG_TYPE_CGROUP_DEVICE = 15;
     private static final int ATTACH_CGROUP_DEVICE = 6;
     private static final int CHARACTER_DEVICE = 2;
@@ -51,7 +56,8 @@ final class DeviceFilter {
         Path probe = parent.resolve("device-probe");
         probe.toFile().mkdir();
         try {
-            attach(probe, List.of());
+            replace(probe, List.of());
+            replace(probe, List.of()); // Detaching needs more rights than attaching.
             return true;
         } catch (IOException refused) {
             return false;
@@ -60,8 +66,10 @@ final class DeviceFilter {
         }
     }
 
+    /// Attaches the new program before it detaches the old one, so no device is open in between.
+    ///
     /// @param hidden devices as `c MAJOR:MINOR`
-    static void attach(Path group, List<String> hidden) throws IOException {
+    static void replace(Path group, List<String> hidden) throws IOException {
         Calls calls = CALLS.get(System.getProperty("os.arch"));
         if (calls == null) {
             throw new IOException("no device filter on " + System.getProperty("os.arch"));
@@ -87,25 +95,54 @@ final class DeviceFilter {
                 long name = arena.allocateFrom(group.toString()).address();
                 long directory = call("open " + group, calls.openat(), AT_FDCWD, name, O_CLOEXEC);
                 try {
-                    MemorySegment attach =
-                            arena.allocateFrom(
-                                    JAVA_INT,
-                                    (int) directory,
-                                    (int) program,
-                                    ATTACH_CGROUP_DEVICE,
-                                    ALLOW_MULTI);
-                    call(
+                    int[] old = attached(calls, arena, (int) directory);
+                    bpf(
+                            calls,
                             "attach a device filter to " + group,
-                            calls.bpf(),
                             PROG_ATTACH,
-                            attach.address(),
-                            attach.byteSize());
+                            (int) directory,
+                            (int) program,
+                            ATTACH_CGROUP_DEVICE,
+                            ALLOW_MULTI);
+                    for (int id : old) {
+                        detach(calls, (int) directory, id);
+                    }
                 } finally {
                     call("close " + group, calls.close(), directory, 0, 0);
                 }
             } finally {
                 call("close a device filter", calls.close(), program, 0, 0);
             }
+        }
+    }
+
+    private static int[] attached(Calls calls, Arena arena, int group) throws IOException {
+        MemorySegment ids = arena.allocate(JAVA_INT, MAX_PROGRAMS);
+        // Newer kernels write fields behind the count.
+        MemorySegment query = arena.allocate(64, 8);
+        query.set(JAVA_INT, 0, group);
+        query.set(JAVA_INT, 4, ATTACH_CGROUP_DEVICE);
+        query.set(JAVA_LONG, 16, ids.address());
+        query.set(JAVA_INT, 24, MAX_PROGRAMS);
+        call("list device filters", calls.bpf(), PROG_QUERY, query.address(), query.byteSize());
+        return Arrays.copyOf(ids.toArray(JAVA_INT), query.get(JAVA_INT, 24));
+    }
+
+    private static void detach(Calls calls, int group, int id) throws IOException {
+        int program = bpf(calls, "open a device filter", PROG_GET_FD_BY_ID, id);
+        try {
+            bpf(calls, "detach a device filter", PROG_DETACH, group, program, ATTACH_CGROUP_DEVICE);
+        } finally {
+            call("close a device filter", calls.close(), program, 0, 0);
+        }
+    }
+
+    private static int bpf(Calls calls, String what, int command, int... fields)
+            throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment attributes = arena.allocateFrom(JAVA_INT, fields);
+            return (int)
+                    call(what, calls.bpf(), command, attributes.address(), attributes.byteSize());
         }
     }
 

@@ -23,7 +23,7 @@ public record Isolation(String driver, Set<Held> held, String note) {
         PROCESSES,
         /// A worker reads and writes no faster than the node's owner allows.
         IO,
-        /// A worker cannot open GPUs that are not its own.
+        /// A worker cannot open GPUs that its job does not hold.
         DEVICES;
 
         /// {@return its word in text}
@@ -47,6 +47,12 @@ public record Isolation(String driver, Set<Held> held, String note) {
                         .formatted(
                                 driver.replace("cgroup v", "control groups version "),
                                 words.isEmpty() ? "" : " (not limited: " + words + ")"));
+    }
+
+    public Isolation without(Held lost) {
+        return !held.contains(lost)
+                ? this
+                : of(driver, held.stream().filter(one -> one != lost).collect(Collectors.toSet()));
     }
 
     /// {@return whether memory limits hold}

@@ -1,46 +1,23 @@
 package io.stoker.agent.cgroup;
 
-import java.util.List;
-
 /// What one worker may use of its node.
 ///
 /// @param cpuMilli CPU in thousandths of a core, 0 for no limit
 /// @param memoryMib main memory in MiB, 0 for no limit
 /// @param processes processes and threads together, 0 for no limit
-/// @param hiddenDevices devices that it may not open, as `c MAJOR:MINOR`
 /// @param diskRate how fast it may read and write
 /// @param gpuMask the GPUs that its cores should be near
-public record Limits(
-        int cpuMilli,
-        long memoryMib,
-        int processes,
-        List<String> hiddenDevices,
-        DiskRate diskRate,
-        long gpuMask) {
-
+public record Limits(int cpuMilli, long memoryMib, int processes, DiskRate diskRate, long gpuMask) {
     /// All that the machine has.
-    public static final Limits NONE = new Limits(0, 0, 0, List.of(), DiskRate.NONE);
-
-    public Limits {
-        hiddenDevices = List.copyOf(hiddenDevices);
-    }
-
-    public Limits(
-            int cpuMilli,
-            long memoryMib,
-            int processes,
-            List<String> hiddenDevices,
-            DiskRate diskRate) {
-        this(cpuMilli, memoryMib, processes, hiddenDevices, diskRate, 0);
-    }
+    public static final Limits NONE = of(0, 0);
 
     /// {@return a limit of CPU and memory alone}
     public static Limits of(int cpuMilli, long memoryMib) {
-        return new Limits(cpuMilli, memoryMib, 0, List.of(), DiskRate.NONE);
+        return new Limits(cpuMilli, memoryMib, 0, DiskRate.NONE, 0);
     }
 
     /// {@return the same with other processes}
     public Limits withProcesses(int value) {
-        return new Limits(cpuMilli, memoryMib, value, hiddenDevices, diskRate, gpuMask);
+        return new Limits(cpuMilli, memoryMib, value, diskRate, gpuMask);
     }
 }

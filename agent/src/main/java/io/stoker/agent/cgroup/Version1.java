@@ -33,6 +33,10 @@ record Version1(Map<Held, Path> groups, List<Path> tracking, Places places) impl
         for (Held held : Held.values()) {
             parent(places, controller(held), tried).ifPresent(parent -> groups.put(held, parent));
         }
+        if (groups.get(Held.DEVICES) instanceof Path devices && !DeviceLists.work(devices)) {
+            groups.remove(Held.DEVICES);
+            devices.toFile().delete();
+        }
         boolean useful = groups.containsKey(Held.MEMORY) || groups.containsKey(Held.CPU);
         List<Path> tracking =
                 Stream.of("systemd", "unified")
@@ -107,12 +111,8 @@ record Version1(Map<Held, Path> groups, List<Path> tracking, Places places) impl
             Path group = make(Held.PROCESSES, name, made);
             Files.writeString(group.resolve("pids.max"), Integer.toString(limits.processes()));
         }
-        if (groups.containsKey(Held.DEVICES) && !limits.hiddenDevices().isEmpty()) {
-            Path group = make(Held.DEVICES, name, made);
-            for (String device : limits.hiddenDevices()) {
-                // Not `m`: runc allows making any device, which a group below a denial cannot.
-                Files.writeString(group.resolve("devices.deny"), device + " rw");
-            }
+        if (groups.containsKey(Held.DEVICES)) {
+            make(Held.DEVICES, name, made);
         }
         if (groups.containsKey(Held.IO) && !limits.diskRate().disks().isEmpty()) {
             Path group = make(Held.IO, name, made);
@@ -123,6 +123,12 @@ record Version1(Map<Held, Path> groups, List<Path> tracking, Places places) impl
             }
         }
         return new Cell(made, oomCounter, "");
+    }
+
+    @Override
+    public void closeDevices(String name, Set<String> closed, Set<String> changed)
+            throws IOException {
+        DeviceLists.update(parent(Held.DEVICES).resolve(name), closed, changed);
     }
 
     private Path make(Held held, String name, List<Path> made) throws IOException {

@@ -149,14 +149,12 @@ record Version2(Path mount, Path parent, List<String> controllers, boolean filte
         boolean limitCpu = limits.cpuMilli() > 0 && controllers.contains("cpu");
         boolean limitProcesses = limits.processes() > 0 && controllers.contains("pids");
         List<String> disks = controllers.contains("io") ? limits.diskRate().disks() : List.of();
-        boolean hide = filters && !limits.hiddenDevices().isEmpty();
-        if (!limitMemory && !limitCpu && !limitProcesses && disks.isEmpty() && !hide) {
+
+        if (!limitMemory && !limitCpu && !limitProcesses && disks.isEmpty() && !filters) {
             return Cell.NONE;
         }
         Path group = Files.createDirectories(parent.resolve(name));
-        if (hide) {
-            DeviceFilter.attach(group, limits.hiddenDevices());
-        }
+
         if (limitMemory) {
             Files.writeString(group.resolve("memory.max"), Long.toString(limits.memoryMib() << 20));
             Path swap = group.resolve("memory.swap.max");
@@ -179,6 +177,12 @@ record Version2(Path mount, Path parent, List<String> controllers, boolean filte
                 List.of(group),
                 limitMemory ? Optional.of(group.resolve("memory.events")) : Optional.empty(),
                 inside(group));
+    }
+
+    @Override
+    public void closeDevices(String name, Set<String> closed, Set<String> changed)
+            throws IOException {
+        DeviceFilter.replace(parent.resolve(name), List.copyOf(closed));
     }
 
     /// Engines take the group above their own by default, where no limit of the worker's holds.

@@ -46,7 +46,7 @@ public record Container(Path folder, String name) {
     /// @param argv program and arguments; the program is looked for in the image
     /// @param environment all of its variables
     /// @param directory where it starts
-    /// @param mounts in this order
+    /// @param mounts in this order, with those of `edits`
     /// @param edits the node's devices, with what their drivers need
     /// @param group its control group, from the top of the tree; empty for one inside that of who
     ///   starts it
@@ -73,7 +73,7 @@ public record Container(Path folder, String name) {
             box=$1 image=$2; shift 2
             over() {
               mkdir -p "$1/upper" "$1/scratch" "$box/root" &&
-              mount -t overlay -o "lowerdir=$image,upperdir=$1/upper,workdir=$1/scratch" stoker "$box/root"
+              mount -t overlay -o "nodev,lowerdir=$image,upperdir=$1/upper,workdir=$1/scratch" stoker "$box/root"
             }
             over "$box/layer" 2>/dev/null || {
               mkdir -p "$box/memory" && mount -t tmpfs stoker "$box/memory" && over "$box/memory"
@@ -86,8 +86,10 @@ public record Container(Path folder, String name) {
 
     /// Writes the description.
     ///
+    /// @param setup words in front of the engine, inside its namespaces
     /// @return the command that runs the container and ends with its code
-    public List<String> prepare(Engine engine, Image image, Inside inside) throws IOException {
+    public List<String> prepare(Engine engine, Image image, Inside inside, List<String> setup)
+            throws IOException {
         if (image.root().toString().matches(".*[,:\\\\].*")) {
             throw new IOException(
                     "image: expected a path without comma, colon and backslash, found '%s'"
@@ -106,14 +108,24 @@ public record Container(Path folder, String name) {
                                 "--pid",
                                 "--fork",
                                 "--kill-child",
-                                "--mount-proc",
-                                "/bin/sh",
-                                "-c",
-                                TEXT,
-                                "stoker-container",
-                                folder.toString(),
-                                image.root().toString()));
+                                "--mount-proc"));
+        command.addAll(setup);
+        command.addAll(
+                List.of(
+                        "/bin/sh",
+                        "-c",
+                        TEXT,
+                        "stoker-container",
+                        folder.toString(),
+                        image.root().toString()));
         command.addAll(engine(engine));
+        if (engine.program().orElseThrow().endsWith("runc")) {
+            // Its warnings are not the job's output. A fatal error still goes to standard error.
+            command.addAll(List.of("--log", folder.resolve("engine.log").toString()));
+        } else if (inside.group().isEmpty()) {
+            // Under cgroup v1, crun would move the container out of its worker's groups and limits.
+            command.add("--cgroup-manager=disabled");
+        }
         command.addAll(List.of("run", "--bundle", folder.toString(), name));
         return command;
     }

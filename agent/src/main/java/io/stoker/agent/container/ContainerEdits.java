@@ -18,7 +18,12 @@ public record ContainerEdits(
     /// A character device.
     ///
     /// @param open whether every user inside may use it; else it keeps the node's owner and mode
-    public record Device(Path source, Path target, boolean open) {}
+    /// @param allowed whether the engine's filter lets it through from the start
+    public record Device(Path source, Path target, boolean open, boolean allowed) {
+        public Device(Path source, Path target, boolean open) {
+            this(source, target, open, true);
+        }
+    }
 
     /// A program of the node that the engine runs.
     ///

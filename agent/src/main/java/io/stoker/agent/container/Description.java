@@ -174,15 +174,13 @@ final class Description {
                 "tmpfs",
                 "/sys/fs/cgroup",
                 List.of("nosuid", "noexec", "nodev", "mode=755", "size=64k"));
-        for (Container.Mount one :
-                Stream.concat(inside.mounts().stream(), inside.edits().mounts().stream())
-                        .toList()) {
+        for (Container.Mount one : inside.mounts()) {
             mount(
                     json,
                     "bind",
                     one.source().toString(),
                     one.target().toString(),
-                    one.writable() ? List.of("rbind", "rw") : List.of("bind", "ro"));
+                    one.writable() ? List.of("rbind") : List.of("bind", "ro"));
         }
         json.writeEndArray();
     }
@@ -228,6 +226,9 @@ final class Description {
         json.writeStringField("access", "rwm");
         json.writeEndObject();
         for (ContainerEdits.Device device : inside.edits().devices()) {
+            if (!device.allowed()) {
+                continue;
+            }
             json.writeStartObject();
             json.writeBooleanField("allow", true);
             numbers(json, device.source());

@@ -58,15 +58,24 @@ public record Image(Path root, SortedMap<String, String> environment) {
         Optional<Path> podman = Engine.program("podman", searchPath);
         if (podman.isEmpty()) {
             throw new Missing(
-                    "image: found no '%s' in %s, and no podman on this node; unpack a root file system there, or give its path"
-                            .formatted(name, images));
+                    "image: found no '%s' in %s, and no podman on this node; %s"
+                            .formatted(
+                                    name,
+                                    images,
+                                    offeredOnly
+                                            ? "name one that is there, or ask an administrator to add it"
+                                            : "unpack a root file system there, or give its path"));
         }
         Said mounted = say(List.of(podman.get().toString(), "image", "mount", "--", name));
         Path root = Path.of(mounted.text().strip().lines().findFirst().orElse(""));
         if (mounted.code() != 0 || !root.isAbsolute()) {
             throw new Missing(
-                    "image: found no '%s' in %s, and podman does not have it; run `podman pull %s` on this node, or give its full name, HOST/PATH:TAG, with that host in the node's imageRegistries"
-                            .formatted(name, images, name));
+                    "image: found no '%s' in %s, and podman does not have it; %srun `podman pull %s` on this node, or give its full name, HOST/PATH:TAG, with that host in the node's imageRegistries"
+                            .formatted(
+                                    name,
+                                    images,
+                                    offeredOnly ? "ask an administrator to " : "",
+                                    name));
         }
         String each = "{{range .Config.Env}}{{println .}}{{end}}";
         Said said =

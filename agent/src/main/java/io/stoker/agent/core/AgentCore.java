@@ -42,7 +42,7 @@ public final class AgentCore {
         REGISTERED
     }
 
-    private static final int ATTEMPTS_A_NOTE = 30;
+    private static final int MAX_NOTED_FAILURES = 64;
     private static final long REFUSED_PAUSE_MILLIS = 5_000;
     private static final long STRAY_GRACE_MILLIS = 2_000;
     private static final long STRAY_PAUSE_MILLIS = 250;
@@ -72,7 +72,11 @@ public final class AgentCore {
 
     private boolean stopSeen;
     private boolean refusesStarts;
-    private long fruitless;
+    private boolean describedAnew;
+
+    /// Failures that were logged since the last registration, each with its controller.
+    private final Set<String> noted = new TreeSet<>();
+
     private final Controllers controllers;
     private Fence fence;
 
@@ -173,6 +177,7 @@ public final class AgentCore {
                 heartbeatAt = now;
             }
             case AgentInput.PlannedStopSeen() -> stopSeen(now);
+            case AgentInput.DescriptionChanged() -> describedAnew = true;
             case AgentInput.Tick() -> {}
         }
     }
@@ -319,7 +324,7 @@ public final class AgentCore {
 
     private void registered(long now, AgentInput.Registered registered, boolean sameCluster) {
         setLink(Link.REGISTERED);
-        fruitless = 0;
+        noted.clear();
         workers.forget(registered.files().fork());
         out.add(new AgentAction.RememberFiles(registered.files()));
         controllers.found(registered.controllers());
@@ -349,10 +354,12 @@ public final class AgentCore {
         }
         boolean soon = PASSING_REFUSALS.contains(refused.code());
         long pause = soon ? controllers.pauseMillis() : REFUSED_PAUSE_MILLIS;
-        out.note(
-                soon ? Level.WARN : Level.ERROR,
-                "the controller refused this node (%s): %s; asking again in %d ms"
-                        .formatted(refused.code(), refused.message(), pause));
+        if (isNew(refused.code())) {
+            out.note(
+                    soon ? Level.WARN : Level.ERROR,
+                    "the controller at %s refused this node (%s): %s; retrying"
+                            .formatted(controllers.called(), refused.code(), refused.message()));
+        }
         leave("refused", now + pause);
     }
 
@@ -363,12 +370,23 @@ public final class AgentCore {
         if (link == Link.REGISTERED) {
             out.note(
                     Level.WARN,
-                    "lost the controller (" + reason + "); workers keep running, reconnecting");
-        } else if (fruitless++ % ATTEMPTS_A_NOTE == 0) {
-            out.note(Level.WARN, "no controller yet (" + reason + "); retrying");
+                    "lost the controller at %s (%s); workers keep running, reconnecting"
+                            .formatted(controllers.called(), reason));
+        } else if (isNew(reason)) {
+            out.note(
+                    Level.WARN,
+                    "no controller yet at %s (%s); retrying"
+                            .formatted(controllers.called(), reason));
         }
         setLink(Link.DOWN);
         connectAt = now + controllers.pauseMillis();
+    }
+
+    private boolean isNew(String failure) {
+        if (noted.size() == MAX_NOTED_FAILURES) {
+            noted.clear();
+        }
+        return noted.add(controllers.called() + " " + failure);
     }
 
     /// Where another controller may answer, none is waited for that long.
@@ -415,7 +433,12 @@ public final class AgentCore {
     }
 
     private void passTime(long now) {
+        if (describedAnew && link == Link.REGISTERED && !stopping()) {
+            controllers.again();
+            leave("the hardware or the certificate has changed", now);
+        }
         if (link == Link.DOWN && now >= connectAt) {
+            describedAnew = false;
             connectAt = Long.MAX_VALUE;
             setLink(Link.ASKED);
             askedAt = now;

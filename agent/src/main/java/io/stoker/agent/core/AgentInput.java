@@ -170,4 +170,7 @@ public sealed interface AgentInput {
 
     /// Time passed.
     record Tick() implements AgentInput {}
+
+    /// The node's hardware or its readiness has changed, which only a registration tells.
+    record DescriptionChanged() implements AgentInput {}
 }

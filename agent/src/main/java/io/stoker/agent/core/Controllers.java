@@ -53,6 +53,16 @@ final class Controllers {
         return pause;
     }
 
+    /// {@return the controller that was called last}
+    String called() {
+        return called;
+    }
+
+    /// Has the next call go to the same controller as the last.
+    void again() {
+        hint = called;
+    }
+
     /// Somebody says who leads.
     ///
     /// @return whether that is worth a call at once: it is not the one that was just called, and

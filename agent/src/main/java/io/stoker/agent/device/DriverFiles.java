@@ -2,11 +2,10 @@ package io.stoker.agent.device;
 
 import io.stoker.agent.container.Container;
 import io.stoker.agent.container.ContainerEdits;
+import io.stoker.agent.machine.KernelFiles;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +17,8 @@ import org.slf4j.LoggerFactory;
 /// Finds the files of NVIDIA's driver in their usual places. A container needs the node's own,
 /// because they must match the kernel module.
 ///
-/// @param root the node's root folder
+/// @param root holds the machine's `dev` and `proc`; other folders that it lacks are the agent's
+///   own
 public record DriverFiles(Path root) {
     /// Where images made for GPUs look for the driver's libraries.
     public static final Path LIBRARIES = Path.of("/usr/local/nvidia/lib64");
@@ -65,17 +65,25 @@ public record DriverFiles(Path root) {
         }
     }
 
-    /// {@return the devices that grant a GPU instance and its compute instances}
-    List<ContainerEdits.Device> migCapabilities(int gpuMinor, long instance) throws IOException {
-        List<ContainerEdits.Device> found = new ArrayList<>();
-        String prefix = "gpu%d/gi%d/".formatted(gpuMinor, instance);
-        for (Path table : list("proc/driver/nvidia-caps", "mig-minors")) {
-            Files.readAllLines(table).stream()
-                    .filter(line -> line.startsWith(prefix))
-                    .map(line -> "nvidia-cap" + line.substring(line.indexOf(' ')).strip())
-                    .forEach(name -> found.addAll(devices("dev/nvidia-caps", name, false)));
-        }
-        return found;
+    /// {@return the lines of a kernel file; none where the driver has not made it}
+    List<String> lines(String path) {
+        return KernelFiles.lines(onNode(path));
+    }
+
+    /// {@return the major number that the kernel has given to a driver}
+    Optional<String> major(String driver) {
+        return lines("proc/devices").stream()
+                .map(String::strip)
+                .filter(line -> line.matches("\\d{1,4} " + driver))
+                .map(line -> line.substring(0, line.indexOf(' ')))
+                .findFirst();
+    }
+
+    ContainerEdits.Device device(DeviceFile file) {
+        return new ContainerEdits.Device(
+                onNode(file.path()),
+                Path.of(file.path()),
+                !file.path().startsWith("/dev/nvidia-caps"));
     }
 
     List<ContainerEdits.Device> devices(String folder, String glob, boolean open) {
@@ -86,28 +94,28 @@ public record DriverFiles(Path root) {
 
     /// {@return the matching files of a folder, in order, without dangling links}
     List<Path> list(String folder, String glob) {
-        List<Path> files = new ArrayList<>();
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(root.resolve(folder), glob)) {
-            found.forEach(files::add);
-        } catch (IOException noSuchFolder) {
-            return List.of();
-        }
-        return files.stream().filter(Files::exists).sorted().toList();
+        return KernelFiles.list(onNode(folder), glob).stream()
+                .filter(Files::exists)
+                .sorted()
+                .toList();
     }
 
     Path onNode(String absolute) {
-        return root.resolve(absolute.replaceFirst("^/+", ""));
+        String path = absolute.replaceFirst("^/+", "");
+        String top = path.split("/", 2)[0];
+        return (top.matches("dev|proc") || Files.exists(root.resolve(top)) ? root : Path.of("/"))
+                .resolve(path);
     }
 
     private Path inside(Path file) {
-        return Path.of("/").resolve(root.relativize(file));
+        return file.startsWith(root) ? Path.of("/").resolve(root.relativize(file)) : file;
     }
 
     /// Creates `/dev/nvidia-uvm` if no program has done so since the boot. CUDA would run the same
     /// setuid program, which has no privileges in a worker.
-    public void loadUnifiedMemory() {
+    void loadUnifiedMemory() {
         Path device = root.resolve("dev/nvidia-uvm");
-        if (Files.exists(device)) {
+        if (Files.exists(device) || list("dev", "nvidia*").isEmpty()) {
             return;
         }
         try {
@@ -122,9 +130,7 @@ public record DriverFiles(Path root) {
             Thread.currentThread().interrupt();
         }
         if (!Files.exists(device)) {
-            LOG.warn(
-                    "{} is missing, so CUDA may fail in jobs; install nvidia-modprobe and restart the agent",
-                    device);
+            LOG.warn("{} is missing, so CUDA may fail in jobs; install nvidia-modprobe", device);
         }
     }
 }

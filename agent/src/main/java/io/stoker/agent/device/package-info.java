@@ -1,5 +1,5 @@
-/// The node's hardware as containers get it: GPUs by CDI specifications or by the driver's usual
-/// files, MIG slices, MPS and InfiniBand.
+/// What workers and their containers get of the node's hardware: GPUs, the driver's files, MIG
+/// slices, IMEX channels, MPS and InfiniBand.
 @NullMarked
 package io.stoker.agent.device;
 

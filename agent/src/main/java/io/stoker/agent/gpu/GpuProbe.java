@@ -1,53 +1,50 @@
 package io.stoker.agent.gpu;
 
+import io.stoker.agent.machine.HardwareConfig;
 import io.stoker.model.GpuSpec;
-import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
-/// Prints the GPUs that an agent would find on this machine, and what they measure. For `doctor`.
-public final class GpuProbe {
-
+/// What an agent would find on this machine. For `doctor`.
+///
+/// @param types of the real GPUs
+/// @param problems of the driver and of each GPU, one line each
+public record GpuProbe(List<String> types, List<String> problems) {
     /// The library's name where NVIDIA's driver is installed.
     public static final String LIBRARY = "libnvidia-ml.so.1";
 
-    private GpuProbe() {}
+    private static final long TIMEOUT_SECONDS = 30;
 
-    /// Prints what is seen.
-    ///
-    /// @return how many GPUs
-    public static int print(String library, PrintStream to) {
-        Optional<NvmlGpus> opened = NvmlGpus.open(library);
-        if (opened.isEmpty()) {
-            to.println("no NVIDIA GPU: " + library + " is not there, or its driver shows none");
-            return 0;
-        }
-        try (NvmlGpus gpus = opened.get()) {
-            List<GpuSpec> specs = gpus.specs();
-            List<GpuReading> readings = gpus.read();
-            for (int i = 0; i < specs.size(); i++) {
-                GpuSpec spec = specs.get(i);
-                GpuReading reading = readings.get(i);
-                to.printf(
-                        Locale.ROOT,
-                        "GPU %d: %s (%s) %s, %d MiB, used %d MiB, utilisation %.0f %%, %.0f C, %.1f W,"
-                                + " energy %d mJ, Xid %d, uncorrected ECC errors %d%n",
-                        i,
-                        spec.type(),
-                        gpus.fullName(i),
-                        spec.uuid(),
-                        spec.memoryMib(),
-                        reading.memoryUsedBytes() >> 20,
-                        reading.utilizationRatio() * 100,
-                        reading.temperatureCelsius(),
-                        reading.powerWatts(),
-                        reading.energyMillijoules(),
-                        reading.xid(),
-                        reading.eccUncorrected());
+    public static GpuProbe of(String library, int virtualGpus, HardwareConfig config) {
+        return CompletableFuture.supplyAsync(() -> read(library, virtualGpus, config))
+                .completeOnTimeout(
+                        new GpuProbe(List.of(), List.of("the GPU driver hangs")),
+                        TIMEOUT_SECONDS,
+                        TimeUnit.SECONDS)
+                .join();
+    }
+
+    private static GpuProbe read(String library, int virtualGpus, HardwareConfig config) {
+        try (Gpus gpus =
+                new MachineGpus(
+                        library, new Gpus.Virtual("", virtualGpus), config, Optional.empty())) {
+            gpus.read();
+            List<String> lines = new ArrayList<>(List.of(gpus.problem(), gpus.census().problem()));
+            for (int i = 0; i < gpus.status().size(); i++) {
+                GpuStatus status = gpus.status().get(i);
+                String gpu = "GPU " + i + ": ";
+                lines.add(status.problem().isEmpty() ? "" : gpu + status.problem());
+                status.notes().stream()
+                        .filter(note -> note.notReady().isPresent())
+                        .forEach(note -> lines.add(gpu + note.text()));
             }
-            gpus.problems().forEach(to::println);
-            return specs.size();
+            lines.removeIf(String::isEmpty);
+            return new GpuProbe(
+                    gpus.specs().stream().filter(gpu -> !gpu.virtual()).map(GpuSpec::type).toList(),
+                    lines);
         }
     }
 }

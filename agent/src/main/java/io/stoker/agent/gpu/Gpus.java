@@ -1,12 +1,13 @@
 package io.stoker.agent.gpu;
 
+import io.stoker.agent.machine.HardwareConfig;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.health.GpuActivity;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /// The GPUs of a node. One thread at a time.
@@ -17,6 +18,9 @@ public interface Gpus extends AutoCloseable {
 
     /// {@return what they are, in index order}
     List<GpuSpec> specs();
+
+    /// {@return the GPUs with their devices} It changes while the agent runs. Any thread may ask.
+    GpuInventory inventory();
 
     /// {@return what they measure now, in index order}
     List<GpuReading> read();
@@ -55,23 +59,24 @@ public interface Gpus extends AutoCloseable {
         return List.of();
     }
 
+    /// {@return how the GPUs at the last [#read] compare with those expected}
+    default GpuCount census() {
+        return GpuCount.RIGHT;
+    }
+
+    /// Closes the devices until the next [#read], so that they can be reset.
+    default void release() {}
+
     @Override
     void close();
 
-    /// {@return the real GPUs of this node; where it has none, `virtualCount` virtual ones} A
-    /// driver in trouble never gives virtual ones.
+    /// {@return the real GPUs of this node; where it has none, the virtual ones} A driver in
+    /// trouble never gives virtual ones.
     ///
     /// @param library name or path of NVIDIA's management library
-    /// @param node the node's name
     /// @param slots the file that keeps each GPU's index
-    static Gpus open(String library, int virtualCount, String node, Path slots) {
-        NvmlGpus real = new NvmlGpus(library, GpuSlots.read(slots));
-        if (real.absent(virtualCount == 0)) {
-            real.close();
-            return new Virtual(node, virtualCount);
-        }
-        GpuSlots.write(slots, real.specs());
-        return real;
+    static Gpus open(String library, Virtual virtual, HardwareConfig config, Optional<Path> slots) {
+        return new MachineGpus(library, virtual, config, slots).connect();
     }
 
     /// Slots that no hardware stands behind.
@@ -109,11 +114,17 @@ public interface Gpus extends AutoCloseable {
         }
 
         @Override
-        public void close() {}
-    }
+        public GpuInventory inventory() {
+            List<GpuSpec> specs = specs();
+            return GpuInventory.of(
+                    IntStream.range(0, count)
+                            .mapToObj(i ->
+                                    new GpuDevice(
+                                            specs.get(i), GpuDevice.Vendor.VIRTUAL, "", -1, -1, i))
+                            .toList());
+        }
 
-    /// {@return the driver's ids of the GPU instances, by the UUIDs of their MIG slices}
-    default Map<String, Long> migInstances() {
-        return Map.of();
+        @Override
+        public void close() {}
     }
 }

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The MIG slices that somebody has cut out of a GPU. The agent cuts none itself: `nvidia-smi mig`
-/// does, before the agent starts.
+/// does.
 ///
 /// The driver names a slice after its GPU, such as `NVIDIA H200 MIG 1g.18gb`. Parts of slices
 /// (`1c.2g.20gb`) and slices with extensions (`+me`) are left out. Only privileged users learn

@@ -13,12 +13,13 @@ import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.LongStream;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /// The functions of NVIDIA's management library (NVML) that an agent needs, called through the
@@ -38,6 +39,8 @@ final class Nvml implements AutoCloseable {
     private static final int SLOWDOWN_THRESHOLD = 1;
     private static final int PROFILE_INFO_V2 = 2 << 24 | 152;
     private static final int FABRIC_INFO_V2 = 2 << 24 | 36;
+    private static final int FABRIC_INFO_V3 = 3 << 24 | 40;
+    private static final int P2P_NVLINK = 2;
 
     /// More than `NVML_GPU_INSTANCE_PROFILE_COUNT`, which grows with each generation.
     private static final int MAX_PROFILES = 64;
@@ -64,9 +67,6 @@ final class Nvml implements AutoCloseable {
     /// The memory slices of a GPU instance, in the driver's own unit.
     record Placement(int start, int size) {}
 
-    /// A GPU's registration with the NVLink fabric.
-    record Fabric(int state, int status, int healthMask) {}
-
     /// @param data the Xid, in an event of that type
     record Event(MemorySegment device, long type, long data) {}
 
@@ -76,6 +76,7 @@ final class Nvml implements AutoCloseable {
     private final Map<String, Optional<MethodHandle>> functions = new HashMap<>();
     private int lastCode;
     private int fatalCode;
+    private boolean started;
 
     private Nvml(Arena arena, SymbolLookup library) {
         this.arena = arena;
@@ -84,25 +85,33 @@ final class Nvml implements AutoCloseable {
                 arena.allocate(Math.max(8 + MAX_PROCESSES * PROCESS_BYTES, GPM_REQUEST_BYTES), 8);
     }
 
-    /// {@return the library, started; empty when this machine has none}
-    static Optional<Nvml> open(String path) throws DriverException {
+    /// {@return the library; empty when this machine has none}
+    static Optional<Nvml> load(String path) {
         Arena arena = Arena.ofShared();
-        Nvml nvml;
         try {
-            nvml = new Nvml(arena, SymbolLookup.libraryLookup(path, arena));
-        } catch (IllegalArgumentException noSuchLibrary) {
+            SymbolLookup library = SymbolLookup.libraryLookup(path, arena);
+            library.findOrThrow("nvmlInit_v2");
+            return Optional.of(new Nvml(arena, library));
+        } catch (IllegalArgumentException | NoSuchElementException noSuchLibrary) {
             arena.close();
             return Optional.empty();
         }
-        if (nvml.ok("nvmlInit_v2")) {
-            return Optional.of(nvml);
+    }
+
+    /// Opens the devices, unless they are open.
+    void start() throws DriverException {
+        started = started || ok("nvmlInit_v2");
+        if (!started) {
+            throw new DriverException("nvmlInit", lastCode);
         }
-        boolean otherLibrary = nvml.library.find("nvmlInit_v2").isEmpty();
-        arena.close();
-        if (otherLibrary) {
-            return Optional.empty();
+    }
+
+    /// Closes the devices, which a reset needs. All handles become invalid.
+    void shutdown() {
+        if (started) {
+            ok("nvmlShutdown");
         }
-        throw new DriverException("nvmlInit", nvml.lastCode);
+        started = false;
     }
 
     int lastCode() {
@@ -137,7 +146,37 @@ final class Nvml implements AutoCloseable {
 
     /// {@return the address as the kernel log writes it: `0000:9b:00`}
     Optional<String> pci(Device device) {
-        return ok("nvmlDeviceGetPciInfo_v3", device.handle(), out)
+        return address("nvmlDeviceGetPciInfo_v3", device.handle(), out);
+    }
+
+    OptionalLong minor(Device device) {
+        return int32("nvmlDeviceGetMinorNumber", device.handle(), out);
+    }
+
+    OptionalLong memoryNode(Device device) {
+        return int32("nvmlDeviceGetNumaNodeId", device.handle(), out);
+    }
+
+    OptionalLong computeMode(Device device) {
+        return int32("nvmlDeviceGetComputeMode", device.handle(), out);
+    }
+
+    OptionalLong pcieLanes(Device device) {
+        return int32("nvmlDeviceGetCurrPcieLinkWidth", device.handle(), out);
+    }
+
+    /// {@return 0 when NVLink joins the two}
+    OptionalLong peerStatus(Device one, Device other) {
+        return int32("nvmlDeviceGetP2PStatus", one.handle(), other.handle(), P2P_NVLINK, out);
+    }
+
+    /// {@return the address of the GPU or switch at the other end of a link}
+    Optional<String> linkEnd(Device device, int link) {
+        return address("nvmlDeviceGetNvLinkRemotePciInfo_v2", device.handle(), link, out);
+    }
+
+    private Optional<String> address(String function, Object... arguments) {
+        return ok(function, arguments)
                 ? Optional.of(
                         "%04x:%02x:%02x"
                                 .formatted(
@@ -273,20 +312,25 @@ final class Nvml implements AutoCloseable {
         return field(device, FIELD_RECOVERY_ACTION, 0);
     }
 
-    /// {@return the ids of the processes that compute on the GPU}
-    List<Long> processes(Device device) {
+    /// {@return bytes of memory, by the ids of the processes that compute on the GPU}
+    Map<Long, Long> processes(Device device) {
         out.set(JAVA_INT, 0, MAX_PROCESSES);
         int count =
                 ok("nvmlDeviceGetComputeRunningProcesses_v3", device.handle(), out, out.asSlice(8))
                         ? Math.clamp(out.get(JAVA_INT, 0), 0, MAX_PROCESSES)
                         : 0;
-        return LongStream.range(0, count)
-                .mapToObj(i -> Integer.toUnsignedLong(out.get(JAVA_INT, 8 + i * PROCESS_BYTES)))
-                .toList();
+        Map<Long, Long> bytes = new HashMap<>();
+        for (long at = 8; at < 8 + count * PROCESS_BYTES; at += PROCESS_BYTES) {
+            bytes.merge(
+                    Integer.toUnsignedLong(out.get(JAVA_INT, at)),
+                    Math.max(0, out.get(JAVA_LONG, at + 8)),
+                    Long::sum);
+        }
+        return bytes;
     }
 
-    boolean migMode(Device device) {
-        return int32("nvmlDeviceGetMigMode", device.handle(), out, out.asSlice(8)).orElse(0) == 1;
+    OptionalLong migMode(Device device) {
+        return int32("nvmlDeviceGetMigMode", device.handle(), out, out.asSlice(8));
     }
 
     int maxMigDevices(Device device) {
@@ -346,18 +390,37 @@ final class Nvml implements AutoCloseable {
         return int32("nvmlDeviceGetGpuInstanceId", slice.handle(), out);
     }
 
-    /// Version 2 is version, cluster UUID, status, clique, state and health mask. Version 1 lacks
-    /// the first and the last.
+    /// Version 3 is version, cluster UUID, status, clique, state, health mask and summary. Version
+    /// 2 lacks the last; version 1 also the first and the mask.
+    ///
+    /// @return empty when the query fails
     Optional<Fabric> fabric(Device device) {
-        out.set(JAVA_INT, 0, FABRIC_INFO_V2);
-        if (ok("nvmlDeviceGetGpuFabricInfoV", device.handle(), out)) {
-            return Optional.of(
-                    new Fabric(
-                            out.get(JAVA_BYTE, 28), out.get(JAVA_INT, 20), out.get(JAVA_INT, 32)));
+        for (int version : new int[] {FABRIC_INFO_V3, FABRIC_INFO_V2, 0}) {
+            out.asSlice(0, 40).fill((byte) 0).set(JAVA_INT, 0, version);
+            if (version == 0
+                    ? ok("nvmlDeviceGetGpuFabricInfo", device.handle(), out.asSlice(4))
+                    : ok("nvmlDeviceGetGpuFabricInfoV", device.handle(), out)) {
+                ByteBuffer cluster = out.asSlice(4, 16).asByteBuffer();
+                return Optional.of(
+                        new Fabric(
+                                new UUID(cluster.getLong(), cluster.getLong()),
+                                out.get(JAVA_INT, 24),
+                                Byte.toUnsignedInt(out.get(JAVA_BYTE, 28)),
+                                out.get(JAVA_INT, 20),
+                                out.get(JAVA_INT, 32),
+                                Byte.toUnsignedInt(out.get(JAVA_BYTE, 36))));
+            }
+            if (!ReturnCodes.unsupported(lastCode)
+                    && lastCode != ReturnCodes.INVALID_ARGUMENT
+                    && lastCode != ReturnCodes.ARGUMENT_VERSION_MISMATCH) {
+                return Optional.empty();
+            }
         }
-        return ok("nvmlDeviceGetGpuFabricInfo", device.handle(), out)
-                ? Optional.of(new Fabric(out.get(JAVA_BYTE, 24), out.get(JAVA_INT, 16), 0))
-                : Optional.empty();
+        return Optional.of(Fabric.NONE);
+    }
+
+    void freeEventSet(MemorySegment set) {
+        ok("nvmlEventSetFree", set);
     }
 
     Optional<MemorySegment> eventSet() {
@@ -385,7 +448,7 @@ final class Nvml implements AutoCloseable {
 
     @Override
     public void close() {
-        ok("nvmlShutdown");
+        shutdown();
         arena.close();
     }
 

@@ -14,6 +14,7 @@ final class ReturnCodes {
     static final int RESET_REQUIRED = 16;
     static final int BLOCKED = 17;
     static final int VERSION_MISMATCH = 18;
+    static final int ARGUMENT_VERSION_MISMATCH = 25;
     static final int GPU_NOT_FOUND = 28;
 
     private ReturnCodes() {}
@@ -36,8 +37,7 @@ final class ReturnCodes {
                 switch (code) {
                     case NO_PERMISSION -> "this user may not use the GPU";
                     case INSUFFICIENT_POWER -> "the GPU's power cables are not connected properly";
-                    case DRIVER_NOT_LOADED ->
-                            "the kernel module is not loaded; load it, or use --gpus 0 on a node without GPUs";
+                    case DRIVER_NOT_LOADED -> "the kernel module is not loaded; load it";
                     case IRQ_ISSUE -> "the GPU's interrupts do not work";
                     case GPU_IS_LOST -> "the GPU is lost";
                     case RESET_REQUIRED -> "the GPU needs a reset";

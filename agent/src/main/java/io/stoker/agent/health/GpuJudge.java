@@ -6,12 +6,14 @@ import io.stoker.agent.gpu.Gpus;
 import io.stoker.agent.gpu.Xids;
 import io.stoker.agent.kernel.Incident;
 import io.stoker.agent.kernel.KernelEvent;
+import io.stoker.agent.machine.Baseline;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.GpuSample;
 import io.stoker.model.health.NodeCheck;
 import io.stoker.model.health.NodeDetector;
 import io.stoker.model.reason.DrainSource;
+import io.stoker.model.reason.NotReady;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -32,36 +34,76 @@ public final class GpuJudge {
 
     private record Noted(Finding finding, long at) {}
 
-    private final List<GpuSpec> specs;
+    private final Baseline baseline;
     private final FaultListener listener;
-    private final List<GpuRecord> records;
-    private final GpuRecord node = new GpuRecord();
+
+    private final GpuRecord node;
     private final NodeDetector detector = new NodeDetector();
 
     /// The newest non-fatal error of each GPU, and of the node.
     private final TreeMap<Integer, Noted> noted = new TreeMap<>();
 
+    private List<GpuRecord> records = List.of();
     private List<GpuStatus> status = List.of();
+    private boolean maintenance;
     private List<Finding> detected = List.of();
     private long detectAt;
 
-    public GpuJudge(List<GpuSpec> specs, FaultListener listener) {
-        this.specs = specs;
+    public GpuJudge(Baseline baseline, FaultListener listener) {
+        this.baseline = baseline;
         this.listener = listener;
-        this.records = specs.stream().map(_ -> new GpuRecord()).toList();
+        this.node = new GpuRecord("node", baseline);
+    }
+
+    /// While a node is drained and idle, GPUs vanish because somebody resets them. Such a problem
+    /// becomes a fault only if it lasts beyond that.
+    synchronized void maintenance(boolean value) {
+        maintenance = value;
+    }
+
+    /// {@return the UUIDs of the GPUs that had a fault since their last reset}
+    synchronized List<String> faulted() {
+        return records.stream().filter(GpuRecord::faulted).map(gpu -> gpu.uuid).toList();
+    }
+
+    synchronized void resetByCommand(List<String> uuids) {
+        records.stream().filter(gpu -> uuids.contains(gpu.uuid)).forEach(GpuRecord::resetByCommand);
+    }
+
+    private GpuRecord recordOf(GpuSpec spec) {
+        return records.stream()
+                .filter(gpu -> gpu.uuid.equals(spec.uuid()))
+                .findFirst()
+                .orElseGet(() -> new GpuRecord(spec.uuid(), baseline));
+    }
+
+    private boolean conclusive(GpuStatus gpu) {
+        return gpu.problem().isEmpty()
+                ? !gpu.has(NotReady.DRIVER) && !gpu.has(NotReady.FAULT)
+                : gpu.needsReset() || !maintenance;
     }
 
     /// Takes one reading of all GPUs.
-    public synchronized void sampled(
-            long now,
-            List<GpuReading> readings,
-            List<GpuStatus> newStatus,
-            List<Gpus.XidEvent> xids) {
-        status = newStatus;
+    public synchronized void sampled(long now, List<GpuReading> readings, Gpus gpus) {
+        List<GpuSpec> specs = gpus.specs();
+        status = gpus.status();
+        records = specs.stream().map(this::recordOf).toList();
         for (int i = 0; i < status.size(); i++) {
-            records.get(i).status(now, status.get(i));
+            if (conclusive(status.get(i))) {
+                records.get(i).status(now, status.get(i));
+            }
+            // Reading some counters clears them.
+            for (GpuStatus.Note note : status.get(i).notes()) {
+                if (note.kind() == Finding.Kind.XID) {
+                    noted.put(
+                            i,
+                            new Noted(
+                                    new Finding(i, records.get(i).uuid, note.kind(), note.text()),
+                                    now));
+                }
+            }
         }
-        for (Gpus.XidEvent event : xids) {
+        for (Gpus.XidEvent event : gpus.drainXids()) {
             if (event.xid() == Gpus.XidEvent.UNAVAILABLE) {
                 records.get(event.gpu()).fault("the driver reports the GPU as unavailable");
             } else {
@@ -136,7 +178,7 @@ public final class GpuJudge {
             noted.put(
                     gpu,
                     new Noted(
-                            new Finding(gpu, specs.get(gpu).uuid(), Finding.Kind.XID, summary),
+                            new Finding(gpu, records.get(gpu).uuid, Finding.Kind.XID, summary),
                             now));
         }
         if (xid == Xids.CONTAINED_ERROR) {
@@ -145,17 +187,7 @@ public final class GpuJudge {
     }
 
     public synchronized List<Finding> findings() {
-        Stream<Finding> fabric =
-                IntStream.range(0, status.size())
-                        .filter(i -> !status.get(i).fabric().isEmpty())
-                        .mapToObj(i ->
-                                new Finding(
-                                        i,
-                                        specs.get(i).uuid(),
-                                        Finding.Kind.NVLINK,
-                                        status.get(i).fabric()));
-        return Stream.of(detected.stream(), noted.values().stream().map(Noted::finding), fabric)
-                .flatMap(some -> some)
+        return Stream.concat(detected.stream(), noted.values().stream().map(Noted::finding))
                 .limit(Finding.MAX_PER_NODE)
                 .toList();
     }
@@ -170,7 +202,7 @@ public final class GpuJudge {
             GpuRecord gpu = records.get(i);
             if (!gpu.problem().isEmpty()) {
                 verdicts.add(new NodeCheck.Gpu(i, gpu.problem(), 0));
-            } else if (!gpu.faulted() && gpu.resetAt() <= passedAt) {
+            } else if (conclusive(status.get(i)) && !gpu.faulted() && gpu.resetAt() <= passedAt) {
                 verdicts.add(new NodeCheck.Gpu(i, "", now - gpu.resetAt()));
             }
         }
@@ -179,7 +211,11 @@ public final class GpuJudge {
 
     private static GpuSample sample(GpuSpec spec, GpuReading reading, GpuStatus status) {
         GpuSample.Counters counted = status.counters();
-        int foreign = (int) status.processes().stream().filter(ForeignProcesses::foreign).count();
+        int foreign =
+                (int)
+                        status.processes().keySet().stream()
+                                .filter(ForeignProcesses::foreign)
+                                .count();
         double memory =
                 reading.memoryUsedBytes() < 0
                         ? Double.NaN

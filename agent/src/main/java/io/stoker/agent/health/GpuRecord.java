@@ -1,6 +1,7 @@
 package io.stoker.agent.health;
 
 import io.stoker.agent.gpu.GpuStatus;
+import io.stoker.agent.machine.Baseline;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,16 +20,40 @@ final class GpuRecord {
 
     private static final long CONTAINED_MILLIS = 30_000;
 
+    private static final String ASKED = "reset-asked/";
+    private static final String RESET = "reset-at/";
+    private static final String BOOT = "boot/";
+
+    final String uuid;
+    private final Baseline baseline;
     private final SequencedSet<String> waiting = new LinkedHashSet<>();
     private long reportsUsedUntil;
     private String problem = "";
-    private boolean askedForReset;
+
     private boolean faulted;
-    private long resetAt;
+
     private long memoryErrors = -1;
     private long newMemoryErrors;
     private int samplesToWait;
     private long containedUntil = -1;
+
+    /// A reset by hand may need a stop of the agent, so the baseline keeps what was asked.
+    GpuRecord(String uuid, Baseline baseline) {
+        this.uuid = uuid;
+        this.baseline = baseline;
+    }
+
+    /// A boot resets all GPUs, and starts the uptime again.
+    static void noteBoot(Baseline baseline, String bootId, long now) {
+        if (baseline.get(BOOT + bootId) == 0) {
+            boolean rebooted = !baseline.keys(BOOT).isEmpty();
+            for (String prefix : List.of(ASKED, RESET, BOOT)) {
+                baseline.keys(prefix).forEach(key -> baseline.put(prefix + key, 0));
+            }
+            baseline.put(RESET, rebooted ? now : 0);
+            baseline.put(BOOT + bootId, 1);
+        }
+    }
 
     void fault(String message) {
         faulted = true;
@@ -53,13 +78,19 @@ final class GpuRecord {
             fault(status.problem());
         }
         problem = status.problem();
-        askedForReset |= status.needsReset();
-        if (askedForReset && problem.isEmpty()) {
-            askedForReset = false;
+        if (status.needsReset()) {
+            baseline.put(ASKED + uuid, 1);
+        } else if (problem.isEmpty() && baseline.get(ASKED + uuid) != 0) {
+            baseline.put(RESET + uuid, now);
+            baseline.put(ASKED + uuid, 0);
             faulted = false;
-            resetAt = now;
             waiting.clear();
         }
+    }
+
+    /// The reset counts once the driver reports nothing wrong.
+    void resetByCommand() {
+        baseline.put(ASKED + uuid, 1);
     }
 
     void contained(long now) {
@@ -91,6 +122,6 @@ final class GpuRecord {
 
     /// {@return the uptime of its last reset; 0 for the boot}
     long resetAt() {
-        return resetAt;
+        return Math.max(baseline.get(RESET), baseline.get(RESET + uuid));
     }
 }

@@ -11,13 +11,16 @@ import java.util.Optional;
 /// @param epilog runs after each worker
 /// @param intervalMillis from the end of one check to the start of the next
 /// @param timeoutMillis after which a command is killed and has failed
+/// @param nodeTest runs on the idle node when the controller asks, with its own time limit
 public record HealthConfig(
         Optional<Path> kernelLog,
         String check,
         String prolog,
         String epilog,
         long intervalMillis,
-        long timeoutMillis) {
+        long timeoutMillis,
+        String nodeTest,
+        long nodeTestTimeoutMillis) {
 
     /// The kernel's own log.
     public static final Path KMSG = Path.of("/dev/kmsg");
@@ -25,6 +28,17 @@ public record HealthConfig(
     /// Only NVML is read.
     public static final HealthConfig NONE =
             new HealthConfig(Optional.empty(), "", "", "", 300_000, 60_000);
+
+    /// Without a node test.
+    public HealthConfig(
+            Optional<Path> kernelLog,
+            String check,
+            String prolog,
+            String epilog,
+            long intervalMillis,
+            long timeoutMillis) {
+        this(kernelLog, check, prolog, epilog, intervalMillis, timeoutMillis, "", timeoutMillis);
+    }
 
     public HealthConfig {
         if (intervalMillis < 1 || timeoutMillis < 1) {

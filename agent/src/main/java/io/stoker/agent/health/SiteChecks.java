@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,10 @@ public final class SiteChecks implements AutoCloseable {
             Executors.newThreadPerTaskExecutor(
                     Thread.ofVirtual().name("stoker-site-check").factory());
     private final Map<String, Integer> failures = new HashMap<>();
+
+    /// A health check could fail under the load of a node test, or disturb it.
+    private final ReentrantLock exclusive = new ReentrantLock(true);
+
     private String problem = "";
     private long passedAt;
     private long hookFailedAt = -1;
@@ -122,12 +127,29 @@ public final class SiteChecks implements AutoCloseable {
         }
     }
 
+    /// {@return why the node test failed; empty when it passed} No health check runs meanwhile.
+    public Optional<String> nodeTest(Map<String, String> variables, Consumer<String> output)
+            throws InterruptedException {
+        exclusive.lockInterruptibly();
+        try {
+            return new SiteCommand("node test", config.nodeTest(), config.nodeTestTimeoutMillis())
+                    .runSupervised(variables, output);
+        } finally {
+            exclusive.unlock();
+        }
+    }
+
     private void checkForever() {
         SiteCommand check = new SiteCommand("health check", config.check(), config.timeoutMillis());
         try {
             while (true) {
-                long startedAt = uptime.millis();
-                checked(startedAt, check.run(Map.of("STOKER_NODE", node)).orElse(""));
+                exclusive.lockInterruptibly();
+                try {
+                    long startedAt = uptime.millis();
+                    checked(startedAt, check.run(Map.of("STOKER_NODE", node)).orElse(""));
+                } finally {
+                    exclusive.unlock();
+                }
                 Thread.sleep(config.intervalMillis());
             }
         } catch (InterruptedException closed) {

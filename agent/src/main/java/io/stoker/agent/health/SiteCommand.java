@@ -11,19 +11,38 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// A shell command of the site's, with a time limit. It runs as the agent's user.
 ///
 /// @param name what it is, such as `prolog`
 record SiteCommand(String name, String command, long timeoutMillis) {
     private static final int MAX_OUTPUT_CHARS = 400;
+    private static final int MAX_KEPT_CHARS = 256 << 10;
+
+    /// Kills the command's own process group when the agent dies, which closes the input.
+    private static final String SUPERVISOR =
+            "exec 3<&0; (read -r _ <&3; kill -KILL 0) >/dev/null 2>&1 & exec /bin/sh -c \"$1\" </dev/null 3<&-";
 
     /// {@return why it failed, with the end of its output; empty when it succeeded}
     Optional<String> run(Map<String, String> variables) throws InterruptedException {
-        ProcessBuilder builder =
-                new ProcessBuilder("setsid", "/bin/sh", "-c", command)
-                        .redirectInput(new File("/dev/null"))
-                        .redirectErrorStream(true);
+        var builder = new ProcessBuilder("setsid", "/bin/sh", "-c", command);
+        return run(builder.redirectInput(new File("/dev/null")), variables, Optional.empty());
+    }
+
+    /// Like [#run], but leaves no process behind, and passes on the end of the output.
+    Optional<String> runSupervised(Map<String, String> variables, Consumer<String> output)
+            throws InterruptedException {
+        var builder = new ProcessBuilder("setsid", "/bin/sh", "-c", SUPERVISOR, "sh", command);
+        return run(builder, variables, Optional.of(output));
+    }
+
+    private Optional<String> run(
+            ProcessBuilder builder,
+            Map<String, String> variables,
+            Optional<Consumer<String>> listener)
+            throws InterruptedException {
+        builder.redirectErrorStream(true);
         builder.environment().clear();
         builder.environment().putAll(OwnEnvironment.get());
         builder.environment().putAll(variables);
@@ -50,12 +69,23 @@ record SiteCommand(String name, String command, long timeoutMillis) {
                 descendants.forEach(ProcessHandle::destroyForcibly);
             }
         }
-        if (ended && process.exitValue() == 0) {
+        boolean passed = ended && process.exitValue() == 0;
+        if (listener.isPresent()) {
+            new Signals().toGroup(process.pid(), Signals.KILL);
+        }
+        if (!passed || listener.isPresent()) {
+            // A child in the background may hold the pipe open.
+            reader.join(Duration.ofSeconds(1));
+        }
+        String kept = tail.toString();
+        listener.ifPresent(one -> one.accept(kept));
+        if (passed) {
             return Optional.empty();
         }
-        // A child in the background may hold the pipe open.
-        reader.join(Duration.ofSeconds(1));
-        String output = tail.toString().replaceAll("[\\s\\p{Cc}]+", " ").strip();
+        String output =
+                kept.substring(Math.max(0, kept.length() - MAX_OUTPUT_CHARS))
+                        .replaceAll("[\\s\\p{Cc}]+", " ")
+                        .strip();
         String how =
                 ended
                         ? "failed with exit code " + process.exitValue()
@@ -69,7 +99,7 @@ record SiteCommand(String name, String command, long timeoutMillis) {
             for (int count = output.read(bytes); count >= 0; count = output.read(bytes)) {
                 synchronized (tail) {
                     tail.append(new String(bytes, 0, count, StandardCharsets.UTF_8));
-                    tail.delete(0, Math.max(0, tail.length() - MAX_OUTPUT_CHARS));
+                    tail.delete(0, Math.max(0, tail.length() - MAX_KEPT_CHARS));
                 }
             }
         } catch (IOException closed) {

@@ -2,9 +2,9 @@ package io.stoker.agent.launch;
 
 import io.stoker.model.LaunchRules;
 import io.stoker.model.Order;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 
 /// Makes sure that the port on which a gang is to meet is free on the node of its first worker,
 /// just before that worker starts.
@@ -55,9 +55,8 @@ public final class MasterPort {
 
     /// Whoever listens on one address of the port keeps others from all of its addresses.
     private static boolean free(int port) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(port));
+        try {
+            FreePorts.probe(new InetSocketAddress(port));
             return true;
         } catch (IOException taken) {
             return false;

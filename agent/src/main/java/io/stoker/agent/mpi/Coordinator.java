@@ -7,7 +7,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,7 @@ final class Coordinator {
 
     private final MpiStep step;
     private final Map<Integer, Consumer<Message>> servers = new TreeMap<>();
+    private final Map<Integer, FenceTree.Hop> relays = new ConcurrentHashMap<>();
     private final List<Fence> fences = new ArrayList<>();
     private final List<Message> fetches = new ArrayList<>();
     private final BitSet neverInitialized;
@@ -48,10 +51,13 @@ final class Coordinator {
     }
 
     /// Serves one server until its connection ends.
-    void serve(Source link, Consumer<Message> server) throws IOException {
+    void serve(Source link, Consumer<Message> server, String address) throws IOException {
         Message hello = link.receive();
         if (hello.number() < 0 || hello.number() >= step.hosts().size()) {
             throw new IOException("expected a node of the step, found " + hello.number());
+        }
+        if (hello.rank() > 0) {
+            relays.put(hello.number(), new FenceTree.Hop(hello.number(), address, hello.rank()));
         }
         join(hello.number(), hello.text(), server);
         try {
@@ -114,6 +120,10 @@ final class Coordinator {
                                                     ? ""
                                                     : ": " + message.text().strip()));
             case FENCE -> enter(node, message);
+            case RELAY -> {
+                relays.remove(message.route().getFirst().node());
+                message.route().forEach(hop -> send(hop.node(), message.along(List.of())));
+            }
             case FETCH ->
                     servers.getOrDefault(step.nodes().get(rank), fetches::add).accept(message);
             case FETCHED -> send(message.number(), message);
@@ -131,8 +141,13 @@ final class Coordinator {
                             && (rank == Message.WHOLE_NODE
                                     || step.hasRank(rank) && step.nodes().get(rank) == node);
             case FETCHED -> servers.containsKey(message.number());
+            case RELAY -> canServe(message.route());
             case END, JOIN -> true;
         };
+    }
+
+    private boolean canServe(List<FenceTree.Hop> route) {
+        return !route.isEmpty() && route.stream().allMatch(hop -> servers.containsKey(hop.node()));
     }
 
     private void send(int node, Message message) {
@@ -188,7 +203,19 @@ final class Coordinator {
             fences.remove(fence);
             started = true;
             Message all = Message.fence(Message.WHOLE_NODE, members, fence.data().toByteArray());
-            members.stream().map(step.nodes()::get).distinct().forEach(one -> send(one, all));
+            List<FenceTree.Hop> route = new ArrayList<>();
+            // Servers of 0.2.0 pass nothing on.
+            members.stream()
+                    .map(step.nodes()::get)
+                    .distinct()
+                    .forEach(one ->
+                            Optional.ofNullable(relays.get(one))
+                                    .ifPresentOrElse(route::add, () -> send(one, all)));
+            FenceTree.branches(route)
+                    .forEach(branch ->
+                            send(
+                                    branch.getFirst().node(),
+                                    all.along(branch.subList(1, branch.size()))));
         }
     }
 

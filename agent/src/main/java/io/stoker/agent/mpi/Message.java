@@ -5,13 +5,21 @@ import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
 /// What a server and the [Coordinator] send each other.
 ///
 /// @param members the ranks of a fence
-record Message(Kind kind, int rank, int number, BitSet members, byte[] data) {
+/// @param route of a [Kind#RELAY]
+record Message(
+        Kind kind, int rank, int number, BitSet members, byte[] data, List<FenceTree.Hop> route) {
+
+    Message(Kind kind, int rank, int number, BitSet members, byte[] data) {
+        this(kind, rank, number, members, data, List.of());
+    }
+
     /// As the rank of a fence: all of its members on the sender's node.
     static final int WHOLE_NODE = -1;
 
@@ -19,7 +27,8 @@ record Message(Kind kind, int rank, int number, BitSet members, byte[] data) {
     static final int MAX_BYTES = 256 << 20;
 
     enum Kind {
-        /// A server's first message. `number` is its node; the text says why it has no PMIx.
+        /// A server's first message. `number` is its node; the text says why it has no PMIx. `rank`
+        /// is the port of its [FenceTree], or 0.
         JOIN,
         INITIALIZED,
         FINALIZED,
@@ -29,6 +38,8 @@ record Message(Kind kind, int rank, int number, BitSet members, byte[] data) {
         ABORTED,
         /// To the coordinator, a rank has entered it; from there, all have.
         FENCE,
+        /// A complete fence, to pass on along its route. To the coordinator: that has failed.
+        RELAY,
         /// Node `number` asks for what a rank has published (direct modex).
         FETCH,
         /// The answer for node `number`, without data where there is none.
@@ -57,16 +68,40 @@ record Message(Kind kind, int rank, int number, BitSet members, byte[] data) {
             out.writeInt(bytes.length);
             out.write(bytes);
         }
+        if (kind == Kind.RELAY) {
+            out.writeInt(route.size());
+            for (FenceTree.Hop hop : route) {
+                out.writeInt(hop.node());
+                out.writeUTF(hop.address());
+                out.writeInt(hop.port());
+            }
+        }
         out.flush();
     }
 
     static Message read(DataInputStream in) throws IOException {
+        Kind kind = kind(in.readUTF());
         return new Message(
-                kind(in.readUTF()),
+                kind,
                 in.readInt(),
                 in.readInt(),
                 BitSet.valueOf(bytes(in)),
-                bytes(in));
+                bytes(in),
+                kind == Kind.RELAY ? route(in) : List.of());
+    }
+
+    private static List<FenceTree.Hop> route(DataInputStream in) throws IOException {
+        List<FenceTree.Hop> route = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            route.add(new FenceTree.Hop(in.readInt(), in.readUTF(), in.readInt()));
+        }
+        return route;
+    }
+
+    /// {@return the same complete fence, for its receiver and these others}
+    Message along(List<FenceTree.Hop> hops) {
+        return new Message(
+                hops.isEmpty() ? Kind.FENCE : Kind.RELAY, rank, number, members, data, hops);
     }
 
     private static Kind kind(String name) throws IOException {

@@ -109,7 +109,14 @@ public final class MpiServer {
         String given = environment.getOrDefault(CONTACT, "");
         Contact contact = given.isEmpty() ? coordinate(address) : Contact.parse(given);
         PeerLink link = PeerLink.connect(contact);
-        link.send(Message.of(Message.Kind.JOIN, 0, step.node(), whyNoPmix));
+        FenceTree tree = new FenceTree(contact, this::deliver, link::send);
+        int relayPort = 0;
+        if (!given.isEmpty() && step.hosts().size() > FenceTree.FAN_OUT) {
+            ServerSocket port = new ServerSocket(0, 0, link.localAddress());
+            tree.listen(port);
+            relayPort = port.getLocalPort();
+        }
+        link.send(Message.of(Message.Kind.JOIN, relayPort, step.node(), whyNoPmix));
         if (library.isPresent()) {
             Path folder = Files.createDirectory(files.folder().resolve("pmix"));
             services.add(
@@ -124,7 +131,7 @@ public final class MpiServer {
             services.forEach(service -> variables.putAll(service.variables(rank)));
             files.release(rank, variables);
         }
-        Thread.ofPlatform().daemon().start(() -> listen(link));
+        Thread.ofPlatform().daemon().start(() -> listen(link, tree));
         return link;
     }
 
@@ -142,19 +149,27 @@ public final class MpiServer {
                 port,
                 socket -> {
                     PeerLink link = new PeerLink(socket, contact, true);
-                    own.serve(link::receive, link::send);
+                    own.serve(link::receive, link::send, socket.getInetAddress().getHostAddress());
                 });
         return bound == null ? new Contact("127.0.0.1", contact.port(), contact.secret()) : contact;
     }
 
-    private void listen(PeerLink link) {
+    private synchronized void deliver(Message message) {
+        services.forEach(one -> one.receive(message));
+    }
+
+    private void listen(PeerLink link, FenceTree tree) {
         try (link) {
             while (!end.isDone()) {
                 Message message = link.receive();
                 if (message.kind() == Message.Kind.END) {
                     end.complete(message);
                 }
-                services.forEach(service -> service.receive(message));
+                if (message.kind() == Message.Kind.RELAY) {
+                    tree.receive(message);
+                } else {
+                    deliver(message);
+                }
             }
         } catch (IOException lost) {
             fail(

@@ -5,6 +5,7 @@ import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.security.MessageDigest;
@@ -54,6 +55,10 @@ final class PeerLink implements AutoCloseable {
                             .formatted(contact, failed.getMessage()),
                     failed);
         }
+    }
+
+    InetAddress localAddress() {
+        return socket.getLocalAddress();
     }
 
     private byte[] swap(byte[] bytes) throws IOException {

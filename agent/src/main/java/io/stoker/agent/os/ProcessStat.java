@@ -1,6 +1,9 @@
 package io.stoker.agent.os;
 
 import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -24,8 +27,21 @@ import java.util.TreeMap;
 public record ProcessStat(long pid, long parent, char state, long group, long startTicks) {
     private static final Path PROC = Path.of("/proc");
 
-    /// On x86 always; where pages are larger, memory is told too small.
-    private static final long PAGE_BYTES = 4_096;
+    /// 64 KiB on Grace.
+    private static final long PAGE_BYTES = pageBytes();
+
+    private static int pageBytes() {
+        Linker linker = Linker.nativeLinker();
+        try {
+            return (int)
+                    linker.downcallHandle(
+                                    linker.defaultLookup().findOrThrow("getpagesize"),
+                                    FunctionDescriptor.of(ValueLayout.JAVA_INT))
+                            .invokeExact();
+        } catch (Throwable unexpected) {
+            throw new IllegalStateException("getpagesize(2) threw", unexpected);
+        }
+    }
 
     /// {@return the process with this number now}
     public static Optional<ProcessStat> of(long pid) {

@@ -3,6 +3,7 @@ package io.stoker.agent.process;
 import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.os.Signals;
 import io.stoker.agent.sandbox.Program;
+import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.DiskNote;
 import io.stoker.agent.workdir.OutputPromise;
 import io.stoker.agent.workdir.WorkerDirectory;
@@ -74,6 +75,9 @@ final class Ends {
             }
             WorkerExit exit =
                     explain(code.get(), killedInContainer || cell.oomKilled(), spec.memoryMib());
+            if (SetupCache.unfinished(directory)) {
+                return new WorkerExit(exit.code(), exit.cause(), "setup: " + exit.message());
+            }
             if (exit.cause() == Cause.USER_ERROR && cell.forksRefused()) {
                 return new WorkerExit(
                         exit.code(),

@@ -3,6 +3,7 @@ package io.stoker.agent.process;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerLimits;
 import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.edge.AtomicFile;
 import io.stoker.model.edge.Periodic;
 import java.io.IOException;
@@ -197,7 +198,11 @@ public final class LeaseGuard {
         newest.limits()
                 .forEach((key, limits) -> {
                     long term = onUptime.applyAsLong(limits.stopAt());
-                    text.append(key.directoryName())
+                    // The guard finds processes by the name in their variables.
+                    text.append(
+                                    WorkerDirectory.of(data.resolve("workers"), key)
+                                            .spareName()
+                                            .orElse(key.directoryName()))
                             .append(' ')
                             .append(end + limits.extraMillis() / 10)
                             .append(' ')

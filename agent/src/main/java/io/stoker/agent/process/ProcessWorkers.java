@@ -7,7 +7,7 @@ import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.Predecessor;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
-import io.stoker.agent.device.ContainerDevices;
+import io.stoker.agent.device.NodeDevices;
 import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.files.WorkerOutputs;
 import io.stoker.agent.launch.MasterPort;
@@ -25,6 +25,7 @@ import io.stoker.agent.sandbox.JobUsers;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.sandbox.ShortTmp;
 import io.stoker.agent.sandbox.WorkerEnvironment;
+import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.GangFile;
 import io.stoker.agent.workdir.NoticeFile;
@@ -80,14 +81,17 @@ public final class ProcessWorkers implements AutoCloseable {
     }
 
     /// Where containers get their images and devices.
-    public record ContainerSources(ImagePulls images, ContainerDevices devices) {}
+    public record ContainerSources(ImagePulls images, NodeDevices devices) {}
 
     private final Directories directories;
     private final BatchContainers containers;
     private final GangFile gangs;
+    private final NodeDevices devices;
+    private final Cgroups cgroups;
     private final WorkerLaunch launch;
     private final Adoption adoption;
     private final Leftovers leftovers;
+    private final WarmSpares spares;
     private final StopSignals stops;
     private final StepProcesses steps;
     private final SilenceWatch silence = new SilenceWatch();
@@ -126,34 +130,38 @@ public final class ProcessWorkers implements AutoCloseable {
         String bootId = ProcessStat.bootId();
         Signals signals = new Signals();
         this.directories = directories;
+        this.devices = sources.devices();
+        this.cgroups = cgroups;
         this.gangs = new GangFile(directories.workers());
         String searchPath = environment.inherited().getOrDefault("PATH", "");
         Engine engine = Engine.find(searchPath);
         this.leftovers = new Leftovers(signals, engine, timer);
-        Enclosure enclosure = new Enclosure(confinement, cgroups.isolation(), environment.gpus());
+        Enclosure enclosure = new Enclosure(confinement, cgroups.isolation());
         this.uploads = new NodeUploads(directories, timer);
         this.probes = new ReplicaProbes(environment.address());
-        this.containers =
-                new BatchContainers(sources.images(), sources.devices(), directories.tools());
+        this.containers = new BatchContainers(sources.images(), devices, directories.tools());
         this.launch =
                 new WorkerLaunch(
                         directories,
                         gangs,
                         environment,
                         cgroups,
+                        devices,
                         enclosure,
                         new ContainerLaunch(
                                 engine,
                                 confinement.images(directories.tools()),
                                 searchPath,
-                                sources.devices()),
+                                devices.mounts()),
                         containers,
-                        leftovers,
                         probes,
                         attachments,
                         uploads,
+                        new SetupCache(directories),
                         bootId);
         this.adoption = new Adoption(directories.workers(), cgroups, leftovers, bootId);
+        this.spares = new WarmSpares(launch, leftovers, timer);
+        spares.endInherited(adoption);
         this.stops = new StopSignals(signals);
         this.disk = new DiskWatch(directories.workers(), stops);
         this.steps = new StepProcesses(this::find, stops, enclosure, containers);
@@ -232,8 +240,8 @@ public final class ProcessWorkers implements AutoCloseable {
         gangs.set(key, order.gang());
         launchers.execute(() -> {
             try {
-                LiveWorker started = launch.start(key, order, restored);
-                watch(key, started);
+                Optional<LiveWorker> warm = spares.promote(key, order);
+                watch(key, warm.isPresent() ? warm.get() : launch.start(key, order, restored));
             } catch (Program.NotRunnable notRunnable) {
                 refuse(key, notRunnable.code(), Cause.USER_ERROR, notRunnable.message());
             } catch (JobUsers.UnknownAccount unknown) {
@@ -242,7 +250,7 @@ public final class ProcessWorkers implements AutoCloseable {
                         WorkerExit.NO_ACCOUNT,
                         Cause.NODE,
                         String.valueOf(unknown.getMessage()));
-            } catch (MasterPort.Taken taken) {
+            } catch (MasterPort.Taken | NodeDevices.ChannelTaken taken) {
                 refuse(key, 126, Cause.NETWORK, String.valueOf(taken.getMessage()));
             } catch (IllegalArgumentException impossible) {
                 refuse(key, 126, Cause.USER_ERROR, "run: " + impossible.getMessage());
@@ -279,9 +287,12 @@ public final class ProcessWorkers implements AutoCloseable {
 
     private void refuse(WorkerKey key, int code, Cause cause, String message) {
         gangs.forget(key);
+        spares.refused(key);
         probes.forget(key);
         attachments.forget(key);
         WorkerDirectory.of(directories.workers(), key).explain(message);
+        attempt(key, () -> devices.release(key));
+        leftovers.remove(cgroups.find(key.directoryName()));
         releaseFiles(key);
         // On a full disk, any step of a start can fail in a way that looks like the job's fault.
         boolean full = !DiskSpace.of(directories.workers()).lacks(false).isEmpty();
@@ -311,6 +322,18 @@ public final class ProcessWorkers implements AutoCloseable {
 
     public BatchContainers containers() {
         return containers;
+    }
+
+    public NodeDevices devices() {
+        return devices;
+    }
+
+    public WarmSpares spares() {
+        return spares;
+    }
+
+    public SetupCache setups() {
+        return launch.setups();
     }
 
     public NodeUploads uploads() {
@@ -475,6 +498,7 @@ public final class ProcessWorkers implements AutoCloseable {
         attachments.forget(key);
         asking.remove(key);
         gangs.forget(key);
+        attempt(key, () -> devices.release(key));
         attempt(key, () -> listener.down(key, exit));
         attempt(key, () -> leftovers.remove(worker.cell()));
         if (Files.exists(worker.directory().resumed())) {
@@ -494,6 +518,7 @@ public final class ProcessWorkers implements AutoCloseable {
     /// Stops watching. The workers go on.
     @Override
     public void close() {
+        spares.endAll();
         launchers.shutdown();
         finishers.shutdown();
         gangWriters.shutdown();

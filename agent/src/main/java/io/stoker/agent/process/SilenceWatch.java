@@ -2,6 +2,7 @@ package io.stoker.agent.process;
 
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.protocol.proto.RankState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,13 +26,16 @@ public final class SilenceWatch {
 
     private static final long LEAST_PAUSE_MILLIS = 500;
 
+    /// Ranks publish twice a second.
+    private static final long MIN_FROZEN_MILLIS = 1_500;
+
     /// A fiftieth of a core: clock ticks are hundredths of a second.
     private static final long IDLE_TICKS_A_SECOND = 2;
 
     /// A worker that shows no sign of life.
     ///
     /// @param silentMillis for how long
-    public record Silence(WorkerKey key, long silentMillis) {}
+    public record Silence(WorkerKey key, long silentMillis, List<RankState> ranks) {}
 
     private static final class Signs {
         long lookedAt;
@@ -39,6 +43,8 @@ public final class SilenceWatch {
         long written;
         long ticks;
         long allowedMillis;
+        final RankStates states = new RankStates();
+        List<RankState> ranks = List.of();
     }
 
     private final Map<WorkerKey, Signs> workers = new LinkedHashMap<>();
@@ -75,6 +81,13 @@ public final class SilenceWatch {
         signs.written = written;
         signs.aliveAt = alive ? now : signs.aliveAt;
         signs.lookedAt = now;
+        signs.ranks =
+                now - signs.aliveAt < signs.allowedMillis / 4
+                        ? List.of()
+                        : signs.states.read(
+                                directory,
+                                now,
+                                Math.max(MIN_FROZEN_MILLIS, signs.allowedMillis / 2));
     }
 
     /// {@return a number that changes when the file does; 0 while nothing is in it}
@@ -94,7 +107,7 @@ public final class SilenceWatch {
         workers.forEach((key, signs) -> {
             long silentMillis = signs.lookedAt - signs.aliveAt;
             if (signs.lookedAt != 0 && silentMillis >= signs.allowedMillis / 2) {
-                all.add(new Silence(key, silentMillis));
+                all.add(new Silence(key, silentMillis, signs.ranks));
             }
         });
         return all;

@@ -3,6 +3,7 @@ package io.stoker.agent.process;
 import com.google.protobuf.ByteString;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.launch.LongVariables;
 import io.stoker.agent.launch.RankStarter;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Signals;
@@ -14,6 +15,7 @@ import io.stoker.agent.sandbox.Enclosure;
 import io.stoker.agent.sandbox.Handover;
 import io.stoker.agent.sandbox.JobUser;
 import io.stoker.agent.sandbox.Program;
+import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.edge.SmallFile;
@@ -127,7 +129,9 @@ public final class StepProcesses {
 
     /// {@return the variables that a worker was started with; empty when it does not run here}
     public Optional<SortedMap<String, String>> environment(WorkerKey key) {
-        return workers.apply(key).filter(LiveWorker::alive).map(LiveWorker::environment);
+        return workers.apply(key)
+                .filter(LiveWorker::alive)
+                .map(one -> LongVariables.withFiles(one.environment(), one.directory().path()));
     }
 
     /// {@return where a worker starts that was told no other place}
@@ -163,6 +167,8 @@ public final class StepProcesses {
         }
         Optional<JobUser> user = enclosure.user(worker.directory());
         WorkerDirectory directory = worker.directory().step(step);
+        Map<String, String> environment =
+                LongVariables.ofStep(part.environment(), directory.path());
         List<String> argv = new ArrayList<>(part.before());
         Wrappers wrappers = Wrappers.NONE;
         try {
@@ -172,7 +178,7 @@ public final class StepProcesses {
                         new ContainerPlan(
                                 options.get().resolvedIn(part.directory().toString()),
                                 worker.directory(),
-                                part.environment(),
+                                environment,
                                 part.directory());
                 wrappers = containers.prepare(key, plan, directory.path(), user);
                 argv.addAll(
@@ -181,23 +187,17 @@ public final class StepProcesses {
                                         withFunctions(
                                                 "env",
                                                 part,
-                                                part.argv().subList(2, part.argv().size()))));
+                                                SetupCache.command(
+                                                        worker.directory(),
+                                                        part.argv()
+                                                                .subList(2, part.argv().size())))));
             } else {
                 argv.addAll(withFunctions("/usr/bin/env", part, resolve(worker, user, part)));
             }
         } catch (Program.NotRunnable notRunnable) {
             throw new NotStarted(notRunnable.code(), notRunnable.message());
         }
-        Files.createDirectories(directory.path());
-        Files.write(directory.path().resolve(DEVICES), part.devices());
-        Files.write(directory.path().resolve(INPUT), part.input().toByteArray());
-        Path ranks = Files.createDirectory(directory.path().resolve("ranks"));
-        if (user.isPresent()) {
-            user.get().own(ranks);
-            user.get().own(directory.path().resolve(INPUT));
-            user.get().own(Files.createFile(directory.path().resolve(OUTPUT)));
-            user.get().own(Files.createFile(directory.path().resolve(ERRORS)));
-        }
+        Path ranks = createFiles(directory.path(), part, user);
         List<String> command =
                 RankStarter.command(
                         new RankStarter.Manner(
@@ -218,10 +218,10 @@ public final class StepProcesses {
                         "stoker-step",
                         part.output().toString(),
                         part.error().toString()));
-        Map<String, String> outside = part.environment();
+        Map<String, String> outside = environment;
         if (user.isPresent()) {
             command = Handover.command(part.directory(), command);
-            outside = Handover.carrying(part.environment());
+            outside = Handover.carrying(environment);
             // By this the lease guard knows its shim.
             outside.put("STOKER_NOTIFY", worker.directory().notifications().toString());
         }
@@ -241,6 +241,23 @@ public final class StepProcesses {
         Process child = enclosure.start(builder);
         children.put(started, child);
         child.onExit().thenRun(() -> children.remove(started));
+    }
+
+    /// {@return the folder for the part's tasks}
+    private static Path createFiles(Path folder, Part part, Optional<JobUser> user)
+            throws IOException {
+        Files.createDirectories(folder);
+        Files.write(folder.resolve(DEVICES), part.devices());
+        Files.write(folder.resolve(INPUT), part.input().toByteArray());
+        LongVariables.writeStepList(part.environment(), folder);
+        Path ranks = Files.createDirectory(folder.resolve("ranks"));
+        if (user.isPresent()) {
+            user.get().own(ranks);
+            user.get().own(folder.resolve(INPUT));
+            user.get().own(Files.createFile(folder.resolve(OUTPUT)));
+            user.get().own(Files.createFile(folder.resolve(ERRORS)));
+        }
+        return ranks;
     }
 
     private static Optional<ContainerOptions> container(List<String> argv)
@@ -273,6 +290,7 @@ public final class StepProcesses {
         TmpLink tmp = new TmpLink(worker.directory().path());
         List<String> argv = new ArrayList<>(part.argv());
         argv.set(0, tmp.outside(Path.of(argv.getFirst())).toString());
+        argv = SetupCache.command(worker.directory(), argv);
         String searchPath =
                 Stream.of(part.environment().getOrDefault("PATH", "").split(":"))
                         .map(folder -> tmp.outside(Path.of(folder)).toString())

@@ -4,9 +4,12 @@ import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.container.Image;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.device.NodeDevices;
+import io.stoker.agent.device.WorkerGpus;
 import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.launch.BatchScript;
 import io.stoker.agent.launch.HostFile;
+import io.stoker.agent.launch.LongVariables;
 import io.stoker.agent.launch.MasterPort;
 import io.stoker.agent.launch.MpiLaunchers;
 import io.stoker.agent.launch.OutputFile;
@@ -14,6 +17,7 @@ import io.stoker.agent.launch.RankStarter;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Spawn;
 import io.stoker.agent.probe.ReplicaProbes;
+import io.stoker.agent.sandbox.ApiFiles;
 import io.stoker.agent.sandbox.ApiToken;
 import io.stoker.agent.sandbox.BatchContainers;
 import io.stoker.agent.sandbox.BatchContainers.Wrappers;
@@ -27,6 +31,7 @@ import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.sandbox.Secrets;
 import io.stoker.agent.sandbox.ShortTmp;
 import io.stoker.agent.sandbox.WorkerEnvironment;
+import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.DiskNote;
 import io.stoker.agent.workdir.EndedFolders;
@@ -45,6 +50,7 @@ import io.stoker.model.LaunchRules;
 import io.stoker.model.Order;
 import io.stoker.model.ResultRules;
 import io.stoker.model.WorkerRetries;
+import io.stoker.model.feature.JobFeature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,13 +72,14 @@ record WorkerLaunch(
         GangFile gangs,
         WorkerEnvironment environment,
         Cgroups cgroups,
+        NodeDevices devices,
         Enclosure enclosure,
         ContainerLaunch containers,
         BatchContainers batchContainers,
-        Leftovers leftovers,
         ReplicaProbes probes,
         Attachments attachments,
         NodeUploads uploads,
+        SetupCache setups,
         String bootId) {
 
     /// Starts a worker.
@@ -114,7 +121,9 @@ record WorkerLaunch(
         NoticeFile.advise(directory, intervalMillis);
         gangs.know(key, order.gang());
         gangs.write(key);
-        Optional<JobUser> user = enclosure.assignUser(directory, order.spec().user());
+        Optional<JobUser> user =
+                enclosure.assignUser(directory, order.spec().user(), devices.groups(holds));
+        containers.requireMounts(order.spec(), enclosure, user);
         Optional<ChosenFolders> chosen = user.map(one -> new ChosenFolders(one, enclosure));
         Path checkpoints = checkpointFolder(order.jobId(), spec.checkpoints(), chosen);
         boolean contained = !order.spec().launch().image().isEmpty();
@@ -135,11 +144,16 @@ record WorkerLaunch(
                                 directories.tools()),
                         System.currentTimeMillis());
         ApiToken.settle(variables, directory.temporary());
+        new ApiFiles(directories.tools()).addTo(variables);
         new Secrets(directories.secrets()).settle(variables, order.spec().user());
         outputs(order, directory, variables);
         HostFile.write(order, directory.path(), variables);
+        for (String name : LongVariables.moveToFiles(variables, directory.path())) {
+            directory.explain(
+                    "%1$s is too long for Linux; read the file in %1$s_FILE".formatted(name));
+        }
         attachments.prepare(key, order, directory, variables);
-        enclosure.renumber(order, variables);
+        WorkerGpus gpus = devices.prepare(key, order, variables);
         List<String> program =
                 MapProgram.withListIn(
                         directory.temporary().resolve("map-inputs"),
@@ -165,8 +179,22 @@ record WorkerLaunch(
                 }
             }
         }
+        Optional<Path> setup =
+                setups.open(
+                        order.spec(),
+                        directory,
+                        work,
+                        image.map(one -> one.root().toString()).orElse(""),
+                        variables);
+        if (setup.isPresent() && user.isPresent()) {
+            user.get().own(setup.get());
+        }
         Wrappers wrappers =
                 batchContainers.prepareScript(key, order, directory, user, variables, work);
+        // Where only steps have containers, the first step runs `setup` in its own.
+        if (wrappers != Wrappers.NONE || !JobFeature.SCRIPT_CONTAINER.usedBy(order.spec())) {
+            program = SetupCache.command(directory, program);
+        }
         program = wrappers.enter().apply(program);
         List<String> argv = program;
         if (!contained) {
@@ -176,6 +204,7 @@ record WorkerLaunch(
                 enclosure.requireVisible("workdir", work, user);
             }
             PythonPackage.addTo(variables, directories.tools());
+            SetupCache.addToPath(directory, variables);
             String searchPath = variables.getOrDefault("PATH", "");
             argv = Program.resolve(user, program, work, searchPath);
         }
@@ -195,12 +224,13 @@ record WorkerLaunch(
                             order,
                             directories,
                             directory,
-                            image.get(),
+                            containers.hasFolder(order, image.get(), work),
                             work,
                             checkpoints,
                             variables);
         }
         Cell cell = cgroups.create(key.directoryName(), enclosure.limits(order));
+        devices.enforce(key, gpus);
         SortedMap<String, String> outside = variables;
         if (image.isPresent()) {
             outside =
@@ -216,7 +246,7 @@ record WorkerLaunch(
                             work,
                             folders,
                             cell,
-                            user);
+                            gpus);
         } else if (user.isPresent()) {
             outside = Handover.carrying(variables);
             argv = enclosure.confine(directory, Handover.command(work, argv));
@@ -225,20 +255,15 @@ record WorkerLaunch(
         }
         // By this the guard of the lease knows them.
         outside.put("STOKER_NOTIFY", directory.notifications().toString());
-        Spawn.Child child;
-        try {
-            child =
-                    enclosure.start(
-                            enclosure.command(
-                                    directory.path(), cell.joins(), wrappers.export().apply(argv)),
-                            outside,
-                            contained || user.isPresent() ? Path.of("/") : work,
-                            attachments.input(key, order, directory),
-                            directory.log());
-        } catch (IOException failed) {
-            leftovers.remove(cell);
-            throw failed;
-        }
+        Spawn.Child child =
+                enclosure.start(
+                        enclosure.command(
+                                directory.path(), cell.joins(), wrappers.export().apply(argv)),
+                        outside,
+                        contained || user.isPresent() ? Path.of("/") : work,
+                        attachments.input(key, order, directory),
+                        directory.log());
+
         ProcessStat shim =
                 ProcessStat.of(child.pid()).orElse(new ProcessStat(child.pid(), 0, 'X', 0, 0));
         return new LiveWorker(directory, spec, cell, shim, Optional.of(child));
@@ -286,7 +311,7 @@ record WorkerLaunch(
     }
 
     /// Shows a worker where it leaves its outputs, and where the jobs before it left theirs.
-    private void outputs(
+    void outputs(
             Order.StartWorker order, WorkerDirectory directory, SortedMap<String, String> variables)
             throws IOException {
         Path own = directories.outputs(order.jobId(), order.spec());
@@ -339,7 +364,7 @@ record WorkerLaunch(
                 RankStarter.Lines.DIRECT);
     }
 
-    private static Path workingDirectory(
+    private Path workingDirectory(
             Order.StartWorker order,
             WorkerDirectory directory,
             Optional<Image> image,
@@ -350,7 +375,7 @@ record WorkerLaunch(
             return directory.work();
         }
         Path path = directory.work().resolve(asked.get());
-        if (image.isPresent() && image.get().hasFolder(path)) {
+        if (image.isPresent() && containers.hasFolder(order, image.get(), path)) {
             return path;
         }
         if (chosen.isPresent()) {

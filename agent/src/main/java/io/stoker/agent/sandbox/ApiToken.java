@@ -11,9 +11,6 @@ import java.util.SortedMap;
 /// worker's user can read, not in its environment, which programs like to print.
 public final class ApiToken {
 
-    /// Holds the cluster's CA certificates until [#settle], and then the path of their file.
-    public static final String AUTHORITY = "STOKER_API_CA";
-
     /// Under which name the token comes with an order.
     public static final String VARIABLE = "STOKER_API_TOKEN";
 
@@ -25,16 +22,7 @@ public final class ApiToken {
     ///
     /// @param folder the worker's own, which is given to its user
     public static void settle(SortedMap<String, String> variables, Path folder) throws IOException {
-        String authority = variables.get(AUTHORITY);
-        if (authority != null) {
-            variables.put(
-                    AUTHORITY,
-                    Files.writeString(
-                                    folder.resolve(".api-ca.pem"),
-                                    authority,
-                                    StandardOpenOption.CREATE_NEW)
-                            .toString());
-        }
+
         String token = variables.remove(VARIABLE);
         if (token == null) {
             return;

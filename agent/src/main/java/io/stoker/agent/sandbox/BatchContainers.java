@@ -8,7 +8,7 @@ import io.stoker.agent.container.ImageName;
 import io.stoker.agent.container.ImagePulls;
 import io.stoker.agent.container.RootlessContainer;
 import io.stoker.agent.core.WorkerKey;
-import io.stoker.agent.device.ContainerDevices;
+import io.stoker.agent.device.NodeDevices;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.workdir.Notifier;
 import io.stoker.agent.workdir.WorkerDirectory;
@@ -53,12 +53,12 @@ public final class BatchContainers {
     private record Wanted(WorkerKey worker, String image) {}
 
     private final ImagePulls pulls;
-    private final ContainerDevices devices;
+    private final NodeDevices devices;
     private final Path tools;
     private final ImageCache cache;
     private final Map<Wanted, CompletableFuture<ImageExport>> images = new ConcurrentHashMap<>();
 
-    public BatchContainers(ImagePulls pulls, ContainerDevices devices, Path tools) {
+    public BatchContainers(ImagePulls pulls, NodeDevices devices, Path tools) {
         this.pulls = pulls;
         this.devices = devices;
         this.tools = tools;
@@ -187,7 +187,9 @@ public final class BatchContainers {
                 List.of(
                         containers,
                         cached,
-                        Files.write(container.file("mounts"), plan.mounts(tools, driver)),
+                        Files.write(
+                                container.file("mounts"),
+                                plan.mounts(tools, driver, devices.mounts())),
                         Files.writeString(
                                 container.file("rc"), image.map(ImageExport::rc).orElse("")),
                         Files.write(

@@ -2,11 +2,13 @@ package io.stoker.agent.sandbox;
 
 import io.stoker.agent.container.Container.Mount;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Folders of the node that a job names, where jobs run as another user: a name must give no right
@@ -56,6 +58,22 @@ public record ChosenFolders(JobUser user, Enclosure enclosure) {
         return new Mount(firm, firm, writable);
     }
 
+    boolean cannotBeReplaced(Path path) throws IOException, Program.NotRunnable {
+        try {
+            return hasNoLinks(path) && mount(path, false).source().equals(path);
+        } catch (FileSystemException moved) {
+            return false;
+        }
+    }
+
+    boolean hasNoLinks(Path path) throws IOException {
+        try {
+            return user.access(path::toRealPath).equals(path);
+        } catch (FileSystemException moved) {
+            return false;
+        }
+    }
+
     private record Entry(int uid, int mode) {
         static Entry at(Path path) throws IOException {
             Map<String, Object> both =
@@ -85,10 +103,17 @@ public record ChosenFolders(JobUser user, Enclosure enclosure) {
     }
 
     private boolean succeeds(String text, Path path) throws IOException {
+        return succeeds(enclosure, Optional.of(user), text, path);
+    }
+
+    /// In a process, because a file server may hang.
+    static boolean succeeds(Enclosure enclosure, Optional<JobUser> user, String text, Path path)
+            throws IOException {
+        String[] argv = {"/bin/sh", "-c", text, "stoker-folder", path.toString()};
         Process shell =
                 enclosure.start(
-                        user.account()
-                                .command("/bin/sh", "-c", text, "stoker-folder", path.toString())
+                        user.map(one -> one.account().command(argv))
+                                .orElseGet(() -> new ProcessBuilder(argv))
                                 .redirectOutput(ProcessBuilder.Redirect.DISCARD));
         try {
             return shell.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS) && shell.exitValue() == 0;

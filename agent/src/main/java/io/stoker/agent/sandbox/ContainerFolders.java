@@ -1,7 +1,7 @@
 package io.stoker.agent.sandbox;
 
 import io.stoker.agent.container.Container.Mount;
-import io.stoker.agent.container.Image;
+import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Order;
@@ -25,20 +25,25 @@ public final class ContainerFolders {
         this.chosen = chosen;
     }
 
+    Optional<ChosenFolders> chosen() {
+        return chosen;
+    }
+
     /// Adds those of a worker.
     ///
+    /// @param hasWork whether the image or a mount has `work`
     /// @param variables the worker's; they get the names that folders have inside
     /// @return the name of `work` inside
     public Path add(
             Order.StartWorker order,
             Directories directories,
             WorkerDirectory directory,
-            Image image,
+            boolean hasWork,
             Path work,
             Path checkpoints,
             SortedMap<String, String> variables)
             throws IOException, Program.NotRunnable {
-        boolean there = image.hasFolder(work) || work.startsWith(directory.path());
+        boolean there = hasWork || work.startsWith(directory.path());
         Path start = there ? work : addChosen("workdir", work, true);
         Path saves = checkpoints;
         if (order.spec().checkpoint().path().isEmpty()) {
@@ -49,6 +54,7 @@ public final class ContainerFolders {
         }
         last.add(Mount.shared(directories.outputs(order.jobId(), order.spec())));
         last.add(Mount.shown(directories.tools()));
+        SetupCache.entry(directory).map(Mount::shared).ifPresent(last::add);
         order.spec().inputs().stream()
                 .map(directories::outputs)
                 .filter(Files::exists)

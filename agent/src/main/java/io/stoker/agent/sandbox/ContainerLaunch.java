@@ -8,9 +8,15 @@ import io.stoker.agent.container.Engine;
 import io.stoker.agent.container.Image;
 import io.stoker.agent.device.ContainerDevices;
 import io.stoker.agent.device.DriverFiles;
+import io.stoker.agent.device.NodeMounts;
+import io.stoker.agent.device.WorkerGpus;
+import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.PythonPackage;
 import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
+import io.stoker.model.feature.BindMount;
+import io.stoker.model.feature.ScriptImage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -20,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /// Puts a worker's program into a container. It finds there what it finds outside, under the same
 /// names: its own folder, its checkpoints, outputs and GPUs, the programs that speak to the agent,
@@ -28,9 +35,8 @@ import java.util.SortedMap;
 /// @param engine what makes containers here
 /// @param images root file systems by name
 /// @param searchPath the agent's own `PATH`
-/// @param devices what containers get of the hardware
-public record ContainerLaunch(
-        Engine engine, Path images, String searchPath, ContainerDevices devices) {
+/// @param node what every container gets
+public record ContainerLaunch(Engine engine, Path images, String searchPath, NodeMounts node) {
 
     /// Variables that name places of the node, which the image does not have.
     private static final List<String> OF_THE_NODE =
@@ -79,6 +85,45 @@ public record ContainerLaunch(
         }
     }
 
+    /// {@return whether a container has a folder without the node's of that name}
+    public boolean hasFolder(Order.StartWorker order, Image image, Path folder) {
+        return image.hasFolder(folder)
+                || Stream.concat(
+                                node.configured().stream(),
+                                BindMount.of(order.spec().environment()).stream())
+                        .anyMatch(one ->
+                                !one.source().equals(one.target())
+                                        && folder.startsWith(one.target()));
+    }
+
+    /// Gives a clear reason early. The rights are enforced when the container is made.
+    public void requireMounts(JobSpec job, Enclosure enclosure, Optional<JobUser> user)
+            throws IOException, Program.NotRunnable {
+        if (ScriptImage.of(job).isEmpty()) {
+            return;
+        }
+        String readable = "test -r \"$1\" && { test -f \"$1\" || cd \"$1\"; }";
+        for (BindMount one : node.configured()) {
+            if (!ChosenFolders.succeeds(
+                    enclosure, Optional.empty(), readable, Path.of(one.source()))) {
+                throw new IOException(
+                        "nodeMounts: the agent can read no file or folder '%s'; create it, or remove the entry"
+                                .formatted(one.source()));
+            }
+        }
+        for (BindMount one : BindMount.of(job.environment())) {
+            if (!ChosenFolders.succeeds(enclosure, user, readable, Path.of(one.source()))) {
+                throw new Program.NotRunnable(
+                        126,
+                        "mounts: this node has no file or folder '%s' that %s may read; create it, allow it, or name another"
+                                .formatted(
+                                        one.source(),
+                                        user.map(who -> "user '" + who.name() + "'")
+                                                .orElse("the agent")));
+            }
+        }
+    }
+
     /// {@return the container of a worker, whether there is one or not}
     public static Container of(WorkerDirectory directory) {
         String path = directory.path().toString();
@@ -101,20 +146,26 @@ public record ContainerLaunch(
             Path work,
             ContainerFolders folders,
             Cell cell,
-            Optional<JobUser> user)
-            throws IOException {
+            WorkerGpus gpus)
+            throws IOException, Program.NotRunnable {
+        Optional<JobUser> user = folders.chosen().map(ChosenFolders::user);
         List<Mount> own = new ArrayList<>();
         own.add(new Mount(Path.of("/dev/shm"), Path.of("/dev/shm"), true));
         own.add(new Mount(directory.temporary(), Path.of("/tmp"), true));
         NETWORK_FILES.stream().filter(Files::exists).map(Mount::shown).forEach(own::add);
+        node.ncclFiles().stream().map(Mount::shown).forEach(own::add);
         own.add(Mount.shown(directory.path()));
         directory.openToWorker().stream().map(Mount::shared).forEach(own::add);
         own.add(new Mount(directory.temporary(), new ShortTmp(directory).path(), true));
         List<Mount> mounts = folders.around(own);
         cell.prepareForContainer();
         mounts.addAll(limitFiles(cell));
-        ContainerEdits edits = devices.of(order.allocation());
+        ContainerEdits edits = ContainerDevices.of(gpus, cell);
         adapt(order, image, variables, directory, edits);
+        mounts.addAll(edits.mounts());
+        var named = new ContainerMounts(image, directory, folders.chosen());
+        named.add(node.configured(), false);
+        named.add(BindMount.of(order.spec().environment()), true);
         // The engine would make and enter it as root.
         boolean entersItself = user.isPresent() && !work.equals(directory.work());
         List<String> command = new ArrayList<>();
@@ -132,13 +183,14 @@ public record ContainerLaunch(
                                 command,
                                 variables,
                                 entersItself ? directory.work() : work,
-                                mounts,
+                                named.among(mounts),
                                 edits,
                                 cell.containerGroup(),
                                 user.map(JobUser::uid).orElse(0),
                                 user.map(JobUser::gid).orElse(0),
                                 user.map(one -> one.account().groups()).orElse(List.of()),
-                                user.map(one -> one.account().limits()).orElse(List.of())));
+                                user.map(one -> one.account().limits()).orElse(List.of())),
+                        named.setup());
     }
 
     private void adapt(
@@ -169,6 +221,7 @@ public record ContainerLaunch(
                     }
                 });
         PythonPackage.addTo(variables, Path.of(tools));
+        SetupCache.addToPath(directory, variables);
         appendIfMounted(DriverFiles.LIBRARIES, "LD_LIBRARY_PATH", variables, edits);
         appendIfMounted(DriverFiles.PROGRAMS, "PATH", variables, edits);
     }

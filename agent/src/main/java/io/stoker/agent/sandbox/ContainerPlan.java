@@ -2,12 +2,17 @@ package io.stoker.agent.sandbox;
 
 import io.stoker.agent.container.Container;
 import io.stoker.agent.device.DriverFiles;
+import io.stoker.agent.device.MpsDaemons;
+import io.stoker.agent.device.NodeMounts;
+import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.PythonPackage;
 import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.feature.BindMount;
 import io.stoker.spec.sbatch.ContainerOptions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,14 +31,15 @@ public record ContainerPlan(
 
     /// Variables that no image overrides.
     private static final String OF_JOB =
-            "(SLURMD?|STOKER|PMIX?)_[^=]*|CUDA_VISIBLE_DEVICES|MASTER_(ADDR|PORT)|(LOCAL_)?(RANK|WORLD_SIZE)";
+            "(SLURMD?|STOKER|PMIX?|CUDA_MPS)_[^=]*|(CUDA|ROCR)_VISIBLE_DEVICES|MASTER_(ADDR|PORT)|(LOCAL_)?(RANK|WORLD_SIZE)";
 
     private static final List<String> JOB_FOLDERS =
             List.of(
                     "STOKER_CHECKPOINT_DIR",
                     "STOKER_OUTPUT_DIR",
                     "STOKER_INPUT_DIRS",
-                    "STOKER_RESUME_FROM");
+                    "STOKER_RESUME_FROM",
+                    MpsDaemons.VARIABLE);
 
     /// {@return where a worker's containers keep what they write}
     static Path containers(WorkerDirectory worker) {
@@ -95,19 +101,39 @@ public record ContainerPlan(
 
     /// {@return a line for each mount, in order} The worker's own come last, so that nothing hides
     /// them.
-    List<String> mounts(Path tools, List<Container.Mount> driver) {
+    List<String> mounts(Path tools, List<Container.Mount> driver, NodeMounts node) {
         List<String> all = new ArrayList<>();
         List.of("/proc", "/sys", "/dev").forEach(path -> all.add(line(path, path, "")));
         all.add(line(worker.temporary(), "/tmp", ""));
         ContainerLaunch.NETWORK_FILES.forEach(file -> all.add(line(file, file, "ro+nofail")));
         driver.forEach(one -> all.add(line(one.source(), one.target(), "nofail")));
+        node.ncclFiles().forEach(file -> all.add(line(file, file, "ro+nofail")));
+        // A folder that only some users can reach must not fail the steps of the others.
+        node.configured()
+                .forEach(one ->
+                        all.add(
+                                line(
+                                        one.source(),
+                                        one.target(),
+                                        one.writable() ? "nofail" : "ro+nofail")));
         if (options.text("mount-home").equals("1")) {
             all.add(line(variables.getOrDefault("HOME", "/root"), home(), ""));
         }
-        options.mounts()
-                .forEach(one ->
-                        all.add(line(one.source(), one.target(), String.join("+", one.flags()))));
+        List<ContainerOptions.Mount> named = new ArrayList<>(options.mounts());
+        List<BindMount> ofJob = BindMount.of(variables);
+        ofJob.forEach(one ->
+                named.add(
+                        new ContainerOptions.Mount(
+                                one.source(),
+                                one.target(),
+                                List.of(one.writable() ? "rw" : "ro"))));
+        if (!ofJob.isEmpty()) {
+            named.sort(Comparator.comparing(ContainerOptions.Mount::target));
+        }
+        named.forEach(
+                one -> all.add(line(one.source(), one.target(), String.join("+", one.flags()))));
         all.add(line(tools, tools, ""));
+        SetupCache.entry(worker).ifPresent(entry -> all.add(line(entry, entry, "")));
         all.add(line(worker.path(), worker.path(), ""));
         all.add(line(worker.temporary(), new ShortTmp(worker).path(), ""));
         Path checkpoints = Path.of(variables.getOrDefault("STOKER_CHECKPOINT_DIR", ""));

@@ -4,12 +4,10 @@ import io.stoker.agent.cgroup.DiskRate;
 import io.stoker.agent.cgroup.Isolation;
 import io.stoker.agent.cgroup.Limits;
 import io.stoker.agent.container.Engine;
-import io.stoker.agent.gpu.DeviceNodes;
 import io.stoker.agent.os.Privileges;
 import io.stoker.agent.os.Spawn;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Allocation;
-import io.stoker.model.GpuSpec;
 import io.stoker.model.Order;
 import io.stoker.model.WholeNodes;
 import java.io.IOException;
@@ -20,9 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /// Starts the programs of this node's workers so that a bad one harms neither the node nor others.
 /// Safe to call from any thread.
@@ -33,8 +28,7 @@ public final class Enclosure {
             "mount --bind \"$1\" /tmp || exit 126; shift; exec \"$@\"";
 
     private final Confinement confinement;
-    private final DeviceNodes devices;
-    private final boolean hidesDevices;
+
     private final int processes;
     private final int processesOfUser;
     private final JobUsers users;
@@ -42,10 +36,9 @@ public final class Enclosure {
     private final Optional<Spawn> spawn = Spawn.find();
 
     /// @param isolation the limits that control groups hold here
-    public Enclosure(Confinement confinement, Isolation isolation, List<GpuSpec> gpus) {
+    public Enclosure(Confinement confinement, Isolation isolation) {
         this.confinement = confinement;
-        this.devices = DeviceNodes.of(Path.of("/proc/driver/nvidia/gpus"), gpus);
-        this.hidesDevices = isolation.held().contains(Isolation.Held.DEVICES);
+
         this.processes =
                 confinement.processes() > 0
                         ? confinement.processes()
@@ -59,10 +52,12 @@ public final class Enclosure {
 
     /// Chooses the user of a worker that is about to start, and records it in its directory.
     ///
+    /// @param groups what its devices need beside its own
     /// @return empty for the agent's own
-    public Optional<JobUser> assignUser(WorkerDirectory directory, String submitter)
+    public Optional<JobUser> assignUser(
+            WorkerDirectory directory, String submitter, List<Integer> groups)
             throws IOException, Program.NotRunnable {
-        Optional<JobUser> user = users.of(submitter);
+        Optional<JobUser> user = users.of(submitter).map(one -> one.withGroups(groups));
         if (user.isPresent()) {
             directory.account(user.get().account());
         }
@@ -147,27 +142,8 @@ public final class Enclosure {
                 WholeNodes.of(order.spec()).isPresent() ? 0 : holds.cpuMilli(),
                 holds.memoryMib(),
                 processes,
-                hidden(holds),
                 DiskRate.of(Path.of("/sys/block"), confinement.diskMibPerSecond()),
                 holds.gpuMask());
-    }
-
-    private List<String> hidden(Allocation holds) {
-        return hidesDevices ? devices.without(holds.gpuMask()) : List.of();
-    }
-
-    /// Who cannot open other GPUs counts its own from 0.
-    public void renumber(Order.StartWorker order, SortedMap<String, String> variables) {
-        Allocation holds = order.allocation();
-        if (holds.migSlices() == 0
-                && !hidden(holds).isEmpty()
-                && !order.spec().environment().containsKey("CUDA_VISIBLE_DEVICES")) {
-            variables.put(
-                    "CUDA_VISIBLE_DEVICES",
-                    IntStream.range(0, holds.gpuCount())
-                            .mapToObj(Integer::toString)
-                            .collect(Collectors.joining(",")));
-        }
     }
 
     /// {@return the command that runs `argv` under the shim}

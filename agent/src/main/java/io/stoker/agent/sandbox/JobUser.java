@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The user that a worker runs as, where it is another than the agent's own.
@@ -36,6 +37,13 @@ public record JobUser(Account account, boolean personal) {
 
     public int gid() {
         return account.gid();
+    }
+
+    JobUser withGroups(List<Integer> more) {
+        List<Integer> all =
+                Stream.concat(account.groups().stream(), more.stream()).distinct().toList();
+        return new JobUser(
+                new Account(name(), uid(), gid(), account.home(), all, account.limits()), personal);
     }
 
     /// Accesses files with this user's rights: see [ThreadIdentity#as].

@@ -124,7 +124,7 @@ public record ShortTmp(WorkerDirectory directory) {
     public void remove() {
         Path link = new TmpLink(directory.path()).shortName();
         try {
-            if (Files.readSymbolicLink(link).equals(directory.path())) {
+            if (Files.isSameFile(Files.readSymbolicLink(link), directory.path())) {
                 Files.delete(link);
             }
         } catch (IOException none) {

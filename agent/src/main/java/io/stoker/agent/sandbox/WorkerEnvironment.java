@@ -1,6 +1,7 @@
 package io.stoker.agent.sandbox;
 
 import io.stoker.agent.launch.GangPlace;
+import io.stoker.agent.launch.GroupVariables;
 import io.stoker.agent.launch.OutputFile;
 import io.stoker.agent.launch.SlurmVariables;
 import io.stoker.agent.launch.TorchVariables;
@@ -16,6 +17,7 @@ import io.stoker.model.LaunchRules;
 import io.stoker.model.MigDevice;
 import io.stoker.model.Order;
 import io.stoker.model.WholeNodes;
+import io.stoker.model.WorkerRetries;
 import io.stoker.model.Workload;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /// The variables a worker finds: who it is (`STOKER_*`), where its gang is (the names torch reads),
 /// `PET_*` for `torchrun`, and its GPUs. Of the agent's own environment only what programs need to
@@ -35,20 +38,18 @@ import java.util.function.BooleanSupplier;
 ///
 /// @param nodeName this node
 /// @param address where other nodes reach it
-/// @param block its block, empty when unknown
-/// @param rack its rack, empty when unknown
+/// @param location where it stands now
 /// @param apiUrl where the controller's API is, empty when unknown
-/// @param gpus this node's GPUs, by index
+/// @param specs this node's GPUs, by index
 /// @param inherited the agent's own environment
 /// @param indexedLikeCuda false once a GPU is lost or has moved: GPUs are then named by UUID
 /// @param own variables that the node's operator gives every worker
 public record WorkerEnvironment(
         String nodeName,
         String address,
-        String block,
-        String rack,
+        Supplier<Location> location,
         String apiUrl,
-        List<GpuSpec> gpus,
+        Supplier<List<GpuSpec>> specs,
         Map<String, String> inherited,
         BooleanSupplier indexedLikeCuda,
         Map<String, String> own) {
@@ -62,12 +63,19 @@ public record WorkerEnvironment(
             String apiUrl,
             List<GpuSpec> gpus,
             Map<String, String> inherited) {
-        this(nodeName, address, block, rack, apiUrl, gpus, inherited, () -> true, Map.of());
+        this(
+                nodeName,
+                address,
+                () -> new Location(block, rack),
+                apiUrl,
+                () -> gpus,
+                inherited,
+                () -> true,
+                Map.of());
     }
 
-    public WorkerEnvironment {
-        gpus = List.copyOf(gpus);
-    }
+    /// Each is empty when unknown.
+    public record Location(String block, String rack) {}
 
     /// Where one worker keeps its files.
     ///
@@ -104,6 +112,9 @@ public record WorkerEnvironment(
                     "CUDA_HOME",
                     "CUDA_PATH");
 
+    /// Below `$STOKER_TMPDIR`: where ranks publish their collectives.
+    public static final String RANK_STATES = "rank-states";
+
     /// Where programs are that everybody has.
     static final String DEFAULT_PATH =
             "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -135,6 +146,11 @@ public record WorkerEnvironment(
         variables.put("PATH", tools + ":" + variables.getOrDefault("PATH", DEFAULT_PATH));
         identity(order, place, variables, nowMillis);
         files(places, variables);
+        if (order.spec().failures().hangMillis() > 0
+                && WorkerRetries.of(order.spec()).isPresent()) {
+            variables.put(
+                    "STOKER_RANK_STATE_DIR", variables.get("STOKER_TMPDIR") + "/" + RANK_STATES);
+        }
         return variables;
     }
 
@@ -178,8 +194,8 @@ public record WorkerEnvironment(
             variables.put("STOKER_ROLE_RANK", Integer.toString(place.role().place()));
             variables.put("STOKER_ROLE_SIZE", Integer.toString(place.role().workers()));
         }
-        variables.put("STOKER_TOPOLOGY_BLOCK", block);
-        variables.put("STOKER_TOPOLOGY_RACK", rack);
+        variables.put("STOKER_TOPOLOGY_BLOCK", location.get().block());
+        variables.put("STOKER_TOPOLOGY_RACK", location.get().rack());
         spec.task()
                 .ifPresent(task -> {
                     variables.put("STOKER_ARRAY_JOB_ID", Long.toString(task.arrayId()));
@@ -191,7 +207,7 @@ public record WorkerEnvironment(
         if (!apiUrl.isEmpty()) {
             variables.put("STOKER_API", apiUrl);
         }
-        variables.compute(ApiToken.AUTHORITY, (name, _) -> own.get(name));
+        variables.compute(ApiFiles.AUTHORITY, (name, _) -> own.get(name));
         if (spec.time().deadlineAt() > 0) {
             variables.put("STOKER_DEADLINE", Long.toString(spec.time().deadlineAt() / 1_000));
         }
@@ -240,6 +256,7 @@ public record WorkerEnvironment(
             }
             case BATCH, EXEC -> torch(order, place, each).meeting(variables);
         }
+        GroupVariables.put(order, each, variables);
     }
 
     private void slurm(
@@ -262,7 +279,7 @@ public record WorkerEnvironment(
         String starts =
                 directory.work().resolve(order.spec().workingDirectory().orElse("")).toString();
         new SlurmVariables(order, place, hosts, cores, nowMillis)
-                .put(variables, starts, block, rack);
+                .put(variables, starts, location.get().block(), location.get().rack());
         variables.put("STOKER_NODE_ADDRESS", address);
         variables.put("STOKER_ASKS", directory.asks().toString());
         if (OutputFile.isShared(order.spec().output())) {
@@ -311,6 +328,7 @@ public record WorkerEnvironment(
     }
 
     private boolean devices(Allocation allocation) {
+        List<GpuSpec> gpus = specs.get();
         for (int i = 0; i < gpus.size(); i++) {
             if ((allocation.gpuMask() >>> i & 1) == 1 && !gpus.get(i).virtual()) {
                 return true;
@@ -333,6 +351,7 @@ public record WorkerEnvironment(
 
     /// {@return a GPU as CUDA knows it: its index, or the id of the MIG slice that the worker has}
     private String device(int index, int migSlices) {
+        List<GpuSpec> gpus = specs.get();
         if (migSlices != 0 && index < gpus.size()) {
             for (MigDevice slice : gpus.get(index).slices()) {
                 if (slice.slices() == migSlices) {
@@ -348,6 +367,7 @@ public record WorkerEnvironment(
     /// A share of a GPU that keeps its workers' memory apart: CUDA MPS holds the worker to its
     /// part.
     private void limits(int index, Allocation allocation, Map<String, String> variables) {
+        List<GpuSpec> gpus = specs.get();
         boolean share = allocation.milliEach() < GpuRequest.WHOLE_MILLI;
         if (share && index < gpus.size() && gpus.get(index).sharing() == Isolation.MEMORY) {
             long mib = gpus.get(index).memoryMib() * allocation.milliEach() / 1_000;

@@ -69,7 +69,7 @@ final class ControllerAsks {
     void take(WorkerKey script, Ask ask, Map<String, String> own) throws IOException, Misuse {
         String name = ask.words().getFirst();
         List<String> words = ask.words().subList(1, ask.words().size());
-        Optional<String> local = SlurmText.withoutController(name, words, ask.environment());
+        Optional<String> local = withoutController(name, words, ask.environment(), own);
         if (local.isPresent()) {
             ask.end(0, local.get(), "");
             return;
@@ -102,6 +102,23 @@ final class ControllerAsks {
                     });
         }
         waiting.put(question.getRequest(), new Waiting(ask, question.build()));
+    }
+
+    /// A node list that is too long for a variable is unset, so `"$SLURM_JOB_NODELIST"` is an empty
+    /// word.
+    private static Optional<String> withoutController(
+            String name,
+            List<String> words,
+            Map<String, String> exported,
+            Map<String, String> own) {
+        String list = "SLURM_JOB_NODELIST";
+        if (exported.containsKey(list) || !own.containsKey(list + "_FILE")) {
+            return SlurmText.withoutController(name, words, exported);
+        }
+        Map<String, String> all = new TreeMap<>(exported);
+        all.put(list, own.getOrDefault(list, ""));
+        return SlurmText.withoutController(
+                name, words.stream().filter(word -> !word.isEmpty()).toList(), all);
     }
 
     private static Pair pair(String name, String value) {

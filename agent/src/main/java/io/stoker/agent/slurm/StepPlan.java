@@ -2,6 +2,8 @@ package io.stoker.agent.slurm;
 
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.launch.FilePattern;
+import io.stoker.protocol.gang.GangCodec;
+import io.stoker.protocol.gang.PackedSteps;
 import io.stoker.protocol.proto.StepStart;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -40,32 +42,38 @@ record StepPlan(
             boolean relayed,
             StepStart input) {
         SortedMap<Integer, StepStart> parts = new TreeMap<>();
-        for (int worker : request.tasks().keySet()) {
-            StepStart.Builder part =
-                    input.toBuilder()
-                            .addAllArgv(request.argv())
-                            .setDirectory(
-                                    ask.directory()
-                                            .resolve(request.directory().orElse(""))
-                                            .toString())
-                            .addAllTasks(request.tasks().getOrDefault(worker, List.of()))
-                            .setGpusPerTask(request.gpus().perTask())
-                            .setGpuBind(request.gpus().binding())
-                            .setOverlap(request.gpus().overlap())
-                            .setGpus(request.gpusOn(worker))
-                            .setGoOn(!request.endsTogether())
-                            .setGraceMillis(grace)
-                            .setLabel(request.label())
-                            .setUnbuffered(request.unbuffered())
-                            .setRelayed(relayed)
-                            .setStartsRanks(request.startsRanks())
-                            .setOutput(request.files().output())
-                            .setError(request.files().error());
-            Map<String, String> sent =
-                    StepVariables.sent(request, number, ask.environment(), hosts, worker);
-            sent.forEach((name, value) -> part.addEnvironment(name + "=" + value));
-            parts.put(worker, part.build());
-        }
+        StepStart.Builder all =
+                input.toBuilder()
+                        .addAllArgv(request.argv())
+                        .setDirectory(
+                                ask.directory().resolve(request.directory().orElse("")).toString())
+                        .setGpusPerTask(request.gpus().perTask())
+                        .setGpuBind(request.gpus().binding())
+                        .setOverlap(request.gpus().overlap())
+                        .setGoOn(!request.endsTogether())
+                        .setGraceMillis(grace)
+                        .setLabel(request.label())
+                        .setUnbuffered(request.unbuffered())
+                        .setRelayed(relayed)
+                        .setStartsRanks(request.startsRanks())
+                        .setOutput(request.files().output())
+                        .setError(request.files().error());
+        StepVariables.sent(request, number, ask.environment(), hosts)
+                .forEach((name, value) -> all.addEnvironment(name + "=" + value));
+        StepStart shared =
+                request.tasks().size() < GangCodec.LARGE_GANG
+                        ? all.build()
+                        : PackedSteps.pack(all.build());
+        request.tasks()
+                .forEach((worker, tasks) ->
+                        parts.put(
+                                worker,
+                                shared.toBuilder()
+                                        .addAllTasks(tasks)
+                                        .setGpus(request.gpusOn(worker))
+                                        .addAllEnvironment(
+                                                StepVariables.ofPart(parts.size(), tasks))
+                                        .build()));
         return new StepPlan(parts, hosts, request.endsTogether(), grace, request.limitMillis());
     }
 
@@ -74,9 +82,11 @@ record StepPlan(
     ///
     /// @param root the file system as the script sees it
     void truncateFiles(Path root, UserFiles files) throws IOException {
+        Map<String, String> variables = new TreeMap<>();
         for (Map.Entry<Integer, StepStart> entry : parts.entrySet()) {
             StepStart part = entry.getValue();
-            Map<String, String> variables = StepVariables.received(part);
+            variables.putAll(
+                    StepVariables.received(variables.isEmpty() ? PackedSteps.unpack(part) : part));
             variables.put("SLURMD_NODENAME", hosts.get(entry.getKey()));
             for (int task : part.getTasksList()) {
                 variables.put("SLURM_PROCID", Integer.toString(task));

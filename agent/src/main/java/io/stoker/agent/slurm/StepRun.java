@@ -3,6 +3,7 @@ package io.stoker.agent.slurm;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.Signals;
 import io.stoker.model.HostList;
+import io.stoker.protocol.gang.PackedSteps;
 import io.stoker.protocol.proto.GangWord;
 import io.stoker.protocol.proto.MpiStanding;
 import io.stoker.protocol.proto.StepLook;
@@ -30,6 +31,9 @@ final class StepRun {
 
     private static final long LOOK_AGAIN_MILLIS = 5_000;
 
+    /// Starts that are sent and not yet answered. All pass through the controller.
+    private static final int MAX_IN_FLIGHT = 256;
+
     /// How soon output is fetched again where there was some; the pause doubles while there is
     /// none.
     private static final long FETCH_MILLIS = 100;
@@ -44,6 +48,7 @@ final class StepRun {
         final StepStart order;
         final String host;
         boolean runs;
+        int unanswered;
         boolean ended;
         int code;
         long sayAt = Long.MIN_VALUE;
@@ -77,6 +82,7 @@ final class StepRun {
     private boolean told;
     private long killAt = Long.MAX_VALUE;
     private int firstBad;
+    private int inFlight;
     private int forwarded;
 
     /// Of the first part's MPI server, which the other parts need to start.
@@ -206,10 +212,15 @@ final class StepRun {
                                     ? host.look(worker, step, look(part))
                                     : host.look(worker, step)
                             : host.start(
-                                    worker, step, order, Optional.of(ask).filter(_ -> !fetchesOwn));
+                                    worker,
+                                    step,
+                                    PackedSteps.unpack(order),
+                                    Optional.of(ask).filter(_ -> !fetchesOwn));
             heard(now, rank, standing);
-        } else if (now >= part.sayAt || kill) {
-            part.sayAt = now + (part.runs ? part.lookMillis : ASK_AGAIN_MILLIS);
+        } else if (now >= part.sayAt
+                        && (part.runs || part.unanswered > 0 || inFlight < MAX_IN_FLIGHT)
+                || kill) {
+            part.sayAt = now + (part.runs ? part.lookMillis : startPauseMillis(part));
             GangWord.Builder word = word(rank);
             if (kill) {
                 gang.accept(word.setStop(StepStop.newBuilder().setKill(true)).build());
@@ -217,6 +228,13 @@ final class StepRun {
             gang.accept(
                     part.runs ? word.setLook(look(part)).build() : word.setStart(order).build());
         }
+    }
+
+    /// Counts a start. The pause grows, so that a slow controller does not get more and more of
+    /// them.
+    private long startPauseMillis(Part part) {
+        inFlight += part.unanswered++ == 0 ? 1 : 0;
+        return Math.min(LOOK_AGAIN_MILLIS, part.unanswered * ASK_AGAIN_MILLIS);
     }
 
     private static StepLook look(Part part) {
@@ -231,6 +249,11 @@ final class StepRun {
         Part part = parts.get(rank);
         if (part == null || part.ended) {
             return;
+        }
+        if (part.unanswered > 0) {
+            inFlight--;
+            part.unanswered = 0;
+            part.sayAt = Math.min(part.sayAt, now + ASK_AGAIN_MILLIS);
         }
         boolean whole =
                 !part.order.getRelayed()

@@ -1,5 +1,6 @@
 package io.stoker.agent.slurm;
 
+import io.stoker.agent.device.WorkerGpus;
 import io.stoker.agent.launch.FilePattern;
 import io.stoker.agent.launch.SlurmVariables;
 import io.stoker.agent.workdir.PythonPackage;
@@ -31,17 +32,12 @@ final class StepVariables {
 
     private StepVariables() {}
 
-    /// {@return what one worker's part of a step is sent, of what is the same on all nodes}
+    /// {@return what all parts of a step are sent}
     ///
     /// @param script what the script exports
     /// @param hosts name of each worker's node, in the order of the gang
-    /// @param worker whose part it is
     static SortedMap<String, String> sent(
-            SrunRequest step,
-            int number,
-            Map<String, String> script,
-            List<String> hosts,
-            int worker) {
+            SrunRequest step, int number, Map<String, String> script, List<String> hosts) {
         SortedMap<String, String> all = exported(step.export(), script);
         List<Integer> places = List.copyOf(step.tasks().keySet());
         List<String> counts =
@@ -70,12 +66,8 @@ final class StepVariables {
         all.put("SLURM_LAUNCH_NODE_IPADDR", hosts.getFirst());
         all.put("SLURM_SRUN_COMM_HOST", hosts.getFirst());
         all.put("SLURM_TASKS_PER_NODE", perNode);
-        all.put("SLURM_NODEID", Integer.toString(places.indexOf(worker)));
-        all.put(
-                "SLURM_GTIDS",
-                step.tasks().getOrDefault(worker, List.of()).stream()
-                        .map(String::valueOf)
-                        .collect(Collectors.joining(",")));
+        all.remove("SLURM_NODEID");
+        all.remove("SLURM_GTIDS");
         if (step.cpusPerTask() > 0) {
             all.put("SLURM_CPUS_PER_TASK", Integer.toString(step.cpusPerTask()));
         }
@@ -83,6 +75,14 @@ final class StepVariables {
             all.putIfAbsent("WORLD_SIZE", tasks);
         }
         return all;
+    }
+
+    /// {@return what only the part at this place is sent, as `NAME=VALUE`}
+    static List<String> ofPart(int place, List<Integer> tasks) {
+        return List.of(
+                "SLURM_NODEID=" + place,
+                "SLURM_GTIDS="
+                        + tasks.stream().map(String::valueOf).collect(Collectors.joining(",")));
     }
 
     /// {@return what `--export` lets through; Slurm's own variables always}
@@ -127,7 +127,7 @@ final class StepVariables {
             }
         });
         devices.ifPresent(some -> {
-            all.put("CUDA_VISIBLE_DEVICES", String.join(",", some));
+            all.putAll(WorkerGpus.narrowed(all, some));
             all.put("SLURM_GPUS_ON_NODE", Integer.toString(some.size()));
         });
         if (!all.getOrDefault("CUDA_VISIBLE_DEVICES", "").isEmpty()) {
@@ -147,7 +147,9 @@ final class StepVariables {
     private static boolean ofWorker(String name) {
         return name.startsWith("STOKER_")
                 || name.startsWith("CUDA_MPS_")
+                || name.startsWith("SLURM_") && name.endsWith("_NODELIST_FILE")
                 || name.equals("CUDA_VISIBLE_DEVICES")
+                || name.equals(WorkerGpus.ROCR)
                 || SlurmVariables.OF_NODE.contains(name);
     }
 
@@ -170,7 +172,7 @@ final class StepVariables {
             List<String> seen = GpuBinding.devices(binding, i, devices);
             boolean bound = !seen.equals(devices);
             if (bound) {
-                own.put("CUDA_VISIBLE_DEVICES", String.join(",", seen));
+                own.putAll(WorkerGpus.narrowed(all, seen));
             }
             if (!part.getStartsRanks() && !all.containsKey("RANK")) {
                 own.put("RANK", number);

@@ -23,6 +23,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// Makes this machine a member of a cluster: its key is made here and stays here.
 public final class Joining {
@@ -108,6 +109,7 @@ public final class Joining {
                                                     .build()));
             Credentials.keep(
                     places.own(), pair.getPrivate(), membership.getCertificate().toByteArray());
+            credentials.reload();
         } catch (GeneralSecurityException missing) {
             throw new IOException("this Java cannot make keys on P-256: " + missing, missing);
         }
@@ -136,6 +138,8 @@ public final class Joining {
                                     ByteString.copyFrom(credentials.endorse(pair.getPublic())))
                             .build();
             Membership membership = ask(channel, controller, members -> members.join(request));
+            // A rotation may have begun while this node was off.
+            Credentials.keepTrust(own, authorities(membership), membership.getRevocations());
             Credentials.keep(own, pair.getPrivate(), membership.getCertificate().toByteArray());
             credentials.reload();
         } catch (GeneralSecurityException failed) {
@@ -153,7 +157,11 @@ public final class Joining {
     }
 
     private static List<byte[]> authorities(Membership membership) {
-        return membership.getAuthoritiesList().stream().map(ByteString::toByteArray).toList();
+        return Stream.concat(
+                        membership.getAuthoritiesList().stream(),
+                        membership.getLinksList().stream())
+                .map(ByteString::toByteArray)
+                .toList();
     }
 
     private static Membership ask(Channel channel, String whom, Call call) throws IOException {
@@ -168,15 +176,11 @@ public final class Joining {
 
     private static String words(String whom, StatusRuntimeException failed) {
         Status status = failed.getStatus();
-        Throwable root = failed;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        String detail = root == failed ? status.getDescription() : root.getMessage();
+
         return switch (status.getCode()) {
             case PERMISSION_DENIED, ALREADY_EXISTS, INVALID_ARGUMENT, UNAUTHENTICATED ->
                     "refused by %s: %s".formatted(whom, status.getDescription());
-            default -> "no answer from %s: %s".formatted(whom, detail);
+            default -> "no answer from %s: %s".formatted(whom, SecureLines.cause(failed));
         };
     }
 }

@@ -1,17 +1,27 @@
 package io.stoker.agent.trust;
 
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.stoker.protocol.proto.MembersGrpc;
+import io.stoker.protocol.proto.RenewRequest;
 import io.stoker.trust.Credentials;
 import io.stoker.trust.Holder;
+import io.stoker.trust.Refusal;
 import io.stoker.trust.UntrustedException;
 import java.io.IOException;
+import java.net.UnknownHostException;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
@@ -23,6 +33,7 @@ public final class SecureLines {
 
     private static final Logger LOG = LoggerFactory.getLogger(SecureLines.class);
     private static final String VERSION = "TLSv1.3";
+    private static final long PROBE_SECONDS = 10;
 
     private SecureLines() {}
 
@@ -75,6 +86,54 @@ public final class SecureLines {
                     .build();
         } catch (SSLException missing) {
             throw new IllegalStateException("this Java has no TLS 1.3", missing);
+        }
+    }
+
+    /// {@return why a call to a controller failed, in one line}
+    public static String cause(Throwable failure) {
+        Throwable root = failure;
+        boolean tls = false;
+        while (root.getCause() != null && !(root instanceof UntrustedException)) {
+            root = root.getCause();
+            tls |= root instanceof SSLException;
+        }
+        String detail =
+                Objects.requireNonNullElse(
+                                root == failure
+                                        ? Status.fromThrowable(failure).getDescription()
+                                        : root.getMessage(),
+                                root.toString())
+                        .lines()
+                        .findFirst()
+                        .orElse("");
+        return switch (root) {
+            case UntrustedException refused when refused.refusal() == Refusal.FOREIGN ->
+                    "it belongs to another cluster: " + detail;
+            case UntrustedException _ -> detail;
+
+            case UnknownHostException _ -> "no such host";
+            case NotSslRecordException _ -> "it does not use TLS";
+            default ->
+                    tls
+                            ? "TLS failed (%s); the controller's log says why".formatted(detail)
+                            : detail;
+        };
+    }
+
+    /// {@return why a controller does not take this machine's calls; empty if it does}
+    public static String probe(Channel controller) {
+        try {
+            // It passes every check of a call, and changes nothing: the request has no key.
+            MembersGrpc.newBlockingStub(controller)
+                    .withDeadlineAfter(PROBE_SECONDS, TimeUnit.SECONDS)
+                    .renew(RenewRequest.getDefaultInstance());
+            return "";
+        } catch (StatusRuntimeException failed) {
+            return switch (failed.getStatus().getCode()) {
+                case INVALID_ARGUMENT, UNIMPLEMENTED -> "";
+                case DEADLINE_EXCEEDED -> "no answer within %d s".formatted(PROBE_SECONDS);
+                default -> cause(failed);
+            };
         }
     }
 }

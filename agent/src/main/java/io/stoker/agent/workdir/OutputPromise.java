@@ -67,6 +67,8 @@ public record OutputPromise(Path folder, List<String> paths) {
             List<String> lines = new ArrayList<>(List.of(folder.toString()));
             lines.addAll(paths);
             Files.write(directory.path().resolve(FILE), lines);
+        } else {
+            Files.deleteIfExists(directory.path().resolve(FILE)); // A spare was started as rank 0.
         }
     }
 

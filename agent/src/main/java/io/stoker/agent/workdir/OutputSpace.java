@@ -30,7 +30,7 @@ public record OutputSpace(String folder, long keepMillis, long mostBytes, long m
     /// {@return what the folders of all jobs that ended may take together}
     ///
     /// @param diskBytes size of the disk
-    long mostBytes(long diskBytes) {
+    public long mostBytes(long diskBytes) {
         return mostBytes > 0 ? mostBytes : diskBytes / PART_OF_DISK;
     }
 }

@@ -17,21 +17,16 @@ public final class PythonPackage {
     private static final String FOLDER = "site-packages";
     private static final List<String> MODULES =
             List.of(
-                    "_archive",
-                    "_client",
-                    "_collectives",
-                    "_config",
-                    "_discovery",
-                    "_errors",
-                    "_git",
-                    "_gradients",
-                    "_job",
-                    "_rendezvous",
-                    "_state",
-                    "_transport",
-                    "torch",
-                    "worker",
-                    "__init__");
+                    """
+                    _archive _batches _checkpoints _client _collectives _comparison _config
+                    _discovery _errors _exchange _git _gradients _hang _job _login _membership
+                    _objects _process _ranks _regrouping _rendezvous _replicas _rpc _shards _state
+                    _structure _transport torch worker
+                    warm/_child warm/_generators warm/_lightning warm/_marks warm/_meeting
+                    warm/_model warm/_rank warm/_script warm/_store warm/_supervisor
+                    warm/_transformers warm/__main__ warm/__init__ __init__
+                    """
+                            .split("\\s+"));
 
     private PythonPackage() {}
 
@@ -39,9 +34,12 @@ public final class PythonPackage {
     static void install(Path tools) {
         Path top = tools.resolve(FOLDER);
         try {
-            Path modules = Files.createDirectories(top.resolve(".bundled/stoker"));
             for (String name : MODULES) {
-                Notifier.install(modules, name + ".py", source("stoker/" + name));
+                Path file = top.resolve(".bundled/stoker/" + name + ".py");
+                Notifier.install(
+                        Files.createDirectories(file.getParent()),
+                        file.getFileName().toString(),
+                        source("stoker/" + name));
             }
             Notifier.install(top, "stoker.py", source("job_import"));
         } catch (IOException failed) {

@@ -37,6 +37,13 @@ public record Retention(Path workers, LogSpace space) {
         int deleted = 0;
         try (var entries = Files.newDirectoryStream(workers)) {
             for (Path entry : entries) {
+                if (Files.isSymbolicLink(entry)) {
+                    // The former name of a warm spare goes after its directory.
+                    if (Files.notExists(entry)) {
+                        Files.deleteIfExists(entry);
+                    }
+                    continue;
+                }
                 if (inUse.test(entry.getFileName().toString())) {
                     continue;
                 }

@@ -29,6 +29,7 @@ import java.util.function.Function;
 /// | --- | --- | --- |
 /// | `spec` | agent, before the start | boot id, memory limit, signal to save, where it starts |
 /// | `account` | agent, before the start | the [Account] it runs as, unless that is the agent's |
+/// | `device-access`, `mps` | agent | its devices and MPS daemon: see `agent.device` |
 /// | `pid` | shim | the shim's line of `/proc/self/stat` |
 /// | `stdout.log` | worker | stdout and stderr |
 /// | `stdout.times`, `stdout.gap` | agent | when it grew, what was dropped: see `agent.logs` |
@@ -44,11 +45,13 @@ import java.util.function.Function;
 /// | `notify`, `progress` | worker | what it says about itself |
 /// | `gang` | agent | its place in its gang, as [GangFile] says |
 /// | `rank`, `joined` | agent | under `retries.scope: worker`: its rank; that it has joined |
+/// | `spare`, `promoted` | agent | of a former warm spare: its old name; its new variables |
 /// | `gang.known` | agent, worker | the gang it was told of last by `stoker-notify` |
 /// | `asks/` | a batch job's commands, agent | what they ask, and the answers |
 /// | `steps/N/` | agent, shim | a step that runs beside the worker's own program, kept likewise |
 /// | `container/` | agent, engine | a container's description and what it wrote over its image |
 /// | `container.*`, `containers/` | agent, worker | a batch job's containers |
+/// | `setup` | agent | a link to the cache entry of its `setup`: see `agent.setup` |
 /// | `tmp-link`, `tmp-links/` | agent | the short name of `tmp/` |
 /// | `work/`, `tmp/` | worker | its own files |
 ///
@@ -151,6 +154,15 @@ public record WorkerDirectory(Path path) {
 
     void replaceableRank(int rank) throws IOException {
         Files.writeString(path.resolve("rank"), Integer.toString(rank));
+    }
+
+    /// {@return the name that it had as a warm spare, and that its processes' variables still have}
+    public Optional<String> spareName() {
+        return read("spare").filter(name -> name.matches("[\\d.]{1,50}"));
+    }
+
+    public void spareName(String name) throws IOException {
+        write(path.resolve("spare"), name);
     }
 
     Path knownGang() {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -142,10 +143,8 @@ class CgroupsTest {
         file("devices/cgroup.procs", "");
         Cgroups cgroups = choose();
 
-        Cell cell =
-                cgroups.create(
-                        "7.1.0",
-                        new Limits(0, 0, 4_096, List.of("c 195:1", "c 195:3"), DiskRate.NONE));
+        Cell cell = cgroups.create("7.1.0", Limits.NONE.withProcesses(4_096));
+        cgroups.closeDevices("7.1.0", Set.of("c 195:3"), Set.of("c 195:1", "c 195:3"));
         file("pids/stoker/7.1.0/pids.events", "max 2\n");
         boolean refused = cell.forksRefused();
         String before = text("pids/stoker/7.1.0/pids.max");
@@ -184,6 +183,14 @@ class CgroupsTest {
 
         assertThat(cgroups.find("7.1.0").joins())
                 .containsExactly(mount.resolve("stoker/7.1.0/engine/cgroup.procs"));
+    }
+
+    @Test
+    void offersNoDeviceLimitBelowAWildcardThatNoDenialNarrows() throws IOException {
+        version1();
+        file("devices/cgroup.procs", "");
+        file("devices/stoker/devices.list", "c 195:* rwm\n");
+        assertThat(choose().isolation().words()).isEqualTo("memory cpu");
     }
 
     @Test
@@ -251,7 +258,7 @@ class CgroupsTest {
         file("block/vda/dev", "254:0\n");
         file("block/vda/device", "");
         file("block/zram0/dev", "252:0\n");
-        return new Limits(0, 0, 0, List.of(), DiskRate.of(mount.resolve("block"), 2));
+        return new Limits(0, 0, 0, DiskRate.of(mount.resolve("block"), 2), 0);
     }
 
     @Test

@@ -2,6 +2,9 @@ package io.stoker.agent.cgroup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.agent.gpu.GpuDevice;
+import io.stoker.agent.gpu.GpuInventory;
+import io.stoker.model.GpuSpec;
 import io.stoker.testing.Seeded;
 import io.stoker.testing.Seeds;
 import java.io.IOException;
@@ -9,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -21,6 +23,17 @@ import org.junit.jupiter.api.io.TempDir;
 /// core.
 class CorePinningTest {
     @TempDir Path directory;
+    private List<GpuDevice> gpus = List.of(gpu(0, 2), gpu(1, 10));
+
+    private static GpuDevice gpu(int index, int memoryNode) {
+        return new GpuDevice(
+                new GpuSpec("GPU-" + index, "GB200", 1, false),
+                GpuDevice.Vendor.NVIDIA,
+                "gpu" + index,
+                index,
+                memoryNode,
+                index);
+    }
 
     private void file(String path, String text) throws IOException {
         Path file = directory.resolve(path);
@@ -33,32 +46,45 @@ class CorePinningTest {
         file("cgroup/memory/cgroup.procs", "");
         file("cgroup/cpuset/cgroup.procs", "");
         file("cgroup/cpuset/cpuset.cpus", "0-7\n");
-        file("gpu0/local_cpulist", "0-1,4-5\n");
-        file("gpu1/local_cpulist", "2-3,6-7\n");
+        file("bus/pci/devices/gpu0/local_cpulist", "0-1,4-5\n");
+        file("bus/pci/devices/gpu1/local_cpulist", "2-3,6-7\n");
         for (int cpu = 0; cpu < 8; cpu++) {
-            file("cpu" + cpu + "/topology/thread_siblings_list", cpu % 4 + "," + (cpu % 4 + 4));
+            file(
+                    "devices/system/cpu/cpu" + cpu + "/topology/thread_siblings_list",
+                    cpu % 4 + "," + (cpu % 4 + 4));
         }
     }
 
     private Cgroups startAgent() {
-        return CorePinning.over(
+        return new LatePinning(
                 Cgroups.choose(
                         new Cgroups.Places(
                                 directory.resolve("cgroup"), directory.resolve("self"), "stoker")),
                 directory.resolve("cores"),
-                new CoreTopology(
-                        directory,
-                        List.of(
-                                Optional.of(directory.resolve("gpu0")),
-                                Optional.of(directory.resolve("gpu1")))));
+                new CoreTopology(directory, () -> GpuInventory.of(gpus)));
     }
 
     private static Limits limits(int cpuMilli, long gpuMask) {
-        return new Limits(cpuMilli, 0, 0, List.of(), DiskRate.NONE, gpuMask);
+        return new Limits(cpuMilli, 0, 0, DiskRate.NONE, gpuMask);
     }
 
     private SortedSet<Integer> cpus(String name) {
         return Cpusets.read(directory.resolve("cgroup/cpuset/stoker/" + name + "/cpuset.cpus"));
+    }
+
+    @Test
+    void afterALateDriverCoresArePinnedAndTheMemoryOfOtherGpusIsLeftOut() throws IOException {
+        List<GpuDevice> late = gpus;
+        gpus = List.of();
+        Cgroups cgroups = startAgent();
+        cgroups.create("before", limits(2_000, 0));
+        gpus = late;
+        file("cgroup/cpuset/cpuset.mems", "0-2,10");
+        cgroups.create("after", limits(2_000, 0b10));
+        assertThat(cpus("before")).isEmpty();
+        assertThat(cpus("after")).containsExactly(2, 6);
+        assertThat(directory.resolve("cgroup/cpuset/stoker/after/cpuset.mems"))
+                .hasContent("0,1,10");
     }
 
     @Test

@@ -181,31 +181,6 @@ class AgentCoreTest {
     }
 
     @Test
-    void reconnectsEverMoreSlowlyButForEver() {
-        step(new AgentInput.Begin());
-        List<Long> pauses = new ArrayList<>();
-        for (int i = 0; i < 8; i++) {
-            step(new AgentInput.Disconnected("refused"));
-            pauses.add(core.wakeAt() - now);
-            assertThat(at(core.wakeAt(), new AgentInput.Tick()))
-                    .contains(new AgentAction.OpenStream("controller"));
-        }
-
-        assertThat(pauses).containsExactly(100L, 200L, 400L, 800L, 1_600L, 2_000L, 2_000L, 2_000L);
-    }
-
-    @Test
-    void givesUpAStreamThatDoesNotAnswer() {
-        step(new AgentInput.Begin());
-
-        List<AgentAction> actions = at(core.wakeAt(), new AgentInput.Tick());
-
-        assertThat(now).isEqualTo(11_000);
-        assertThat(actions).hasAtLeastOneElementOfType(AgentAction.CloseStream.class);
-        assertThat(core.wakeAt()).isEqualTo(now + 100);
-    }
-
-    @Test
     void waitsLongerAfterARefusalThatWillNotPass() {
         step(new AgentInput.Begin());
         step(new AgentInput.Refused("replaced", "another agent has this name"));

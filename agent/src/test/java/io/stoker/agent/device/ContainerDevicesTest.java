@@ -2,7 +2,9 @@ package io.stoker.agent.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.container.ContainerEdits;
+import io.stoker.agent.gpu.GpuInventory;
 import io.stoker.model.Allocation;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Isolation;
@@ -12,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,8 +41,7 @@ class ContainerDevicesTest {
 
     @BeforeEach
     void makeNode() throws IOException {
-        file("proc/driver/nvidia/gpus/a/information", "GPU UUID: GPU-0\nDevice Minor: 3\n");
-        file("proc/driver/nvidia/gpus/b/information", "GPU UUID: GPU-1\nDevice Minor: 0\n");
+
         file(
                 "proc/driver/nvidia-caps/mig-minors",
                 "config 1\ngpu0/gi1/access 12\ngpu0/gi1/ci0/access 13\ngpu0/gi11/access 102\n");
@@ -55,7 +57,10 @@ class ContainerDevicesTest {
                         "usr/lib64/libcuda.so.1",
                         "usr/lib64/libcudart.so.12",
                         "usr/bin/nvidia-smi",
-                        "mps/control")) {
+                        "site/control",
+                        "dev/kfd",
+                        "dev/dri/renderD128",
+                        "dev/dri/renderD136")) {
             file(path, "");
         }
     }
@@ -72,9 +77,28 @@ class ContainerDevicesTest {
                                 Isolation.HARDWARE,
                                 List.of(new MigDevice("MIG-a", "3g.40gb", 0), SLICE),
                                 ""));
-        return new ContainerDevices(
-                        new DriverFiles(root), gpus, Map.of("MIG-a", 11L, "MIG-b", 1L), "/mps")
-                .of(new Allocation(0, 0, mask, milli, 0, 0, 0, 0, slices, 0));
+        var inventory =
+                new GpuInventory(
+                        List.of(
+                                TestNode.gpu(gpus.get(0), 0, 3),
+                                TestNode.gpu(gpus.get(1), 1, 0),
+                                TestNode.gpu(new GpuSpec("GPU-2", "MI300X", 1, false), 0, 136)),
+                        List.of(),
+                        Map.of("MIG-a", 11L, "MIG-b", 1L),
+                        List.of(),
+                        "");
+        var worker =
+                new WorkerGpus(
+                        new GpuFiles(new DriverFiles(root), inventory),
+                        new Allocation(0, 0, mask, milli, 0, 0, 0, 0, slices, 0),
+                        WorkerGpus.Scope.WORKER,
+                        0,
+                        List.of(),
+                        Optional.of(root.resolve("site"))
+                                .filter(_ -> milli < 1_000 && slices == 0));
+        ContainerEdits edits = ContainerDevices.of(worker, Cell.NONE);
+        worker.variables().forEach(edits.environment()::putIfAbsent);
+        return edits;
     }
 
     private static List<String> devices(ContainerEdits edits) {
@@ -95,12 +119,36 @@ class ContainerDevicesTest {
     }
 
     @Test
+    void anAmdGpuComesWithKfdAndNoDriverFiles() throws IOException {
+        assertThat(devices(edits(0b100, 1_000, 0))).containsExactly("renderD136", "kfd");
+        assertThat(mounts(edits(0b100, 1_000, 0))).isEmpty();
+    }
+
+    @Test
+    void theFilesThatNcclsSettingsNameAreMounted() throws IOException {
+        file("topo.xml", "");
+        file("graph.xml", "");
+        file(
+                "nccl.conf",
+                "NCCL_TOPO_FILE=/gone\nNCCL_GRAPH_FILE\nNCCL_GRAPH_FILE="
+                        + root
+                        + "/graph.xml\r\n");
+        assertThat(
+                        new NodeMounts(
+                                        List.of(),
+                                        Map.of("NCCL_TOPO_FILE", root + "/topo.xml"),
+                                        root.resolve("nccl.conf"))
+                                .ncclFiles())
+                .containsExactly(root.resolve("topo.xml"), root.resolve("graph.xml"));
+    }
+
+    @Test
     void onlyAShareReachesTheMpsDaemon() throws IOException {
         assertThat(mounts(edits(0b01, 1_000, 0)))
                 .containsExactlyInAnyOrder("libcuda.so", "libcuda.so.1", "nvidia-smi");
         assertThat(mounts(edits(0b01, 500, 0))).contains("nvidia-mps");
         assertThat(edits(0b01, 500, 0).environment())
-                .containsEntry(ContainerDevices.MPS_VARIABLE, "/run/nvidia-mps");
+                .containsEntry(MpsDaemons.VARIABLE, "/run/nvidia-mps");
     }
 
     @Test

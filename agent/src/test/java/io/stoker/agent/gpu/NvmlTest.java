@@ -2,19 +2,16 @@ package io.stoker.agent.gpu;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stoker.agent.health.GpuJudge;
+import io.stoker.agent.machine.HardwareConfig;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.MigDevice;
 import io.stoker.model.health.GpuActivity;
 import io.stoker.model.health.GpuSample.Counters;
 import io.stoker.spec.document.GpuNames;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -140,17 +137,18 @@ class NvmlTest {
                 "fabricV 4 13 0",
                 "fabric 4 0 3 999");
         try (Gpus gpus = driver.open()) {
-            List<String> faults = new ArrayList<>();
-            var judge = new GpuJudge(gpus.specs(), (_, _, message) -> faults.add(message));
-            judge.sampled(0, gpus.read(), gpus.status(), List.of());
-            assertThat(judge.findings())
-                    .extracting(one -> one.gpu() + " " + one.evidence())
+            assertThat(problems(gpus, 1)).containsOnly("");
+            assertThat(
+                            IntStream.range(0, 5)
+                                    .boxed()
+                                    .flatMap(i ->
+                                            gpus.status().get(i).notes().stream()
+                                                    .map(note -> i + " " + note.text())))
                     .containsExactly(
                             "2 the NVLink fabric reports an unhealthy route",
                             "3 not registered with the NVLink fabric; check that nvidia-fabricmanager runs",
                             "4 registration with the NVLink fabric failed: "
                                     + ReturnCodes.describe(999));
-            assertThat(faults).isEmpty();
         }
     }
 
@@ -188,16 +186,18 @@ class NvmlTest {
                                     false,
                                     89,
                                     new Counters(7, 2, 5, 3, 0, false),
-                                    List.of(42L, 42L),
-                                    ""),
+                                    Map.of(42L, 0L),
+                                    List.of(),
+                                    new GpuStatus.Setup(false, false, 16)),
                             new GpuStatus(
                                     "0000:9b:00",
                                     "",
                                     false,
                                     89,
                                     new Counters(0, Double.NaN, 4, 4, 0, true),
+                                    Map.of(),
                                     List.of(),
-                                    ""));
+                                    new GpuStatus.Setup(false, false, 16)));
         }
     }
 
@@ -289,7 +289,7 @@ class NvmlTest {
     void aDriverInTroubleGivesNoVirtualGpusAndIsTriedAgain() throws Exception {
         driver.say("init -1 9 0");
         try (Gpus gpus = driver.open();
-                Gpus cpuNode = Gpus.open(driver.library(), 0, "n", directory.resolve("other"))) {
+                Gpus cpuNode = driver.open(driver.library(), 0, "other")) {
             assertThat(gpus.specs()).isEmpty();
             assertThat(gpus.problem()).contains("the kernel module is not loaded");
             assertThat(cpuNode.problem()).isEmpty();
@@ -311,32 +311,21 @@ class NvmlTest {
 
     @Test
     void takesAMissingLibraryOrOneOfAnotherKindAsNoGpus() {
-        try (Gpus gpus =
-                Gpus.open(
-                        directory.resolve("absent.so").toString(),
-                        3,
-                        "node-1",
-                        directory.resolve("gpus"))) {
+        try (Gpus gpus = driver.open(directory.resolve("absent.so").toString(), 3, "gpus")) {
             assertThat(gpus.specs()).hasSize(3).allMatch(GpuSpec::virtual);
             assertThat(gpus.read()).noneMatch(GpuReading::available);
         }
-        assertThat(NvmlGpus.open("libc.so.6")).isEmpty();
+        assertThat(Nvml.load("libc.so.6")).isEmpty();
     }
 
     @Test
-    void printsWhatItSees() {
-        driver.say("event 1 8 79", "recovery 1 0 2");
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        int count =
-                GpuProbe.print(
-                        driver.library(), new PrintStream(out, true, StandardCharsets.UTF_8));
-        assertThat(count).isEqualTo(2);
-        assertThat(out.toString(StandardCharsets.UTF_8))
-                .contains(
-                        "GPU 0: H200 (NVIDIA H200) GPU-0, 143360 MiB",
-                        "61 C, 345.7 W",
-                        "Xid 79",
-                        "GPU 1: the driver asks for a reboot");
+    void tellsDoctorWhatItSees() {
+        driver.say("recovery 1 0 2");
+        assertThat(GpuProbe.of(driver.library(), 0, HardwareConfig.below(directory)))
+                .isEqualTo(
+                        new GpuProbe(
+                                List.of("H200", "H200"),
+                                List.of("GPU 1: the driver asks for a reboot of the node")));
     }
 
     @Test

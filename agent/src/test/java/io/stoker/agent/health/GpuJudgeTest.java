@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.agent.gpu.Gpus;
 import io.stoker.agent.gpu.StandIn;
 import io.stoker.agent.kernel.Incidents;
+import io.stoker.agent.machine.Baseline;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.NodeCheck;
 import java.nio.file.Path;
@@ -31,7 +32,10 @@ class GpuJudgeTest {
         // GPU 0 has an older driver's events.
         driver = new StandIn(directory).say("uncorrected 0 0 3", "eventTypes 0 0 8");
         gpus = driver.open();
-        judge = new GpuJudge(gpus.specs(), (gpu, _, message) -> faults.add(gpu + " " + message));
+        judge =
+                new GpuJudge(
+                        new Baseline(directory),
+                        (gpu, _, message) -> faults.add(gpu + " " + message));
         log = new Incidents((event, incident) -> judge.logged(now, event, incident));
         after(1);
     }
@@ -46,7 +50,7 @@ class GpuJudgeTest {
         driver.say(answers);
         for (int i = 0; i < seconds; i++) {
             now += 1_000;
-            judge.sampled(now, gpus.read(), gpus.status(), gpus.drainXids());
+            judge.sampled(now, gpus.read(), gpus);
         }
         return faults;
     }

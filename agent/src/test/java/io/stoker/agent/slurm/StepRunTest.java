@@ -7,7 +7,7 @@ import io.stoker.agent.container.ImagePulls;
 import io.stoker.agent.container.Registries;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
-import io.stoker.agent.device.ContainerDevices;
+import io.stoker.agent.device.TestNode;
 import io.stoker.agent.process.ProcessWorkers;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.agent.sandbox.WorkerEnvironment;
@@ -16,13 +16,16 @@ import io.stoker.model.WorkerExit;
 import io.stoker.protocol.proto.GangWord;
 import io.stoker.protocol.proto.StepStanding;
 import io.stoker.protocol.proto.StepStart;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,11 +33,56 @@ import org.junit.jupiter.api.io.TempDir;
 class StepRunTest {
     private static final WorkerKey SCRIPT = new WorkerKey(7, 1, 0);
     private static final long GRACE_MILLIS = 1_000;
+    private static final StepStanding RUNNING =
+            StepStanding.newBuilder().setState(StepStanding.State.RUNNING).build();
 
     @TempDir Path directory;
 
     @Test
     void aPartThatDoesNotEndIsKilledTwiceASecondAndNotAtEveryLook() throws Exception {
+        List<GangWord> words =
+                run(
+                        1,
+                        (run, folder, said) -> {
+                            run.pass(0);
+                            run.heard(0, 1, RUNNING);
+                            Files.createFile(folder.resolve("cancel"));
+                            run.pass(1);
+                            said.clear();
+                            for (long now = 1 + GRACE_MILLIS;
+                                    now < 1 + GRACE_MILLIS + 2_000;
+                                    now += 50) {
+                                run.pass(now);
+                            }
+                        });
+        assertThat(words).filteredOn(word -> word.getStop().getKill()).hasSize(4);
+    }
+
+    @Test
+    void furtherPartsStartOnlyAsOthersAnswerAndRepeatsSlowDown() throws Exception {
+        List<GangWord> words =
+                run(
+                        1_000,
+                        (run, _, said) -> {
+                            run.pass(0);
+                            assertThat(said).hasSize(256);
+                            run.heard(1, 1, RUNNING);
+                            for (long now = 50; now < 2_900; now += 50) {
+                                run.pass(now);
+                            }
+                        });
+        assertThat(words.stream().map(GangWord::getToRank).distinct()).hasSize(257);
+        assertThat(words).filteredOn(word -> word.getToRank() == 2).hasSize(3);
+    }
+
+    private interface Scenario {
+        void play(StepRun run, Path folder, List<GangWord> said) throws IOException;
+    }
+
+    private List<GangWord> run(int count, Scenario scenario) throws Exception {
+        var parts = new TreeMap<Integer, StepStart>();
+        IntStream.rangeClosed(1, count)
+                .forEach(rank -> parts.put(rank, StepStart.getDefaultInstance()));
         Directories directories = Directories.below(directory, "");
         Path folder = directory.resolve(Long.toString(ProcessHandle.current().pid()));
         Files.createDirectory(folder);
@@ -61,7 +109,7 @@ class StepRunTest {
                                 Confinement.USUAL,
                                 new ProcessWorkers.ContainerSources(
                                         new ImagePulls(Registries.NONE, directory, directory, ""),
-                                        ContainerDevices.NO_GPUS),
+                                        new TestNode(directory, new Cgroups.None("")).devices()),
                                 nobody,
                                 timer)) {
             StepRun run =
@@ -70,26 +118,17 @@ class StepRunTest {
                             SCRIPT,
                             0,
                             new StepPlan(
-                                    new TreeMap<>(Map.of(1, StepStart.getDefaultInstance())),
-                                    List.of("n1", "n2"),
+                                    parts,
+                                    Collections.nCopies(count + 1, "n"),
                                     true,
                                     GRACE_MILLIS,
                                     0),
                             new StepHost(workers.steps(), directories.tools()),
                             _ -> false,
                             said::add);
-            run.pass(0);
-            run.heard(0, 1, StepStanding.newBuilder().setState(StepStanding.State.RUNNING).build());
-            Files.createFile(folder.resolve("cancel"));
-            run.pass(1);
-            said.clear();
-
-            for (long now = 1 + GRACE_MILLIS; now < 1 + GRACE_MILLIS + 2_000; now += 50) {
-                run.pass(now);
-            }
+            scenario.play(run, folder, said);
             timer.shutdownNow();
         }
-
-        assertThat(said).filteredOn(word -> word.getStop().getKill()).hasSize(4);
+        return said;
     }
 }

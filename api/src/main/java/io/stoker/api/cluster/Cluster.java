@@ -46,7 +46,33 @@ public record Cluster(
             int down,
             int virtual,
             long heldMilli,
-            double allocatedRatio) {}
+            double allocatedRatio,
+            int notReady) {
+        public GpuCounts(
+                int total,
+                int idle,
+                int allocated,
+                int draining,
+                int faulted,
+                int suspect,
+                int down,
+                int virtual,
+                long heldMilli,
+                double allocatedRatio) {
+            this(
+                    total,
+                    idle,
+                    allocated,
+                    draining,
+                    faulted,
+                    suspect,
+                    down,
+                    virtual,
+                    heldMilli,
+                    allocatedRatio,
+                    0);
+        }
+    }
 
     public record JobCounts(
             int total,

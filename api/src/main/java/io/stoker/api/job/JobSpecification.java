@@ -60,7 +60,10 @@ public record JobSpecification(
         @Doc("named resources") Map<String, Long> requests,
         @Doc("each worker on a different node; false for a single worker") boolean onePerNode,
         @Nullable WholeNodes wholeNodes,
-        @Doc("empty once the job is admitted and has its workers") List<String> split) {
+        @Doc("empty once the job is admitted and has its workers") List<String> split,
+        @Doc("empty for other users") List<String> mounts,
+        @Doc("null for other users") @Nullable String setup,
+        @Doc("empty for other users") Map<String, List<String>> matrix) {
     public JobSpecification(
             String kind,
             String realm,
@@ -149,7 +152,10 @@ public record JobSpecification(
                 Map.of(),
                 false,
                 null,
-                List.of());
+                List.of(),
+                List.of(),
+                null,
+                Map.of());
     }
 
     public JobSpecification(
@@ -248,7 +254,10 @@ public record JobSpecification(
                 requests,
                 false,
                 null,
-                List.of());
+                List.of(),
+                List.of(),
+                null,
+                Map.of());
     }
 
     public record WholeNodes(boolean gpus, long memoryPerCpuMib, long memoryPerGpuMib) {}

@@ -30,7 +30,8 @@ public record JobStatus(
                 String display,
         @Doc(
                         "`SCALING` while workers join or leave; `CHECKPOINTING` while a checkpoint is awaited; "
-                                + "`REPLACING` while a worker is replaced; `WAITING` while the gang cannot go on without it")
+                                + "`REPLACING` while a worker is replaced; `WAITING` while the gang cannot go on without it; "
+                                + "`STOPPING` while workers of an ended job still hold their places")
                 List<String> flags,
         @Nullable EstimatedStart estimate,
         @Doc("why it waits") @Nullable Reason reason,

@@ -1,6 +1,7 @@
 package io.stoker.api.node;
 
 import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.Values;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,13 +20,53 @@ public record Gpu(
         boolean virtual,
         @Doc(
                         "`idle`, `allocated`, `draining` (free, on a drained node), `faulted`, "
-                                + "`suspect` or `down`")
+                                + "`suspect`, `down` or `not_ready` (free, and CUDA cannot start)")
                 String state,
         int heldMilli,
         @Values({"none", "memory", "hardware"}) String sharing,
         List<Slice> migSlices,
         List<Holder> jobs,
-        @Doc("null for a virtual GPU") @Nullable Telemetry telemetry) {
+        @Doc("null for a virtual GPU") @Nullable Telemetry telemetry,
+        @Doc("such as `SXM` or `Ada`") @Omitted @Nullable String variant,
+        @Doc("why it takes no new work, such as `fabric`") @Omitted @Nullable String notReady) {
+
+    public Gpu(
+            String apiVersion,
+            String kind,
+            String node,
+            int nodeId,
+            int index,
+            String uuid,
+            String type,
+            long memoryMib,
+            String realm,
+            boolean virtual,
+            String state,
+            int heldMilli,
+            String sharing,
+            List<Slice> migSlices,
+            List<Holder> jobs,
+            @Nullable Telemetry telemetry) {
+        this(
+                apiVersion,
+                kind,
+                node,
+                nodeId,
+                index,
+                uuid,
+                type,
+                memoryMib,
+                realm,
+                virtual,
+                state,
+                heldMilli,
+                sharing,
+                migSlices,
+                jobs,
+                telemetry,
+                null,
+                null);
+    }
 
     public record Slice(String uuid, String profile, int start) {}
 

@@ -58,7 +58,9 @@ public record Node(String apiVersion, String kind, Metadata metadata, Spec spec,
                         "KERNEL_LOG",
                         "HOOK",
                         "POOL",
-                        "KUBERNETES"
+                        "KUBERNETES",
+                        "NOT_READY",
+                        "NODE_TEST"
                     })
                     @Omitted
                     @Nullable String drainSource) {

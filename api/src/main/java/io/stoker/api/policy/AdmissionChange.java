@@ -16,4 +16,26 @@ public record AdmissionChange(
         @Nullable Double maxTimeSeconds,
         @Nullable Long memoryMibPerGpu,
         @Nullable Long cpuMilliPerGpu,
-        @Nullable Integer maxWaitingPerUser) {}
+        @Nullable Integer maxWaitingPerUser,
+        @Nullable Double maxGraceSeconds) {
+
+    /// The constructor of release 0.2.0.
+    public AdmissionChange(
+            @Nullable List<String> members,
+            @Nullable Object maxPriority,
+            @Nullable Double defaultTimeSeconds,
+            @Nullable Double maxTimeSeconds,
+            @Nullable Long memoryMibPerGpu,
+            @Nullable Long cpuMilliPerGpu,
+            @Nullable Integer maxWaitingPerUser) {
+        this(
+                members,
+                maxPriority,
+                defaultTimeSeconds,
+                maxTimeSeconds,
+                memoryMibPerGpu,
+                cpuMilliPerGpu,
+                maxWaitingPerUser,
+                null);
+    }
+}

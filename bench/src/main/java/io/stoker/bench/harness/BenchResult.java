@@ -58,6 +58,10 @@ public record BenchResult(
                 lines.add(line);
             }
             json.put("rows", lines);
+            // Scripts need not index a single row.
+            if (lines.size() == 1) {
+                lines.getFirst().forEach(json::putIfAbsent);
+            }
         }
         return json;
     }

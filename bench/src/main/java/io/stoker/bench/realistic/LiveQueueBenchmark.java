@@ -271,7 +271,9 @@ public final class LiveQueueBenchmark implements Benchmark {
                         "allocatedRatio",
                         allocatedRatio(summary),
                         "controllerCores",
-                        cpu / wall);
+                        cpu / wall,
+                        "liveHeapMib",
+                        cluster.liveHeapMib());
         return new BenchResult(
                 name(),
                 parameters.asMap(),

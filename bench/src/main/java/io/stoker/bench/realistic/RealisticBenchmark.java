@@ -21,7 +21,9 @@ import java.util.TreeMap;
 
 /// Simulates an [OverloadedTrace] under each [PolicySet], and compares the CPU time of the whole
 /// run with that of `order=priority`, and with that of a run with a tenth of the nodes and jobs.
+/// Then it compares a run with each [Feature] to one without any.
 public final class RealisticBenchmark implements Benchmark {
+    private static final int FEATURE_JOBS_PER_NODE = 10;
 
     /// One simulation.
     ///
@@ -47,6 +49,7 @@ public final class RealisticBenchmark implements Benchmark {
         defaults.put("seed", "1");
         defaults.put("policies", "priority,easy,multifactor,conservative");
         defaults.put("mixes", "gpus,host,topology,tenants");
+        defaults.put("features", "maintenance,reservations,selectors,power,tree,services,all");
         defaults.put("limitSeconds", "120");
         return defaults;
     }
@@ -64,6 +67,8 @@ public final class RealisticBenchmark implements Benchmark {
         // The baseline always runs, and first.
         Set<PolicySet> policies = EnumSet.of(PolicySet.PRIORITY);
         policies.addAll(parameters.choices("policies", PolicySet.class));
+        Set<Feature> features = EnumSet.of(Feature.NONE);
+        features.addAll(parameters.choices("features", Feature.class));
         List<Map<String, Object>> rows = new ArrayList<>();
         List<Run> runs = new ArrayList<>();
         for (Mix mix : parameters.choices("mixes", Mix.class)) {
@@ -95,12 +100,40 @@ public final class RealisticBenchmark implements Benchmark {
                 smaller.ifPresent(other -> {
                     row.put("smallCpuSeconds", other.cpuSeconds());
                     ratio(run, other).ifPresent(ratio -> row.put("growth", ratio));
-                    noteCutOff(row, "smallCutOff", other, small);
+                    noteCutOff(row, "smallCutOff", other, small.count());
                 });
-                noteCutOff(row, "cutOff", run, large);
+                noteCutOff(row, "cutOff", run, jobs);
                 rows.add(row);
             }
         }
+        if (features.size() > 1) {
+            int few = Math.min(jobs, FEATURE_JOBS_PER_NODE * nodes);
+            rows.addAll(compare(features, nodes, few, seed, limitSeconds));
+        }
+        return result(parameters, runs, rows);
+    }
+
+    private static List<Map<String, Object>> compare(
+            Set<Feature> features, int nodes, int jobs, int seed, int limitSeconds) {
+        // The first run pays for the compiler.
+        simulate(Feature.NONE.experiment(nodes, jobs, seed), "none", jobs, limitSeconds);
+        List<Map<String, Object>> rows = new ArrayList<>();
+        List<Run> runs = new ArrayList<>();
+        for (Feature feature : features) {
+            String name = Parameters.word(feature);
+            Run run = simulate(feature.experiment(nodes, jobs, seed), name, jobs, limitSeconds);
+            runs.add(run);
+            Map<String, Object> row =
+                    BenchResult.row("feature", name, "cpuSeconds", run.cpuSeconds());
+            ratio(run, runs.getFirst()).ifPresent(ratio -> row.put("toNone", ratio));
+            noteCutOff(row, "cutOff", run, jobs);
+            rows.add(row);
+        }
+        return rows;
+    }
+
+    private BenchResult result(
+            Parameters parameters, List<Run> runs, List<Map<String, Object>> rows) {
         double cpu = runs.stream().mapToDouble(Run::cpuSeconds).sum();
         return new BenchResult(
                 name(),
@@ -130,15 +163,21 @@ public final class RealisticBenchmark implements Benchmark {
                 : OptionalDouble.of(run.cpuSeconds() / other.cpuSeconds());
     }
 
-    private static void noteCutOff(
-            Map<String, Object> row, String column, Run run, OverloadedTrace trace) {
+    private static void noteCutOff(Map<String, Object> row, String column, Run run, int jobs) {
         if (run.cutOff()) {
-            row.put(column, "after %d of %d jobs".formatted(run.completed(), trace.count()));
+            row.put(column, "after %d of %d jobs".formatted(run.completed(), jobs));
         }
     }
 
     private static Run simulate(OverloadedTrace trace, PolicySet policy, int limitSeconds) {
-        Experiment experiment = trace.experiment(policy.spec());
+        return simulate(
+                trace.experiment(policy.spec()),
+                Parameters.word(policy),
+                trace.count(),
+                limitSeconds);
+    }
+
+    private static Run simulate(Experiment experiment, String name, int jobs, int limitSeconds) {
         // No run pays for the garbage of the one before.
         System.gc();
         double cpuBefore = LiveCluster.ownCpuSeconds();
@@ -148,10 +187,9 @@ public final class RealisticBenchmark implements Benchmark {
                         new TimeLimit(System.nanoTime() + limitSeconds * 1_000_000_000L));
         double cpu = LiveCluster.ownCpuSeconds() - cpuBefore;
         long completed = result.measures().jobsCompleted();
-        if (!result.interrupted() && completed != trace.count()) {
+        if (!result.interrupted() && completed != jobs) {
             throw new IllegalStateException(
-                    "%s completed %d of %d jobs"
-                            .formatted(Parameters.word(policy), completed, trace.count()));
+                    "%s completed %d of %d jobs".formatted(name, completed, jobs));
         }
         return new Run(cpu, result.wallSeconds(), completed, result.interrupted());
     }

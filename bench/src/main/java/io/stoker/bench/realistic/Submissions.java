@@ -55,14 +55,18 @@ final class Submissions {
                     }
                     return true;
                 };
-        try (ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS)) {
-            for (Future<Boolean> done :
-                    threads.invokeAll(Collections.nCopies(CONNECTIONS, sender))) {
+        inParallel(CONNECTIONS, sender);
+        return millis;
+    }
+
+    static void inParallel(int count, Callable<Boolean> sender)
+            throws IOException, InterruptedException {
+        try (ExecutorService threads = Executors.newFixedThreadPool(count)) {
+            for (Future<Boolean> done : threads.invokeAll(Collections.nCopies(count, sender))) {
                 done.get();
             }
         } catch (ExecutionException failed) {
             throw new IOException(String.valueOf(failed.getCause()), failed);
         }
-        return millis;
     }
 }

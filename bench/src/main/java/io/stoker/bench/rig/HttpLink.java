@@ -101,7 +101,7 @@ public final class HttpLink implements Closeable {
     }
 
     /// @param header one more, as it is sent
-    Reply post(String path, String json, String header) throws IOException {
+    public Reply post(String path, String json, String header) throws IOException {
         return send("POST", path, json, header + "\r\n");
     }
 

@@ -80,11 +80,18 @@ public final class FleetBenchmark implements Benchmark {
             List<Map<String, Object>> rows = new ArrayList<>();
             rows.add(
                     BenchResult.row(
-                            "nodes", nodes,
-                            "heartbeatsPerSecond", answered / wall,
-                            "microsecondsEach", 1e6 * cpu / answered,
-                            "cores", cpu / wall,
-                            "coresAtFullRate", cpu / answered * nodes * 1_000 / period));
+                            "nodes",
+                            nodes,
+                            "heartbeatsPerSecond",
+                            answered / wall,
+                            "microsecondsEach",
+                            1e6 * cpu / answered,
+                            "cores",
+                            cpu / wall,
+                            "coresAtFullRate",
+                            cpu / answered * nodes * 1_000 / period,
+                            "liveHeapMib",
+                            cluster.liveHeapMib()));
             int silent = Math.min(parameters.whole("silent"), nodes);
             if (silent > 0) {
                 rows.add(silence(cluster, agents, silent, period, every));

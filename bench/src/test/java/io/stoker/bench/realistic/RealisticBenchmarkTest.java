@@ -68,11 +68,36 @@ class RealisticBenchmarkTest {
 
     @Test
     void runsEachPolicyInEachMix() throws Exception {
-        var rows = rows(new RealisticBenchmark(), "nodes=64", "jobs=80", "growth=2");
+        var rows =
+                rows(new RealisticBenchmark(), "nodes=64", "jobs=80", "growth=2", "features=none");
 
         assertThat(rows)
                 .hasSize(16)
                 .allMatch(row -> row.containsKey("smallCpuSeconds") && !row.containsKey("cutOff"));
+    }
+
+    @Test
+    void comparesEachFeatureToARunWithoutAny() throws Exception {
+        var rows =
+                rows(
+                        new RealisticBenchmark(),
+                        "nodes=32",
+                        "jobs=80",
+                        "growth=1",
+                        "policies=priority",
+                        "mixes=gpus");
+        assertThat(rows.subList(1, rows.size()))
+                .noneMatch(row -> row.containsKey("cutOff"))
+                .map(row -> row.get("feature"))
+                .containsExactly(
+                        "none",
+                        "maintenance",
+                        "reservations",
+                        "selectors",
+                        "power",
+                        "tree",
+                        "services",
+                        "all");
     }
 
     @Test
@@ -85,6 +110,7 @@ class RealisticBenchmarkTest {
                         "growth=1",
                         "policies=priority",
                         "mixes=host",
+                        "features=none",
                         "limitSeconds=1");
 
         assertThat(rows.getFirst()).doesNotContainKey("toPriority");

@@ -20,7 +20,8 @@ final class AdmissionCheck implements Check {
             return;
         }
         JobSpec spec = job.spec();
-        QueueAdmission rules = QueueAdmission.of(spec.queue(), state.queues()::get);
+        QueueAdmission rules =
+                QueueAdmission.of(spec.queue(), state.queues()::get).at(state.featureLevel());
         boolean enters =
                 event instanceof Event.JobSubmitted
                         || event instanceof Event.QueueOfJobChanged
@@ -48,6 +49,10 @@ final class AdmissionCheck implements Check {
         JobSpec spec = job.spec();
         User user = state.users().named(spec.user());
         require(!user.disabled(), "disabled user", job);
+        require(
+                rules.maxGraceMillis() == 0 || spec.stop().graceMillis() <= rules.maxGraceMillis(),
+                "grace",
+                job);
         require(
                 rules.members().isEmpty()
                         || rules.members().stream()

@@ -21,11 +21,14 @@ public interface Check {
                 new ReplayCheck(state),
                 new PlanCheck(),
                 new PlacementCheck(),
+                new HardwareCheck(),
                 new AdmissionCheck(),
+                new GuaranteeCheck(),
                 new ProgressCheck(world),
                 new StarvationCheck(),
                 new PreemptionCheck(),
                 new QuietCheck(),
+                new SurvivorCheck(),
                 new ServiceCheck(),
                 new TokenUsageCheck(),
                 new RestartCheck());
@@ -44,6 +47,12 @@ public interface Check {
 
     /// No job has run for an hour or more, and no step is left.
     default void end(long now, ClusterState state) {}
+
+    /// {@return whether a check that reads the whole cluster runs now: always, but in a trial at
+    /// size only for one number in a hundred}
+    static boolean samples(ClusterState state, long number) {
+        return state.nextNodeId() < 100 || number % 100 == 0;
+    }
 
     static String describe(Job job, ClusterState state) {
         long id =

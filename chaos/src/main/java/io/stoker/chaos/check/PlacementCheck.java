@@ -60,9 +60,9 @@ final class PlacementCheck implements Check {
                 "workers-share-a-node",
                 job);
         require(!PodJob.waits(spec), "waiting-pods-placed", job);
-        Capacity cluster = Capacity.of(state, at);
+
         for (Allocation worker : workers) {
-            Node node = cluster.nodeOf(worker);
+            Node node = Objects.requireNonNull(state.node(worker.nodeId()));
             require(NodeRules.selects(spec, worker.rank(), node.spec()), "selector-ignored", job);
             require(node.state() == NodeState.UP && !node.drained(), "closed-node-used", job);
             require(
@@ -78,6 +78,10 @@ final class PlacementCheck implements Check {
                     "reservation-ignored",
                     job);
         }
+        if (workers.size() == 1 && !Check.samples(state, jobId)) {
+            return;
+        }
+        Capacity cluster = Capacity.of(state, at);
         var queues = new QueueRules(cluster);
         require(queues.withinLimits(spec, 0, 0), "queue-limit-exceeded", job);
         require(queues.throttleAllows(job, 0), "array-limit-exceeded", job);
@@ -87,7 +91,7 @@ final class PlacementCheck implements Check {
                 job);
     }
 
-    private static void require(boolean holds, String kind, Job job) {
+    static void require(boolean holds, String kind, Job job) {
         if (!holds) {
             throw new Violation("%s: by job %d (%s)".formatted(kind, job.id(), job.spec().name()));
         }

@@ -11,6 +11,7 @@ import io.stoker.model.Event;
 import io.stoker.model.Eviction;
 import io.stoker.model.JobSpec;
 import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.StopRules;
 import io.stoker.model.feature.PodJob;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,8 +105,13 @@ final class PreemptionCheck implements Check {
         if (state.openFaults().values().stream().anyMatch(fault -> fault.report().gpu() < 0)) {
             clearedAt.replaceAll((_, _) -> now);
         }
+        long stopMillis =
+                state.scheduling().running().stopping().stream()
+                        .mapToLong(gang -> StopRules.stopMillis(gang.job().spec()))
+                        .max()
+                        .orElse(0);
         clearedAt.forEach((job, at) -> {
-            if (now - at > STOP_MILLIS) {
+            if (now - at > Math.max(STOP_MILLIS, stopMillis + 2 * MINUTE)) {
                 throw new Violation(
                         "preempted-in-vain: job %d has not started after %d minutes"
                                 .formatted(job, (now - at) / MINUTE));

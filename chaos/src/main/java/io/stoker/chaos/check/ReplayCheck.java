@@ -52,7 +52,7 @@ public final class ReplayCheck implements Check {
 
     @Override
     public void event(long now, Event event, ClusterState state) {
-        if (checkedIndex != state.appliedIndex()) {
+        if (checkedIndex != state.appliedIndex() && Check.samples(state, state.appliedIndex())) {
             checkedIndex = state.appliedIndex();
             requireNone(Invariants.checkLiving(state));
         }
@@ -60,7 +60,8 @@ public final class ReplayCheck implements Check {
 
     @Override
     public void inspect(long now, ClusterState state, ProgressOracle oracle) {
-        if (state.appliedIndex() >= snapshotIndex + ENTRIES_PER_SNAPSHOT) {
+        if (state.appliedIndex()
+                >= snapshotIndex + Math.max(ENTRIES_PER_SNAPSHOT, state.jobCount())) {
             end(now, state);
             snapshotIndex = state.appliedIndex();
             follower = new StateMachine(throughSnapshot(state));

@@ -56,7 +56,7 @@ public enum PlantedBug {
             "a node is told to set aside the files of its own cluster",
             gives("control.replica.Lineage", "fork", "nextEpoch", 1L)),
     FULL_DISK_WITHIN_LIMIT(
-            11,
+            1,
             "a node with a full disk stays in service once automation has drained its share",
             gives("control.repair.Quarantine", "exempt", "equals", 0)),
     LEASE_CUT_SHORT(
@@ -91,12 +91,12 @@ public enum PlantedBug {
             "an agent lets workers run on after its lease",
             skips("agent.core.Workers", "watchLease", "ask")),
     LEASE_TOO_LONG(
-            3,
+            4,
             "an agent thinks that its lease is three times as long",
             new Edit("agent.core.Lease", "termAt", new Edit.Number(80L, 300L)),
             new Edit("agent.core.Lease", "usable", new Edit.Number(95L, 300L))),
     REPORT_NOT_REPEATED(
-            1,
+            2,
             "an agent says once only what became of a worker",
             givesNothing("agent.core.AgentCore", "converse", "resend"),
             givesNothing("agent.core.AgentCore", "registered", "resend")),
@@ -125,7 +125,7 @@ public enum PlantedBug {
             "an agent obeys a leader of an older term",
             gives("agent.core.AgentCore", "heard", "lets", 1)),
     ZOMBIE_SAVES(
-            9,
+            14,
             "a checkpoint from after the lease counts",
             gives("agent.core.Workers", "said", "agoMillis", 1_000_000L)),
     PART_COUNTS_AS_WHOLE(
@@ -178,7 +178,7 @@ public enum PlantedBug {
             "a leader believes a minority of witnesses",
             gives("control.loop.WitnessQueries", "answered", "denialsNeeded", 1)),
     ONE_GRANT_SUFFICES(
-            12,
+            43,
             "a node believes a minority of witnesses",
             gives("agent.core.WitnessRequests", "extendedUntil", "grantsNeeded", 1)),
     GRANTS_FORGOTTEN(
@@ -223,6 +223,14 @@ public enum PlantedBug {
             20,
             "a leader that hears no node removes the first that it suspects",
             gives("control.loop.LeaseLoop", "isHeard", "outlasted", 1)),
+    CHANGED_HARDWARE_NOT_TOLD(
+            3,
+            "an agent does not register again when its hardware changes",
+            skips("agent.core.AgentCore", "passTime", "leave")),
+    NEW_NAME_STOPS_WORKERS(
+            3,
+            "a new name of a node's GPUs stops its workers",
+            gives("control.node.HardwareChanges", "accepted", "sameDevices", 0)),
     PLANNER_SKIPS_A_RULE(
             2,
             "the planner skips the limits that the commit checks",
@@ -255,6 +263,21 @@ public enum PlantedBug {
             "a borrower keeps what the quota's owner needs",
             "quota-not-returned",
             gives("scheduler.quota.ReclaimRule", "mayReclaim", "staysWithin", 0)),
+    ONLY_HELD_GPUS_COUNT(
+            113,
+            "a job that fills nodes with few GPUs stays within its quota",
+            "guarantee-broken",
+            gives("scheduler.running.NodeShares", "held", "most", 0L)),
+    LONG_GRACE_BORROWS(
+            153,
+            "a job that takes a day to stop borrows",
+            "guarantee-broken",
+            gives("scheduler.rule.UnusableGpuRule", "mayNotBorrow", "isSlowToStop", 0)),
+    ESTIMATE_TRUSTED(
+            33,
+            "a job runs into a reservation on the strength of its expected run time",
+            "guarantee-broken",
+            gives("scheduler.rule.RuleContext", "budgetMillis", "usesLimits", 0)),
     CLAIM_DROPPED(
             2,
             "victims are stopped, and the place that they cleared is given up",
@@ -265,6 +288,11 @@ public enum PlantedBug {
             "an unanswered order is repeated without a pause",
             "retry-without-backoff",
             gives("control.loop.DispatchLoop", "wake", "repeatOrderMillis", 50L)),
+    SURVIVORS_GET_NO_NOTICE(
+            1087,
+            "the survivors of a gang that is given up cannot save",
+            "survivor-gets-no-notice",
+            gives("control.loop.StopCauses", "of", "savesFirst", 0)),
     START_WITHOUT_DEADLINE(
             2,
             "a start that hangs is ended only in a rollout",
@@ -291,7 +319,7 @@ public enum PlantedBug {
             "model-name-lost",
             skips("control.decide.RevisionDecisions", "revised", "replaceAll")),
     EJECTION_IGNORED(
-            2,
+            3,
             "a replica that gateways have ejected counts as ready",
             "ejected-replica-counts",
             skips("control.service.ReplicaObserver", "running", "markEjected")),
@@ -315,6 +343,42 @@ public enum PlantedBug {
             "a Kubernetes node that grows loses its workers",
             "resize-ends-workers",
             gives("control.decide.NodeDecisions", "register", "keepsWorkersAs", 0)),
+    UNREADY_GPU_USED(
+            2,
+            "a GPU that is not ready gets work",
+            "unusable-gpu-used",
+            skips("scheduler.capacity.HardwareIndex", "describe", "put")),
+    VIRTUAL_GPU_USED(
+            4,
+            "a job gets virtual GPUs beside real ones",
+            "unusable-gpu-used",
+            gives("scheduler.capacity.HardwareIndex", "describe", "anyMatch", 0)),
+    LOST_PORTS_IGNORED(
+            4,
+            "a gang spans a node that has lost ports",
+            "gang-spans-lost-ports",
+            gives("scheduler.capacity.HardwareIndex", "describe", "containsKey", 0)),
+    NVLINK_DOMAIN_IGNORED(
+            4,
+            "a gang that requires one NVLink domain spans several",
+            "gang-spans-networks",
+            gives("scheduler.placement.TogetherPlacer", "place", "nvlink", 0),
+            gives("scheduler.rule.DomainRule", "excludesGang", "inOneNvlinkDomain", 1)),
+    CARDS_MIXED(
+            29,
+            "a worker gets the lowest free GPUs, whatever they are",
+            "worker-mixes-cards",
+            gives("scheduler.hardware.GpuLayout", "of", "anyMatch", 0)),
+    ENDS_BETWEEN_WINDOWS_MISSED(
+            99,
+            "while a window lies ahead, the search for a large gang's start misses the ends that it needs",
+            "starved",
+            gives("scheduler.backfill.StartSweep", "nextEnd", "at", Long.MAX_VALUE / 4)),
+    LARGE_JOBS_KEPT(
+            60,
+            "ended jobs stay whatever their size",
+            "ended-jobs-unbounded",
+            givesNothing("control.state.LargeJobs", "surplus", "surplus")),
     UNCHANGED_POOL_WRITTEN(
             3,
             "a pool's status is journalled every minute, changed or not",

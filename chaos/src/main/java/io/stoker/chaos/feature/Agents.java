@@ -3,16 +3,21 @@ package io.stoker.chaos.feature;
 import io.stoker.control.Effect;
 import io.stoker.control.Input;
 import io.stoker.control.state.Node;
+import io.stoker.model.Command;
 import io.stoker.model.DecommissionEvent;
 import io.stoker.model.Event;
 import io.stoker.model.NodeState;
+import io.stoker.model.NodeTestCommand;
+import io.stoker.model.NodeTestStatus;
 import io.stoker.model.Order;
 import io.stoker.simulator.shell.SimulatedCluster;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.TreeMap;
 
-/// What real agents do and the simulated fleet does not: pull images, and repeat their soft state
-/// to a new leader.
+/// What real agents do and the simulated fleet does not: pull images, run node tests, and repeat
+/// their soft state to a new leader.
 final class Agents {
 
     private static final long PULL_MILLIS = 20_000;
@@ -34,11 +39,19 @@ final class Agents {
         }
     }
 
+    /// {@return what keeps the lease of a node alive; empty while it is silent}
+    Optional<Input> heartbeat(int node) {
+        return Optional.ofNullable(softState.get("heard " + node));
+    }
+
     void answer(Effect effect, SimulatedCluster cluster) {
         if (effect instanceof Effect.Send(Order.PullImage(int node, String image))) {
             agenda.add(
                     cluster.now() + PULL_MILLIS,
                     () -> cluster.tell(new Input.ImagePulled(node, image, false)));
+        } else if (effect
+                instanceof Effect.Publish(long _, long _, Event.NodeTestChanged changed)) {
+            runTest(new Client(cluster, agenda), changed.test());
         } else if (effect instanceof Effect.Publish(long _, long _, Event.NodeJoined joined)) {
             cluster.tell(new Input.PullsImages(joined.nodeId(), true));
         } else if (effect instanceof Effect.Publish(long _, long _, Event event)
@@ -47,6 +60,28 @@ final class Agents {
             cluster.state().decommissions().keySet().stream()
                     .filter(name -> cluster.state().nodeId(name).isEmpty())
                     .forEach(cluster.fleet()::suspend);
+        }
+    }
+
+    /// Some runs fail, and an operator returns such a node later.
+    private static void runTest(Client client, NodeTestStatus test) {
+        int node = test.nodeId();
+        test.run()
+                .filter(run -> run.reported().isEmpty())
+                .ifPresent(run ->
+                        client.after(
+                                30,
+                                () ->
+                                        client.send(at ->
+                                                new NodeTestCommand.ReportNodeTest(
+                                                        at,
+                                                        node,
+                                                        run.number(),
+                                                        run.number() % 5 == 0 ? "exit code 1" : "",
+                                                        OptionalDouble.of(100)))));
+        if (test.state() == NodeTestStatus.State.FAILED) {
+            client.after(
+                    300, () -> client.send(at -> new Command.UndrainNode(at, node, Client.BY)));
         }
     }
 

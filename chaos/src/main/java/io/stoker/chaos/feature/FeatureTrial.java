@@ -9,6 +9,7 @@ import io.stoker.chaos.oracle.ProgressOracle;
 import io.stoker.chaos.script.Step;
 import io.stoker.control.Effect;
 import io.stoker.control.Input;
+import io.stoker.control.state.Forks;
 import io.stoker.model.Event;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.simulator.shell.Observer;
@@ -68,6 +69,7 @@ public final class FeatureTrial implements Observer {
 
     private void play(Scenario scenario, List<Step> steps) {
         var running = new SimulatedCluster(scenario, this);
+        Forks.setLive(running.state(), true);
         cluster = running;
         checks = Check.all(scenario.world(), running.state());
         var operator = new OperatorSteps(new Client(running, agenda), agents, scenario);

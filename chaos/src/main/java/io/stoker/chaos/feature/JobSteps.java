@@ -2,13 +2,16 @@ package io.stoker.chaos.feature;
 
 import static io.stoker.chaos.feature.Client.BY;
 
+import io.stoker.chaos.Violation;
 import io.stoker.chaos.check.Check;
 import io.stoker.chaos.oracle.Capacity;
 import io.stoker.chaos.script.Step;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
+import io.stoker.control.bounds.Limits;
 import io.stoker.control.loop.SilentWorker;
 import io.stoker.control.size.Recommendation;
+import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
@@ -30,6 +33,7 @@ import io.stoker.model.Workflow;
 import io.stoker.simulator.shell.SimulatedCluster;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.jobfile.JobFile;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -63,8 +67,10 @@ final class JobSteps {
         long id = id(name);
         switch (step.word(0)) {
             case "submit", "schedule" -> submit(step);
+            case "bulky" -> bulky(step);
             case "workflow" -> workflow(step);
             case "cancel" -> client.send(at -> new Command.CancelJob(at, id, BY, ""));
+            case "force" -> client.send(at -> new Command.ForceCancelJob(at, id, BY, ""));
             case "requeue" -> client.send(at -> new Command.RequeueJob(at, id, BY, ""));
             case "priority" ->
                     client.send(at -> new Command.SetPriority(at, id, step.number(2), BY));
@@ -154,6 +160,28 @@ final class JobSteps {
         }
     }
 
+    /// Ends more large jobs than the state may keep.
+    private void bulky(Step step) {
+        var environment = new TreeMap<String, String>();
+        environment.put("BULK", "x".repeat(1 << 20));
+        JobSpec job = file(step).spec().withEnvironment(environment);
+        long maximum = (Limits.LARGE_JOBS_BYTES >> 20) + 2;
+        for (int i = 0; i < maximum + 6; i++) {
+            if (client.send(at -> new Command.SubmitJob(at, job, Optional.empty()))
+                    instanceof Outcome.Done done) {
+                client.send(at -> new Command.CancelJob(at, done.subject(), BY, ""));
+            }
+        }
+        client.send(Command.FreeMemory::new);
+        List<Job> kept = new ArrayList<>();
+        cluster.state().jobs().forEach(kept::add);
+        kept.removeIf(one -> !one.over() || !one.spec().environment().containsKey("BULK"));
+        if (kept.size() > maximum) {
+            throw new Violation(
+                    "ended-jobs-unbounded: %d of 1 MiB are kept".formatted(kept.size()));
+        }
+    }
+
     private void workflow(Step step) {
         JobSpec job = file(step).spec();
         var second =
@@ -187,10 +215,25 @@ final class JobSteps {
                                 new SilentWorker(
                                         new RunningWorker(
                                                 one.job().id(), one.attempt().epoch(), one.rank()),
-                                        2 * Check.MINUTE))
+                                        2 * Check.MINUTE,
+                                        List.of(rankState(one == workers.getLast()))))
                         .toList();
         workers.forEach(
                 one -> cluster.tell(new Input.WorkersSilent(one.allocation().nodeId(), silent)));
+        // Survivors go on.
+        client.after(
+                1,
+                () ->
+                        workers.forEach(one ->
+                                cluster.tell(
+                                        new Input.WorkersSilent(
+                                                one.allocation().nodeId(), List.of()))));
+    }
+
+    private static SilentWorker.Rank rankState(boolean behind) {
+        var collectives = new TreeMap<Long, Long>();
+        collectives.put(0L, behind ? 4L : 5L);
+        return new SilentWorker.Rank(false, false, 1, collectives);
     }
 
     private void straggle(Worker worker) {

@@ -69,12 +69,15 @@ final class OperatorSteps {
                     scenario.world().nodes().stream()
                             .filter(node -> node.name().equals(step.word(1)))
                             .forEach(node -> new ResizeStep(client, node).run(step));
+            case "label", "topology", "test-boot", "test-nodes" ->
+                    new HardwareSteps(client, agents).run(step);
             case "decommission" -> decommission(step);
-            case "maintain" -> nodeId(step.word(1)).ifPresent(_ -> maintain(step));
+            case "maintain", "reserve" -> nodeId(step.word(1)).ifPresent(_ -> window(step));
             case "unreserve" ->
                     client.send(at -> new Command.DeleteReservation(at, step.word(1), BY));
             case "policy" -> policy(step);
-            case "restrict", "disable", "join-team", "secret" -> new TeamSteps(client).run(step);
+            case "restrict", "disable", "delete-user", "join-team", "secret" ->
+                    new TeamSteps(client).run(step);
             case "access" -> access(step);
             case "failover" -> {
                 cluster.failOver(
@@ -236,13 +239,15 @@ final class OperatorSteps {
                 });
     }
 
-    private void maintain(Step step) {
+    /// A reservation is named in argument 4, so that jobs can ask for it.
+    private void window(Step step) {
+        boolean maintenance = step.word(0).equals("maintain");
         CronRule rule = CronRule.utc("*/30 * * * *");
         long startAt = rule.nextAfter(cluster.now());
         var spec =
                 new ReservationSpec(
-                        "window-" + step.seconds(),
-                        true,
+                        maintenance ? "window-" + step.seconds() : step.word(4),
+                        maintenance,
                         startAt,
                         12 * Check.MINUTE,
                         Optional.of(rule).filter(_ -> step.word(3).equals("recurring")),

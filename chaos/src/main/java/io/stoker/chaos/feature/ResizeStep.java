@@ -32,6 +32,7 @@ record ResizeStep(Client client, NodeSpec whole) {
                         .memoryMib(whole.memoryMib() * percent / 100)
                         .scratchMib(whole.scratchMib() * percent / 100)
                         .named(NamedResources.NONE)
+                        .islands(List.of())
                         .build());
         client.after(step.number(2), () -> register(whole));
     }
@@ -44,6 +45,11 @@ record ResizeStep(Client client, NodeSpec whole) {
                 || client.state().featureLevel() < FeatureLevel.PODS) {
             return;
         }
+        register(client, node, spec, "resize-ends-workers");
+    }
+
+    /// Registers a node again, which must end none of its workers.
+    static void register(Client client, Node node, NodeSpec spec, String violation) {
         List<RunningWorker> running =
                 node.holders().stream()
                         .map(one ->
@@ -52,9 +58,13 @@ record ResizeStep(Client client, NodeSpec whole) {
                         .toList();
         var command =
                 new Command.RegisterNode(client.cluster().now(), spec, node.incarnation(), running);
+        sendHarmless(client, command, violation + ": on " + spec.name());
+    }
+
+    static void sendHarmless(Client client, Command command, String violation) {
         if (Decider.decide(client.state(), command).events().stream()
                 .anyMatch(Event.WorkerExited.class::isInstance)) {
-            throw new Violation("resize-ends-workers: on " + spec.name());
+            throw new Violation(violation);
         }
         client.send(_ -> command);
     }

@@ -9,17 +9,29 @@ import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.feature.Capability;
+import io.stoker.model.feature.KubeNodes;
+import io.stoker.model.feature.NodeHardware;
 import io.stoker.simulator.shell.Scenario;
 import io.stoker.simulator.shell.World;
 import io.stoker.simulator.workload.ArrivalSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /// Steps that change the cluster before it starts, in ways that an experiment cannot say.
 final class SetUpSteps {
 
-    static final List<String> VERBS = List.of("plan-on-demand", "mig", "pods-only", "kubernetes");
+    static final List<String> VERBS =
+            List.of(
+                    "plan-on-demand",
+                    "mig",
+                    "pods-only",
+                    "kubernetes",
+                    "virtual",
+                    "mixed-cards",
+                    "islands",
+                    "nvlink");
 
     /// Without the periodic plan that would hide a missed event, and with a cheaper tick of a
     /// minute.
@@ -34,6 +46,17 @@ final class SetUpSteps {
         for (Step step : steps) {
             if (step.word(0).equals("pods-only")) {
                 nodes.replaceAll(node -> node.withRealm(Realm.REAL));
+            }
+            if (step.word(0).equals("virtual")) {
+                nodes.replaceAll(node ->
+                        withGpus(
+                                node.withRealm(Realm.REAL),
+                                node.gpus().size(),
+                                gpu ->
+                                        gpu.mig()
+                                                ? gpu
+                                                : new GpuSpec(
+                                                        "", gpu.type(), gpu.memoryMib(), false)));
             }
             if (step.word(0).equals("plan-on-demand")) {
                 config = ON_DEMAND;
@@ -50,20 +73,49 @@ final class SetUpSteps {
     }
 
     private static NodeSpec equip(NodeSpec node, Step step) {
-        if (step.word(0).equals("pods-only")) {
-            return Capability.withPods(node);
-        }
-        if (step.word(0).equals("kubernetes")) {
-            var labels = new TreeMap<>(node.labels());
-            labels.put(NodeSelector.KUBERNETES, "true");
+        return switch (step.word(0)) {
+            case "pods-only" -> Capability.withPods(node);
             // Kubernetes nodes have no MIG slices and no islands.
-            return node.gpus().stream().anyMatch(GpuSpec::mig)
-                    ? node
-                    : node.toBuilder().labels(labels).leaseMillis(0).islands(List.of()).build();
-        }
+            case "kubernetes" ->
+                    node.gpus().stream().anyMatch(GpuSpec::mig)
+                            ? node
+                            : labelled(node, NodeSelector.KUBERNETES, "true")
+                                    .withLease(0)
+                                    .withIslands(List.of());
+            case "virtual" ->
+                    withGpus(
+                            node,
+                            node.gpus().size(),
+                            _ -> new GpuSpec("", GpuSpec.VIRTUAL, 16_384, true));
+            // Of one type, since the oracle assumes that all GPUs of a node draw the same.
+            case "mixed-cards" ->
+                    withGpus(
+                            node,
+                            step.number(2),
+                            gpu ->
+                                    gpu.mig()
+                                            ? gpu
+                                            : new GpuSpec("", gpu.type(), 2_048, gpu.virtual()));
+            case "islands" ->
+                    KubeNodes.is(node)
+                            ? node
+                            : labelled(node, NodeHardware.GPU_NUMA, "0+1/2+3")
+                                    .withIslands(
+                                            NodeSpec.islandsOf(step.word(2), node.gpus().size()));
+            case "nvlink" -> labelled(node, NodeHardware.NVLINK_DOMAIN, step.word(2));
+            default -> withGpus(node, step.number(2), gpu -> gpu.withSharing(Isolation.HARDWARE));
+        };
+    }
+
+    private static NodeSpec labelled(NodeSpec node, String key, String value) {
+        var labels = new TreeMap<>(node.labels());
+        labels.put(key, value);
+        return node.toBuilder().labels(labels).build();
+    }
+
+    private static NodeSpec withGpus(NodeSpec node, int first, UnaryOperator<GpuSpec> change) {
         List<GpuSpec> gpus = new ArrayList<>(node.gpus());
-        gpus.subList(0, Math.min(gpus.size(), step.number(2)))
-                .replaceAll(gpu -> gpu.withSharing(Isolation.HARDWARE));
+        gpus.subList(0, Math.min(gpus.size(), first)).replaceAll(change);
         return node.toBuilder().gpus(gpus).build();
     }
 }

@@ -25,6 +25,11 @@ record TeamSteps(Client client) {
                             step.number(2),
                             at -> new UserCommand.SetUserDisabled(at, name, true, BY),
                             at -> new UserCommand.SetUserDisabled(at, name, false, BY));
+            case "delete-user" ->
+                    client.during(
+                            step.number(2),
+                            at -> new UserCommand.DeleteUser(at, name, BY),
+                            at -> new UserCommand.SetUserDisabled(at, name, false, BY));
             case "join-team" ->
                     client.during(
                             step.number(2),
@@ -40,7 +45,8 @@ record TeamSteps(Client client) {
         }
     }
 
-    /// `restrict QUEUE SECONDS MEMBERS MAX_PRIORITY MAX_MINUTES MAX_WAITING`
+    /// `restrict QUEUE SECONDS MEMBERS MAX_PRIORITY MAX_MINUTES MAX_WAITING`, with a grace of at
+    /// most 4 s for each job that may wait
     private void restrict(Step step) {
         var rules =
                 new QueueAdmission(
@@ -50,7 +56,8 @@ record TeamSteps(Client client) {
                         step.number(5) * Check.MINUTE,
                         1_024,
                         500,
-                        step.number(6));
+                        step.number(6),
+                        step.number(6) * 4_000L);
         set(step.word(1), rules);
         client.after(step.number(2), () -> set(step.word(1), QueueAdmission.OPEN));
     }

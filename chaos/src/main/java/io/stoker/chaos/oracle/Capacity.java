@@ -13,14 +13,18 @@ import io.stoker.model.NodeState;
 import io.stoker.model.OnePerNode;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.ReservationImage;
+import io.stoker.model.StopRules;
 import io.stoker.model.TopologyRules;
+import io.stoker.model.WorkerRequest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -96,10 +100,36 @@ public record Capacity(
         return job.roles().isEmpty() ? job.gpuMilliOf(size(job)) : job.totalGpuMilli();
     }
 
-    /// {@return when a job that starts now is expected to end}
+    /// {@return when a job that starts now is gone: by its limit, else by its expected run time}
     public long endAt(Job job) {
-        long millis = job.pending().remainingMillis();
-        return millis == 0 ? Long.MAX_VALUE : now + millis;
+        long millis = Math.max(job.pending().remainingMillis(), job.spec().time().limitMillis());
+        return millis == 0 ? Long.MAX_VALUE : now + millis + StopRules.longStopMillis(job.spec());
+    }
+
+    /// {@return at least the thousandths of GPUs that a worker makes unusable beside its own}
+    public long unusable(JobSpec job, int rank) {
+        WorkerRequest worker =
+                job.workerOf(job.roles().isEmpty() ? 0 : Math.min(rank, job.workers() - 1));
+        int own = worker.gpus().totalMilli();
+        Level level = job.topology().exclusive().orElse(null);
+        double most = own > 0 && own < 1_000 ? 1_000.0 / (1_000 / own) : own;
+        List<NodeSpec> all =
+                Stream.concat(state.knownNodes().stream().map(Node::spec), added.stream()).toList();
+        for (NodeSpec node : all) {
+            double share =
+                    Math.max(
+                            (double) worker.cpuMilli() / node.cpuMilli(),
+                            (double) worker.memoryMib() / node.memoryMib());
+            most =
+                    Math.max(
+                            most,
+                            1_000
+                                    * node.gpus().size()
+                                    * (level == null
+                                            ? share
+                                            : level == Level.NODE ? 1 : all.size()));
+        }
+        return (long) Math.ceil(most) - own;
     }
 
     /// {@return whether a window ends within half an hour, and before this job would}
@@ -122,13 +152,14 @@ public record Capacity(
         boolean insists = now <= job.pending().waitsSince() + rules.preferredForMillis();
         Level level =
                 rules.preferred().filter(_ -> insists).or(rules::required).orElse(Level.CLUSTER);
-        if (level == Level.CLUSTER) {
-            return fits(job, order, _ -> true);
-        }
-        return nodes().map(node -> PowerBudget.domainOf(level, node))
+        Function<NodeSpec, Optional<String>> domainOf =
+                node ->
+                        NodeRules.network(job.spec(), node)
+                                .map(network -> network + " " + PowerBudget.domainOf(level, node));
+        return nodes().map(domainOf)
+                .filter(Optional::isPresent)
                 .distinct()
-                .anyMatch(domain ->
-                        fits(job, order, node -> PowerBudget.domainOf(level, node).equals(domain)));
+                .anyMatch(domain -> fits(job, order, node -> domainOf.apply(node).equals(domain)));
     }
 
     /// {@return the nodes that could take a worker of this job if they were empty}
@@ -145,22 +176,34 @@ public record Capacity(
 
     private boolean fits(Job job, Comparator<NodeSpec> order, Predicate<NodeSpec> domain) {
         JobSpec spec = job.spec();
+        // The largest workers come first.
+        List<Integer> ranks =
+                IntStream.range(0, size(spec))
+                        .boxed()
+                        .sorted(
+                                Comparator.comparingInt(
+                                        rank -> -spec.workerOf(rank).gpus().totalMilli()))
+                        .toList();
+        // One role may take the only nodes that the other's selector allows.
+        return fits(job, order, domain, ranks)
+                || !spec.roles().isEmpty() && fits(job, order, domain, ranks.reversed());
+    }
+
+    private boolean fits(
+            Job job, Comparator<NodeSpec> order, Predicate<NodeSpec> domain, List<Integer> ranks) {
+        JobSpec spec = job.spec();
         List<FreeNode> free = new ArrayList<>();
         (state.powerBudgets().isEmpty() ? nodes() : nodes().sorted(order))
                 .forEach(node -> free.add(free(job, node)));
-        // The largest workers come first.
-        List<Integer> ranks = new ArrayList<>();
-        for (int rank = 0; rank < size(spec); rank++) {
-            ranks.add(rank);
-        }
-        ranks.sort(Comparator.comparingInt(rank -> -spec.workerOf(rank).gpus().totalMilli()));
+        List<FreeNode> allowed =
+                free.stream()
+                        .filter(node -> domain.test(node.spec) && !hasConflict(spec, node.spec))
+                        .toList();
         Set<String> used = new TreeSet<>();
         for (int rank : ranks) {
-            if (free.stream()
+            if (allowed.stream()
                     .noneMatch(node ->
-                            domain.test(node.spec)
-                                    && mayUse(job, rank, node.spec)
-                                    && !hasConflict(spec, node.spec)
+                            mayUse(job, rank, node.spec)
                                     && (!OnePerNode.of(spec) || used.add(node.spec.name()))
                                     && node.take(spec.workerOf(rank)))) {
                 return false;
@@ -184,8 +227,18 @@ public record Capacity(
     private FreeNode free(Job job, NodeSpec spec) {
         var free = new FreeNode(spec);
         free.close(NodeRules.reservedGpus(state, job.spec(), spec, now, endAt(job)));
+        if (job.spec().topology().exclusive().orElse(null) instanceof Level level
+                && job.spec().reservation().isEmpty()
+                && nodes().filter(other ->
+                                PowerBudget.domainOf(level, other)
+                                        .equals(PowerBudget.domainOf(level, spec)))
+                        .anyMatch(other ->
+                                NodeRules.reservedGpus(state, job.spec(), other, now, endAt(job))
+                                        != 0)) {
+            free.close(NodeRules.WHOLE_NODE);
+        }
         if (state.knownNode(spec.name()) instanceof Node node) {
-            free.close(node.faultyGpus());
+            free.close(node.faultyGpus() | NodeRules.unusableGpus(state, job.spec(), spec));
             for (Worker holder : holders) {
                 if (holder.allocation().nodeId() == node.id()) {
                     free.hold(holder.allocation());

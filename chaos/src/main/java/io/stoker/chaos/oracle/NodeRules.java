@@ -2,6 +2,7 @@ package io.stoker.chaos.oracle;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
+import io.stoker.model.GpuSpec;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.NodeSelector;
@@ -11,6 +12,9 @@ import io.stoker.model.ReservationImage;
 import io.stoker.model.Role;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.feature.Capability;
+import io.stoker.model.feature.KubeNodes;
+import io.stoker.model.feature.NodeHardware;
+import io.stoker.model.feature.NvlinkGang;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -34,6 +38,30 @@ public final class NodeRules {
         return job.realm() == node.realm()
                 && (Capability.neededBy(job) & Capability.lackedBy(node, job.queue())) == 0
                 && matches(NodeSelector.of(job), node);
+    }
+
+    /// {@return the GPUs of a node that are not ready, or virtual beside real ones and not named}
+    public static long unusableGpus(ClusterState state, JobSpec job, NodeSpec node) {
+        boolean withheld =
+                node.gpus().stream().anyMatch(GpuSpec::isVirtualSlot)
+                        && job.worker().gpus().types().isEmpty()
+                        && state.nodes().stream()
+                                .filter(one -> !KubeNodes.is(one.spec()))
+                                .flatMap(one -> one.spec().gpus().stream())
+                                .anyMatch(gpu -> !gpu.virtual());
+        return withheld ? WHOLE_NODE : NodeHardware.notReady(node);
+    }
+
+    public static boolean hasPortsDown(NodeSpec node) {
+        return node.labels().containsKey(NodeHardware.PORTS_DOWN);
+    }
+
+    /// {@return a name that is equal for nodes which one gang may span; empty for a node that it
+    /// cannot use}
+    public static Optional<String> network(JobSpec job, NodeSpec node) {
+        return Optional.ofNullable(
+                        NvlinkGang.is(job) ? node.labels().get(NodeHardware.NVLINK_DOMAIN) : "")
+                .map(domain -> hasPortsDown(node) ? "only " + node.name() : domain);
     }
 
     private static boolean matches(String selector, NodeSpec node) {

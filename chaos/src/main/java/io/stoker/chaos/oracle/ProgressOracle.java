@@ -54,7 +54,7 @@ public final class ProgressOracle {
     /// {@return whether the job is within its quota, and borrowers hold what it needs}
     public boolean mustReclaim(Job job) {
         if (!mayPreempt(job)
-                || !quotas.within(job.spec())
+                || !new Quotas(cluster, true).within(job.spec())
                 || !quotas.anyCovers(job.spec().queue(), job.spec().totalGpuMilli())) {
             return false;
         }
@@ -78,7 +78,7 @@ public final class ProgressOracle {
                 // A job that has run before does not preempt in order to borrow.
                 && (job.attemptCount() == 0
                         || !quotas.apply(job.spec().queue())
-                        || quotas.within(job.spec()))
+                        || new Quotas(cluster, true).within(job.spec()))
                 && startsOn(
                         cluster.without(victim ->
                                 preemptible(victim)
@@ -109,6 +109,7 @@ public final class ProgressOracle {
         return room.fits(job)
                 && new Quotas(room).allow(job.spec())
                 && quotas.borrowingAllowed(job, cluster.gpuMilli(job.spec()))
+                && quotas.unusableAllowed(job)
                 && queues.budgetSurelyAllows(job)
                 && !sharesLimitWithPromise(job)
                 && fitsBesideProtectedJobs(room, job);
@@ -214,7 +215,7 @@ public final class ProgressOracle {
 
     private boolean isProtected(Job other, Job from) {
         boolean entitled = quotas.anyCovers(other.spec().queue(), cluster.gpuMilli(other.spec()));
-        if (entitled && !quotas.within(from.spec())) {
+        if (entitled && !new Quotas(cluster, true).within(from.spec())) {
             return true;
         }
         boolean overdue =

@@ -5,28 +5,58 @@ import io.stoker.control.state.Node;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.StopRules;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The formula of the manual's section on quotas. The path `""` is the root.
-public record Quotas(Capacity cluster) {
+///
+/// @param countsUnusable whether a job also counts as the GPUs that it may make unusable
+public record Quotas(Capacity cluster, boolean countsUnusable) {
 
     private static final long HOUR = 3_600_000;
     private static final long UNLIMITED = Integer.MAX_VALUE;
+
+    public Quotas(Capacity cluster) {
+        this(cluster, false);
+    }
+
+    private long size(JobSpec job) {
+        return cluster.gpuMilli(job)
+                + (countsUnusable
+                        ? IntStream.range(0, job.places())
+                                .mapToLong(rank -> cluster.unusable(job, rank))
+                                .sum()
+                        : 0);
+    }
+
+    /// {@return whether the GPUs that jobs make unusable surely do not keep this one from starting}
+    public boolean unusableAllowed(Job job) {
+        var counting = new Quotas(cluster, true);
+        JobSpec spec = job.spec();
+        boolean capped =
+                cluster.state().queues().values().stream()
+                                .anyMatch(queue -> queue.lendGpuMilli() >= 0)
+                        || branch(spec.queue()).anyMatch(path -> spec(path).borrowGpuMilli() >= 0);
+        return (!capped || counting.allow(spec))
+                && counting.borrowingAllowed(job, counting.size(spec));
+    }
 
     public boolean apply(String path) {
         return !path.isEmpty() && (spec(path).hasQuota() || apply(parent(path)));
     }
 
     public boolean allow(JobSpec job) {
-        if (!apply(job.queue()) || cluster.gpuMilli(job) == 0) {
+        if (!apply(job.queue()) || size(job) == 0) {
             return true;
         }
         long ownLeft = spec(job.queue()).quotaGpuMilli() - held(job.queue());
-        return cluster.gpuMilli(job) <= Math.max(ownLeft, mayTake(job.queue()));
+        return size(job) <= Math.max(ownLeft, mayTake(job.queue()));
     }
 
     /// {@return whether the jobs that cannot be preempted borrow nothing, with so much more of this
@@ -38,18 +68,23 @@ public record Quotas(Capacity cluster) {
                 || all.stream().noneMatch(QueueSpec::hasQuota)) {
             return true;
         }
-        Capacity fixed = cluster.without(other -> mayBorrow(other) || other.liveAttempt() == null);
+        // Gangs that stop may justify a refusal, but never demand one.
+        var use =
+                new Quotas(
+                        cluster.without(other ->
+                                mayBorrow(other) || !countsUnusable && other.liveAttempt() == null),
+                        countsUnusable);
         String queue = job.spec().queue();
         if (!apply(queue)) {
             // Sleeping nodes may justify a start, but never demand one.
             List<Node> nodes =
                     moreGpuMilli == 0 ? cluster.state().knownNodes() : cluster.state().nodes();
             long gpus = nodes.stream().mapToLong(node -> node.spec().gpus().size()).sum();
-            return fixed.held(other -> !apply(other.queue())) + moreGpuMilli
+            return use.held(other -> !apply(other.queue())) + moreGpuMilli
                     <= gpus * GpuRequest.WHOLE_MILLI
                             - all.stream().mapToLong(QueueSpec::quotaGpuMilli).sum();
         }
-        var use = new Quotas(fixed);
+
         return branch(queue).mapToLong(path -> Math.max(0, -use.excess(path))).sum() >= moreGpuMilli
                 && branch(queue).anyMatch(path -> use.excess(path) <= 0);
     }
@@ -57,7 +92,7 @@ public record Quotas(Capacity cluster) {
     private static boolean mayBorrow(Job job) {
         return job.spec().preemption().preemptible()
                 && job.promise() == null
-                && job.spec().preemption().minRunMillis() < HOUR;
+                && job.spec().preemption().minRunMillis() + StopRules.stopMillis(job.spec()) < HOUR;
     }
 
     /// {@return use beyond the queue's own quota, with what queues below it use beyond theirs}
@@ -74,8 +109,7 @@ public record Quotas(Capacity cluster) {
         }
         List<String> entitled = branch(job.queue()).filter(path -> quota(path) > 0).toList();
         return !entitled.isEmpty()
-                && entitled.stream()
-                        .allMatch(path -> used(path) + cluster.gpuMilli(job) <= quota(path));
+                && entitled.stream().allMatch(path -> used(path) + size(job) <= quota(path));
     }
 
     /// {@return whether some quota from this queue upwards has so much left}
@@ -117,7 +151,17 @@ public record Quotas(Capacity cluster) {
     }
 
     private long held(String queue) {
-        return cluster.held(job -> job.queue().equals(queue));
+        return held(job -> job.queue().equals(queue));
+    }
+
+    private long held(Predicate<JobSpec> which) {
+        return cluster.held(which)
+                + (countsUnusable
+                        ? cluster.holders().stream()
+                                .filter(one -> which.test(one.job().spec()))
+                                .mapToLong(one -> cluster.unusable(one.job().spec(), one.rank()))
+                                .sum()
+                        : 0);
     }
 
     private long kept(String path) {

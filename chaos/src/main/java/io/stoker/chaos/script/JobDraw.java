@@ -47,7 +47,10 @@ final class JobDraw {
         job.time(1_200);
         job.options(0);
         job.keys.removeIf(key -> key.startsWith("retries:"));
-        job.keys.add("retries: {scope: worker, group: " + group + "}");
+        job.keys.add("retries: {scope: worker, hangTimeout: 1m, group: " + group + "}");
+        if (job.keys.stream().anyMatch(key -> key.contains("spares"))) {
+            job.keys.set(0, "run: [python3, -m, stoker.warm, train.py]");
+        }
         return String.join("; ", job.keys);
     }
 

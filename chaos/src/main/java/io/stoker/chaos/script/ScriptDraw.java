@@ -11,6 +11,9 @@ public final class ScriptDraw {
 
     private static final int SPAN_SECONDS = 3_600;
 
+    /// Large jobs make snapshots slow, so only one seed in so many has them.
+    private static final int BULKY_EVERY = 60;
+
     private final Choices draw;
     private final List<Step> steps = new ArrayList<>();
 
@@ -19,6 +22,12 @@ public final class ScriptDraw {
     }
 
     public static List<String> of(long seed) {
+        if (LargeDraw.is(seed)) {
+            return new LargeDraw(seed).lines();
+        }
+        if (GreedyDraw.is(seed)) {
+            return new GreedyDraw(seed).lines();
+        }
         var script = new ScriptDraw(seed);
         List<String> lines = new ArrayList<>(List.of("seed: " + seed));
         lines.addAll(new ClusterDraw(script.draw).lines());
@@ -35,6 +44,14 @@ public final class ScriptDraw {
         // Random faults would hit GPUs that the node no longer offers.
         if (lines.stream().noneMatch(line -> line.contains("profile: llama3"))) {
             script.resizes();
+        }
+        script.steps.addAll(new HardwareDraw(script.draw).steps(lines));
+        if (seed % 3 == 1) {
+            script.recurringReservation();
+        }
+        script.forcedCancels();
+        if (seed % BULKY_EVERY == 0) {
+            script.steps.add(new Step(SPAN_SECONDS / 2, "bulky big held: true; run: x"));
         }
         script.steps.stream()
                 .sorted(Comparator.comparingLong(Step::seconds))
@@ -128,6 +145,7 @@ public final class ScriptDraw {
                     new Step(
                             1 + draw.below(1_500),
                             draw.oneOf("disable u1 300", "join-team u2 900", "secret u1 900")));
+            steps.add(new Step(steps.getLast().seconds() + 400, "delete-user u1 30"));
         }
     }
 
@@ -145,7 +163,7 @@ public final class ScriptDraw {
                                 draw.oneOf(
                                         "out-of-memory " + job,
                                         "straggle " + job,
-                                        "scale " + job + " 2",
+                                        strike == 0 ? "hang " + job : "scale " + job + " 2",
                                         "drain " + draw.anyNode() + " 300",
                                         "break "
                                                 + draw.anyNode()
@@ -243,6 +261,37 @@ public final class ScriptDraw {
                                                 node,
                                                 draw.oneOf(30, 300),
                                                 draw.oneOf(25, 50, 75))));
+            }
+        }
+    }
+
+    /// Also drawn last: a recurring reservation, its own jobs, and a gang that needs its node too.
+    private void recurringReservation() {
+        if (!draw.uses(Feature.RESERVATIONS, 0.4)) {
+            return;
+        }
+        steps.add(new Step(1, "reserve " + draw.fixedNode() + " 6000 recurring course"));
+        steps.add(
+                new Step(
+                        1 + draw.below(1_800),
+                        "submit wide workload: {executor: compute, duration_ms: 200000}; time: {limit: %dm}; workers: %d; gpus: %d"
+                                .formatted(draw.oneOf(4, 15), draw.nodes, draw.gpus)));
+        for (int number = 0; number < 3; number++) {
+            steps.add(
+                    new Step(
+                            2 + draw.below(5_000),
+                            "submit c%d workload: {executor: compute, duration_ms: 200000}; time: {limit: 4m}; gpus: 1; reservation: course"
+                                    .formatted(number)));
+        }
+    }
+
+    /// Also drawn last: most forced cancels follow a stop that has begun.
+    private void forcedCancels() {
+        for (Step step : List.copyOf(steps)) {
+            boolean stops = List.of("cancel", "requeue").contains(step.word(0));
+            if (draw.uses(
+                    Feature.JOB_CONTROL, stops ? 0.4 : step.word(0).equals("submit") ? 0.03 : 0)) {
+                steps.add(new Step(step.seconds() + (stops ? 1 : 30), "force " + step.word(1)));
             }
         }
     }

@@ -23,8 +23,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,8 +40,10 @@ class ScriptsTest {
 
     private static final String CLUSTER = "cluster: {nodes: 1, gpus: 4}";
 
+    /// It computes for minutes, at the lowest priority beside other tests.
     @Seeded
     @Test
+    @Timeout(value = 40, unit = TimeUnit.MINUTES)
     void trialsUseEveryCommandAndEveryLoopWithoutAViolation() {
         Set<String> unusedCommands = CommandKinds.known();
         Set<String> idleLoops =
@@ -78,6 +82,7 @@ class ScriptsTest {
 
     @Large
     @Test
+    @Timeout(value = 40, unit = TimeUnit.MINUTES)
     void furtherSeedsHaveNoViolation() {
         for (long seed = SEEDS + 1; seed <= 450; seed++) {
             assertThat(run(ScriptDraw.of(seed)).violation())

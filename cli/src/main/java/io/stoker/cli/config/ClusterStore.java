@@ -64,13 +64,14 @@ public final class ClusterStore {
             Optional<String> ca,
             boolean asDefault)
             throws IOException {
-        put(name, urls, token, ca, asDefault, _ -> false);
+        put(name, urls, token, Optional.empty(), ca, asDefault, _ -> false);
     }
 
     private void put(
             String name,
             List<URI> urls,
             Optional<String> token,
+            Optional<String> refreshToken,
             Optional<String> ca,
             boolean asDefault,
             Predicate<NamedCluster> replaced)
@@ -96,7 +97,12 @@ public final class ClusterStore {
                             asDefault ? Optional.of(name) : stored.defaultName());
             if (token.isPresent()) {
                 requireUnused(before, tokenCopy(name));
+                Path refreshFile = NamedCluster.refreshFile(tokenCopy(name));
+                Files.deleteIfExists(refreshFile);
                 SecretFile.write(tokenCopy(name), token.get());
+                if (refreshToken.isPresent()) {
+                    SecretFile.write(refreshFile, refreshToken.get());
+                }
             }
             if (ca.isPresent()) {
                 requireUnused(before, caCopy(name));
@@ -109,12 +115,18 @@ public final class ClusterStore {
     /// Makes a cluster the default, with a new token. It is added unless it exists with these URLs.
     ///
     /// @param ca the text of a PEM file
-    public void signIn(String name, List<URI> urls, String token, Optional<String> ca)
+    public void signIn(
+            String name,
+            List<URI> urls,
+            String token,
+            Optional<String> refreshToken,
+            Optional<String> ca)
             throws IOException {
         put(
                 name,
                 urls,
                 Optional.of(token),
+                refreshToken,
                 ca,
                 true,
                 one -> one.name().equals(name) && one.controllers().equals(urls));
@@ -153,6 +165,7 @@ public final class ClusterStore {
             for (Path copy : files(removed).toList()) {
                 if (copy.startsWith(copies().normalize()) && !uses(after, copy)) {
                     Files.deleteIfExists(copy);
+                    Files.deleteIfExists(NamedCluster.refreshFile(copy));
                 }
             }
         });

@@ -1,6 +1,7 @@
 package io.stoker.cli.config;
 
 import io.stoker.cli.core.Session;
+import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
@@ -32,10 +33,56 @@ public record LocalSignIn(String url, Optional<String> token, String refusal, Pa
         return socket.resolveSibling(socket.getFileName() + ".pem");
     }
 
-    /// {@return the socket of the settings or of the packaged controller, if it is there}
+    /// {@return where a controller puts its [ControllerList]}
+    public static Path controllers(Path socket) {
+        return socket.resolveSibling(socket.getFileName() + ".controllers");
+    }
+
+    /// {@return the socket of the settings or of the packaged controller, if it is there or its
+    /// stopped controller has named others}
     public static Optional<Path> socket(Settings settings, Session session) {
         String named = settings.text(Setting.SIGN_IN_SOCKET);
-        return Optional.of(session.path(named.isEmpty() ? PACKAGED : named)).filter(Files::exists);
+        return Optional.of(session.path(named.isEmpty() ? PACKAGED : named))
+                .filter(path -> Files.exists(path) || Files.exists(controllers(path)));
+    }
+
+    /// {@return the answer, or the user's last one while the controller is down} Every controller
+    /// accepts its token, so it is kept where there are several that prove themselves by TLS.
+    public static Optional<LocalSignIn> askOrRecall(Path socket, Session session) {
+        Optional<LocalSignIn> answer = ask(socket);
+        List<String> all = ControllerList.read(controllers(socket));
+        if (all.size() < 2 || !all.stream().allMatch(url -> url.startsWith("https:"))) {
+            return answer;
+        }
+        Path kept =
+                TokenFiles.state(session)
+                        .resolve("sign-in")
+                        .resolve(all.getFirst().replaceAll("\\W+", "-"));
+        Optional<String> token = answer.flatMap(LocalSignIn::token);
+        try {
+            if (token.isPresent()) {
+                SecretFile.write(kept, token.get());
+            } else if (answer.isEmpty()) {
+                token = SecretFile.read(kept);
+            }
+        } catch (IOException noHome) {
+            // The user then needs this machine's controller.
+        }
+        return answer.isPresent()
+                ? answer
+                : Optional.of(
+                        new LocalSignIn(
+                                all.getFirst(),
+                                token,
+                                "failed: this machine's controller is down; use the machine of another one, or a token: "
+                                        + String.join(", ", all.subList(1, all.size())),
+                                authority(socket)));
+    }
+
+    /// {@return the URLs of all controllers with commas between them, this one's first}
+    public String urls(Path socket) {
+        List<String> all = ControllerList.read(controllers(socket));
+        return all.indexOf(url) == 0 ? String.join(",", all) : url;
     }
 
     /// {@return the answer; empty when no controller listens}

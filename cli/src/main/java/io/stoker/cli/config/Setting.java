@@ -137,7 +137,7 @@ public enum Setting {
             "gpus",
             "",
             Kind.GPUS,
-            "virtual GPU slots of this node where it has no real GPU; default its cores"),
+            "virtual GPU slots of this node where it has no real GPU; default its cores, 64 at most"),
     NODE_NAME(
             "nodeName",
             "",
@@ -287,7 +287,37 @@ public enum Setting {
             "nodeIslands",
             "",
             Kind.TEXT,
-            "GPUs that NVLink joins, such as 0-3,4-7; default all of this node's"),
+            "GPUs that NVLink joins, such as 0-3,4-7; default what the driver reports"),
+    HOST_ROOT(
+            "hostRoot",
+            "/",
+            Kind.TEXT,
+            "the folder below which the agent reads the machine's sys, proc and dev"),
+    EXPECTED_GPUS(
+            "expectedGpus",
+            "",
+            Kind.TEXT,
+            "GPUs that the driver must list, or the node is drained; default those on the PCI bus"),
+    EXPECTED_PORTS(
+            "expectedPorts",
+            "",
+            Kind.TEXT,
+            "InfiniBand, RoCE or EFA ports that must be active; default those that were active before"),
+    EXCLUDE_GPUS(
+            "excludeGpus",
+            "",
+            Kind.TEXT,
+            "GPUs that no job gets, by the driver's index, UUID or type, such as 0,T400"),
+    GPU_RESET(
+            "gpuReset",
+            "",
+            Kind.TEXT,
+            "shell command that resets the faulted GPUs in STOKER_GPU_UUIDS once the node is drained and idle"),
+    NODE_MOUNTS(
+            "nodeMounts",
+            "",
+            Kind.TEXT,
+            "files and folders of this node that every container gets, such as /data,/opt/nccl:/opt/nccl:ro"),
     NODE_METRICS(
             "nodeMetrics",
             "off",
@@ -316,6 +346,13 @@ public enum Setting {
             "1m",
             Kind.SPAN,
             "time limit of a health check, a prolog or an epilog"),
+    NODE_TEST(
+            "nodeTest",
+            "",
+            Kind.TEXT,
+            "shell command that must pass on the idle node at its first join, after a reboot or repair, and on request"),
+    NODE_TEST_TIMEOUT(
+            "nodeTestTimeout", "30m", Kind.SPAN, "time limit of a node test, at most 24h"),
     INSECURE_LOOPBACK(
             "insecureLoopback",
             "false",
@@ -338,6 +375,16 @@ public enum Setting {
             "URL of an OpenID Connect issuer whose tokens are accepted; default none"),
     OIDC_AUDIENCE(
             "oidc.audience", "stoker", Kind.TEXT, "required audience of OpenID Connect tokens"),
+    OIDC_CLIENT_ID(
+            "oidc.clientId",
+            "",
+            Kind.TEXT,
+            "the issuer's public client at which users sign in; default oidc.audience"),
+    OIDC_SCOPES(
+            "oidc.scopes",
+            "openid profile email offline_access",
+            Kind.TEXT,
+            "scopes that a sign-in requests"),
     OIDC_USER_CLAIM(
             "oidc.userClaim",
             "preferred_username",

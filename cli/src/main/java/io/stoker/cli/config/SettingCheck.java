@@ -69,7 +69,7 @@ final class SettingCheck {
                 if (KEEP_TIMES.contains(setting)) {
                     Spans.millis(value);
                 } else {
-                    span(value);
+                    span(value, setting == Setting.NODE_TEST_TIMEOUT ? 24 : 1);
                 }
             }
             case GPUS -> gpus(value);
@@ -195,10 +195,11 @@ final class SettingCheck {
         }
     }
 
-    private static void span(String value) {
+    private static void span(String value, int maxHours) {
         long millis = Spans.millis(value);
-        if (millis < 50 || millis > 3_600_000) {
-            throw new IllegalArgumentException("expected a time from 50ms to 1h, found " + value);
+        if (millis < 50 || millis > maxHours * 3_600_000L) {
+            throw new IllegalArgumentException(
+                    "expected a time from 50ms to %dh, found %s".formatted(maxHours, value));
         }
     }
 

@@ -110,9 +110,13 @@ public final class SettingsLoader {
                                 Setting.TLS));
         // Inside a job, whose worker is told where its controller is.
         Optional<String> api = variable(session, "STOKER_API");
-        return api.isPresent() && settings.builtIn(Setting.SERVER)
-                ? settings.with(Setting.SERVER, api.get(), "STOKER_API")
-                : settings;
+        if (api.isPresent() && settings.builtIn(Setting.SERVER)) {
+            List<String> all = new ArrayList<>(List.of(api.get()));
+            variable(session, "STOKER_API_FILE")
+                    .ifPresent(file -> all.addAll(ControllerList.read(session.path(file))));
+            return settings.with(Setting.SERVER, String.join(",", all), "STOKER_API");
+        }
+        return ControllerList.extend(settings);
     }
 
     private static Settings load(Arguments arguments, Session session, Set<Setting> wanted) {

@@ -6,6 +6,7 @@ import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,6 +16,30 @@ import picocli.CommandLine.Model.CommandSpec;
 public final class CommandTree {
 
     private static final int MAX_ARGUMENT_FILE_BYTES = 1 << 20;
+
+    /// What Docker, kubectl, SkyPilot and Slurm call our verbs.
+    private static final Map<String, String> OTHER_TOOLS =
+            Map.ofEntries(
+                    Map.entry("ps", "jobs"),
+                    Map.entry("ls", "jobs"),
+                    Map.entry("list", "jobs"),
+                    Map.entry("squeue", "jobs"),
+                    Map.entry("kill", "cancel"),
+                    Map.entry("stop", "cancel"),
+                    Map.entry("rm", "cancel"),
+                    Map.entry("down", "cancel"),
+                    Map.entry("scancel", "cancel"),
+                    Map.entry("launch", "submit"),
+                    Map.entry("apply", "submit"),
+                    Map.entry("sbatch", "submit"),
+                    Map.entry("srun", "run"),
+                    Map.entry("describe", "job"),
+                    Map.entry("inspect", "job"),
+                    Map.entry("sinfo", "nodes"),
+                    Map.entry("attach", "exec"),
+                    Map.entry("shell", "ssh"),
+                    Map.entry("scp", "cp"),
+                    Map.entry("sweep", "tasks"));
 
     /// Options that may also stand before the verb, with a value.
     private static final List<String> EARLY_WITH_VALUE =
@@ -153,7 +178,15 @@ public final class CommandTree {
             String listing = path.isEmpty() ? "stoker help --all" : before + " --help";
             throw CliFailure.usage(
                     "%s has no verb %s%s%n  `%s` lists them."
-                            .formatted(before, word, Suggestions.hint(word, names), listing));
+                            .formatted(
+                                    before,
+                                    word,
+                                    Suggestions.hint(
+                                            path.isEmpty()
+                                                    ? OTHER_TOOLS.getOrDefault(word, word)
+                                                    : word,
+                                            names),
+                                    listing));
         }
         path.add(word);
         Verb verb = found.get();

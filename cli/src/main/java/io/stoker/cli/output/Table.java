@@ -97,7 +97,7 @@ public final class Table {
     }
 
     /// A name that a user chose must not move the cursor of whoever lists it.
-    private static String printable(String text) {
+    public static String printable(String text) {
         StringBuilder out = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

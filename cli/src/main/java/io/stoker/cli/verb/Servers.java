@@ -16,6 +16,7 @@ import io.stoker.client.wire.ServerClient;
 import io.stoker.client.wire.Transport;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,7 +41,7 @@ public final class Servers {
         return client(uris(origin(settings), settings.text(Setting.SERVER)), target, session);
     }
 
-    /// @param signedIn the token of a local sign-in, for the one server of these settings
+    /// @param signedIn the token of a local sign-in, for the servers of these settings
     private record Target(Settings settings, Optional<String> signedIn) {
         Optional<TokenFiles.Found> token(Session session, URI server) {
             return signedIn.map(token -> new TokenFiles.Found(token, Optional.empty()))
@@ -53,14 +54,14 @@ public final class Servers {
     private static Target target(Arguments arguments, Session session) {
         Settings settings = SettingsLoader.loadForClient(arguments, session);
         List<URI> named = uris(origin(settings), settings.text(Setting.SERVER));
+        Optional<Path> socket = LocalSignIn.socket(settings, session);
         Optional<LocalSignIn> local =
-                LocalSignIn.socket(settings, session)
-                        .filter(_ ->
+                socket.filter(_ ->
                                 named.stream()
                                         .allMatch(server ->
                                                 TokenFiles.find(settings, session, server)
                                                         .isEmpty()))
-                        .flatMap(LocalSignIn::ask)
+                        .flatMap(path -> LocalSignIn.askOrRecall(path, session))
                         .filter(answer ->
                                 settings.builtIn(Setting.SERVER)
                                         || named.contains(uri("signInSocket", answer.url())));
@@ -73,7 +74,12 @@ public final class Servers {
             return new Target(settings, Optional.empty());
         }
         return new Target(
-                settings.with(Setting.SERVER, answer.url(), "signInSocket")
+                settings.with(
+                                Setting.SERVER,
+                                settings.builtIn(Setting.SERVER) || named.size() > 1
+                                        ? answer.urls(socket.orElseThrow())
+                                        : answer.url(),
+                                "signInSocket")
                         .with(Setting.CA, answer.authority().toString(), "signInSocket"),
                 answer.token());
     }

@@ -139,6 +139,17 @@ public record NamedCluster(
         Optional<String> token = token();
         Map<URI, Optional<String>> tokens = new LinkedHashMap<>();
         controllers.forEach(url -> tokens.put(url, token));
-        return new StokerClient(new ServerClient(tokens, transport, warnings));
+        Transport renewing =
+                tokenFile
+                        .filter(file -> Files.exists(refreshFile(file)))
+                        .<Transport>map(file ->
+                                new RenewingTransport(this, file, token.orElseThrow(), transport))
+                        .orElse(transport);
+        return new StokerClient(new ServerClient(tokens, renewing, warnings));
+    }
+
+    /// {@return where `stoker login` keeps the refresh token that renews this token}
+    public static Path refreshFile(Path tokenFile) {
+        return tokenFile.resolveSibling(tokenFile.getFileName() + ".refresh");
     }
 }

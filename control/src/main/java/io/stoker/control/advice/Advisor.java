@@ -19,11 +19,14 @@ import io.stoker.scheduler.CyclePlan;
 import io.stoker.scheduler.Planner;
 import io.stoker.scheduler.explain.Obstacles;
 import io.stoker.scheduler.explain.Standing;
+import io.stoker.scheduler.job.CutOff;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.Progress;
+import io.stoker.scheduler.queue.Promises;
 import io.stoker.scheduler.reservation.Claims;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -117,7 +120,9 @@ public final class Advisor {
     private Advice advise(PendingJob job, List<Gate> gates) {
         Obstacles obstacles = new Obstacles(fork.scheduling(), fork.policy(), now);
         Obstacles.Tally nodes = obstacles.tally(job);
+        Map<CutOff, Long> before = cutOffs();
         Trial asIs = attempt(job);
+        List<CutOff> reached = cutOffsSince(before, job);
         if (asIs.starts() && gates.isEmpty()) {
             return new Advice(asIs.place(), List.of(), List.of(), List.of(), nodes);
         }
@@ -128,11 +133,31 @@ public final class Advisor {
                 .filter(more -> reasons.stream().noneMatch(one -> one.code().equals(more.code())))
                 .toList()
                 .forEach(reasons::add);
+        if (!asIs.starts() && !reached.isEmpty()) {
+            reasons.add(new CutOff.Reached(reached));
+        }
         List<Advice.Blocker> blockers =
                 reasons.isEmpty()
                         ? List.of()
                         : new Blockers(fork, now).of(job, reasons.getFirst(), obstacles);
         return new Advice(List.of(), reasons, blockers, help(job, gates, asIs), nodes);
+    }
+
+    private Map<CutOff, Long> cutOffs() {
+        return fork.scheduling().free().listing().cutOffs().totals();
+    }
+
+    private List<CutOff> cutOffsSince(Map<CutOff, Long> before, PendingJob job) {
+        Promises promises = fork.scheduling().pending().promises();
+        boolean reserved =
+                promises.of(job.jobId()).isPresent()
+                        || promises.ofEasy(job.spec().realm()).stream()
+                                .anyMatch(one -> one.jobId() == job.jobId());
+        return cutOffs().entrySet().stream()
+                .filter(each -> each.getValue() > before.getOrDefault(each.getKey(), 0L))
+                .map(Map.Entry::getKey)
+                .filter(each -> each.mayDelay(reserved))
+                .toList();
     }
 
     private List<Advice.Help> help(PendingJob job, List<Gate> gates, Trial asIs) {

@@ -7,6 +7,15 @@ public final class Limits {
     /// Terminal jobs kept in the state for people to look up.
     public static final int FINISHED_JOBS_KEPT = 10_000;
 
+    /// What an ended job may take, by [JobBytes], without counting as large.
+    public static final long SMALL_JOB_BYTES = 8 << 10;
+
+    /// What the large ended jobs may take beyond [#SMALL_JOB_BYTES] each, without the newest.
+    public static final long LARGE_JOBS_BYTES = 32 << 20;
+
+    /// What all idempotency keys may take.
+    public static final long KEYS_BYTES = 64 << 20;
+
     /// Most schedules: each is looked at whenever one is due.
     public static final int MOST_SCHEDULES = 1_000;
 

@@ -9,7 +9,9 @@ import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workload;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,9 @@ public final class SharedParts {
 
     /// Then only one in so many is still looked at, in case that changes.
     private static final int SAMPLE = 16;
+
+    /// Of each kind. Remembered parts outlive their jobs.
+    private static final long MAX_BYTES = 8 << 20;
 
     private final Known<String> queues = new Known<>();
     private final Known<String> users = new Known<>();
@@ -79,6 +84,13 @@ public final class SharedParts {
                         .build();
     }
 
+    private static long bytes(@Nullable Object part) {
+        if (part instanceof Workload workload) {
+            return JobBytes.of(workload);
+        }
+        return part instanceof Map<?, ?> texts ? JobBytes.of(texts) : 0;
+    }
+
     /// Values of one kind, each on the slot that its hash gives.
     private final class Known<T> {
         private final List<@Nullable T> slots = new ArrayList<>(1 << SLOT_BITS);
@@ -94,6 +106,8 @@ public final class SharedParts {
 
         /// New values since the last one that was known.
         private int strangers;
+
+        private long bytes;
 
         Known() {
             for (int slot = 0; slot < 1 << SLOT_BITS; slot++) {
@@ -130,6 +144,11 @@ public final class SharedParts {
                 return known;
             }
             strangers++;
+            bytes += bytes(part) - bytes(known);
+            if (bytes > MAX_BYTES) {
+                Collections.fill(slots, null);
+                bytes = bytes(part);
+            }
             slots.set(slot, part);
             hashes[slot] = hash;
             return part;

@@ -14,6 +14,7 @@ import io.stoker.model.ForeignUse;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeState;
+import io.stoker.model.NodeTestStatus;
 import io.stoker.model.WorkerState;
 import io.stoker.scheduler.reservation.PromisedPlace;
 import java.util.ArrayList;
@@ -397,6 +398,16 @@ public final class Invariants {
                 "%d of the %d nodes ever seen are quarantined by automation",
                 automatic,
                 state.nextNodeId());
+        for (NodeTestStatus test : state.nodeTests().values()) {
+            if (test.blocksJobs() && state.node(test.nodeId()) instanceof Node node) {
+                require(
+                        node.drained() && (test.run().isEmpty() || node.holders().isEmpty()),
+                        "I10",
+                        "node %d, with %d workers, is in use before its test has passed",
+                        node.id(),
+                        node.holders().size());
+            }
+        }
         long drained = Quarantine.drained(state);
         require(
                 drained <= Quarantine.maxDrained(state.nextNodeId()),

@@ -4,6 +4,7 @@ import io.stoker.control.kubernetes.ForeignUses;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.GpuSpec;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
@@ -14,6 +15,7 @@ import io.stoker.model.Role;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.PodJob;
+import io.stoker.scheduler.hardware.VirtualGpusNotNamed;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -53,10 +55,23 @@ final class AllowedNodes {
     static Optional<Rejection> tooFew(ClusterState state, JobSpec job) {
         for (Shortage shortage : shortages(state, ForeignUses.confined(state, job))) {
             if (shortage.awaited() == 0) {
-                return Optional.of(shortage.rejection());
+                return Optional.of(
+                        selectsUnnamedVirtual(state, shortage.part())
+                                ? new Rejection.NotAdmitted(
+                                        shortage.rejection().message()
+                                                + "; "
+                                                + new VirtualGpusNotNamed().message())
+                                : shortage.rejection());
             }
         }
         return Optional.empty();
+    }
+
+    private static boolean selectsUnnamedVirtual(ClusterState state, JobSpec job) {
+        return state.free().hardware().withholdsVirtual(job.realm(), job.worker().gpus())
+                && selected(state, job)
+                        .flatMap(node -> node.gpus().stream())
+                        .anyMatch(GpuSpec::isVirtualSlot);
     }
 
     /// {@return the warning for a job that waits for nodes with a capability}

@@ -107,14 +107,15 @@ public final class ArrayDecisions {
 
     static Decision hold(ClusterState state, Job array, String by) {
         var events = new ArrayList<Event>();
-        if (array.heldBy().isEmpty()) {
+        if (JobDecisions.takesHold(state, array, by)) {
             events.add(new Event.JobHeld(array.id(), by));
         }
         forEachOpen(
                 state,
                 array,
                 task -> {
-                    if (task.state() == JobState.PENDING && task.heldBy().isEmpty()) {
+                    if (task.state() == JobState.PENDING
+                            && JobDecisions.takesHold(state, task, by)) {
                         events.add(new Event.JobHeld(task.id(), by));
                     }
                 });

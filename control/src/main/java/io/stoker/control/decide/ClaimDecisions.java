@@ -23,6 +23,7 @@ import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.rule.Rules;
 import io.stoker.scheduler.rule.Run;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -273,8 +274,17 @@ public final class ClaimDecisions {
             return List.of();
         }
         var more = new ArrayList<Event>();
+        var moved = new BitSet();
+        for (Event event : events) {
+            if (event instanceof Event.NodeMoved e) {
+                moved.set(e.nodeId());
+            }
+        }
         for (Claims.Claim claim : state.scheduling().claims().all()) {
             String why = broken(state, claim);
+            if (why == null && claim.workers().stream().anyMatch(one -> moved.get(one.nodeId()))) {
+                why = "the topology of its nodes has changed";
+            }
             if (why == null && powerChanged(state, claim, events)) {
                 why = "what its nodes may draw has changed";
             }
@@ -311,6 +321,7 @@ public final class ClaimDecisions {
                 || event instanceof Event.QueueChanged
                 || event instanceof Event.NodeLost
                 || event instanceof Event.NodeReturned
+                || event instanceof Event.NodeMoved
                 || event instanceof Event.ForeignUseChanged
                 || event instanceof Event.NodeDrained
                 || event instanceof Event.NodeRemoved

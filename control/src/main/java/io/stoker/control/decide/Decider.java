@@ -8,6 +8,7 @@ import io.stoker.model.Command;
 import io.stoker.model.DecommissionCommand;
 import io.stoker.model.Event;
 import io.stoker.model.IssuerUserCommand;
+import io.stoker.model.NodeTestCommand;
 import io.stoker.model.PodCommand;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PoolCommand;
@@ -22,6 +23,7 @@ import io.stoker.model.UserCommand;
 import io.stoker.scheduler.network.Weights;
 import io.stoker.scheduler.state.Policies;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Chooses the events that a command leads to, or the rejection; changes nothing. Jobs and nodes
 /// have rooms of their own: [JobDecisions], [AttemptDecisions], [NodeDecisions].
@@ -36,6 +38,7 @@ public final class Decider {
             case Command.SubmitJob c -> JobDecisions.submit(state, c);
             case Command.SubmitWorkflow c -> WorkflowDecisions.submit(state, c);
             case Command.CancelJob c -> JobDecisions.cancel(state, c);
+            case Command.ForceCancelJob c -> JobDecisions.forceCancel(state, c);
             case Command.HoldJob c -> JobDecisions.hold(state, c);
             case Command.ReleaseJob c -> JobDecisions.release(state, c);
             case Command.RequeueJob c -> JobDecisions.requeue(state, c);
@@ -60,7 +63,10 @@ public final class Decider {
             case Command.GiveUpCheckpoint c -> CheckpointDecisions.giveUp(state, c);
             case Command.EndHungAttempt c -> FailureDecisions.endHung(state, c);
             case Command.ReportStraggler c -> FailureDecisions.straggler(state, c);
-            case Command.RegisterNode c -> NodeDecisions.register(state, c);
+            case Command.RegisterNode c -> register(state, c);
+            case Command.SetTopology c -> NodeDecisions.setTopology(state, c);
+            case NodeTestCommand.RequestNodeTest c -> NodeTestDecisions.request(state, c);
+            case NodeTestCommand.ReportNodeTest c -> NodeTestDecisions.report(state, c);
             case Command.SuspectNode c -> NodeDecisions.suspect(state, c);
             case Command.ClearSuspicion c -> NodeDecisions.clear(state, c);
             case Command.LoseNode c -> NodeDecisions.lose(state, c);
@@ -103,12 +109,22 @@ public final class Decider {
                             .map(Decision::refused)
                             .orElseGet(() -> Decision.done(PoolDecisions.events(state, c), 0));
             case ServiceCommand c -> ServiceDecisions.decide(state, c);
-            case Command.StepClock _ ->
-                    Decision.done(List.of(), 0); // StateMachine moves the clock.
+            case Command.StepClock _, Command.FreeMemory _ ->
+                    Decision.done(List.of(), 0); // StateMachine carries them out.
             case Command.SetPolicy c -> setPolicy(c);
             case Command.SetGenerator c ->
                     Decision.done(new Event.GeneratorChanged(c.generator(), c.by()));
         };
+    }
+
+    private static Decision register(ClusterState state, Command.RegisterNode c) {
+        Decision joined = NodeDecisions.register(state, c);
+        List<Event> prices = PriceDecisions.bind(state, c.spec());
+        return prices.isEmpty() || joined.rejection().isPresent()
+                ? joined
+                : Decision.done(
+                        Stream.concat(joined.events().stream(), prices.stream()).toList(),
+                        joined.subject());
     }
 
     private static Decision setPolicy(Command.SetPolicy c) {
@@ -183,7 +199,7 @@ public final class Decider {
 
     private static Decision raise(ClusterState state, Command.RaiseFeatureLevel c) {
         return c.level() > state.featureLevel()
-                ? Decision.done(new Event.FeatureLevelRaised(c.level()))
+                ? Decision.done(NodeTestDecisions.levelRaised(state, c.level()), 0)
                 : Decision.nothing(
                         "the feature level is %d already".formatted(state.featureLevel()));
     }

@@ -12,6 +12,7 @@ import io.stoker.model.Role;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.NvlinkGang;
 import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.placement.EmptyCluster;
@@ -68,6 +69,9 @@ public final class GangSizes {
                             spec.workers() + spares,
                             rules.required(),
                             spares == 0 ? "" : "%d of them spares, ".formatted(spares));
+            if (whole == null && level >= FeatureLevel.RELEASE_0_3 && NvlinkGang.is(spec)) {
+                return checkByPlacing(empty.get(), jobId, spec);
+            }
             if (whole != null || rules.segmentWorkers() == 0) {
                 return whole;
             }
@@ -82,7 +86,7 @@ public final class GangSizes {
                             "of each segment ");
             return segment != null || level < FeatureLevel.RELEASE_0_3
                     ? segment
-                    : checkAllSegments(empty.get(), jobId, spec);
+                    : checkByPlacing(empty.get(), jobId, spec);
         }
         for (Role role : spec.roles()) {
             Rejection found =
@@ -103,12 +107,24 @@ public final class GangSizes {
                 : new Rejection.RolesTooLarge(jobId, spec.roles());
     }
 
-    /// Room for all workers and room for one segment do not make room for all segments.
-    private static @Nullable Rejection checkAllSegments(
+    /// Room for all workers and room for one segment do not make room for all segments, or in one
+    /// NVLink domain.
+    private static @Nullable Rejection checkByPlacing(
             EmptyCluster empty, long jobId, JobSpec spec) {
         Placer.Outcome outcome = empty.place(Shape.Key.of(spec, List.of(), false));
         if (!outcome.workers().isEmpty()) {
             return null;
+        }
+        if (NvlinkGang.is(spec)) {
+            return refusal(
+                    jobId,
+                    spec.workers(),
+                    outcome.fitted(),
+                    new GangRequest(
+                            "all in one NVLink domain, ",
+                            spec.realm(),
+                            spec.worker(),
+                            Optional.empty()));
         }
         TopologyRules rules = spec.topology();
         String segments =
@@ -136,13 +152,17 @@ public final class GangSizes {
         if (most >= workers) {
             return null;
         }
+        String virtual =
+                free.hardware().withholdsVirtual(realm, worker.gpus())
+                        ? "without virtual GPUs, which a job must name (gpus: virtual:1), "
+                        : "";
         return noSuchGpus(free, jobId, realm, worker.gpus())
                 .orElseGet(() ->
                         refusal(
                                 jobId,
                                 workers,
                                 most,
-                                new GangRequest(which, realm, worker, together)));
+                                new GangRequest(virtual + which, realm, worker, together)));
     }
 
     private static Rejection refusal(long jobId, int workers, int most, GangRequest request) {

@@ -6,6 +6,7 @@ import io.stoker.control.node.AccountRefusals;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
+import io.stoker.model.ArrayRules;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
@@ -13,6 +14,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Rejection;
+import io.stoker.model.feature.OperatorSetting;
 import io.stoker.model.reason.CancelSource;
 import io.stoker.model.reason.LegacyCodes;
 import java.util.ArrayList;
@@ -68,7 +70,11 @@ final class JobDecisions {
             return Decision.refused(new Rejection.UnknownJob(c.jobId()));
         }
         if (job.state().terminal()) {
-            return wrongState(job, "only a job that has not ended can be cancelled");
+            return wrongState(
+                    job,
+                    job.holds()
+                            ? "its workers are stopping; `stoker cancel --force` kills them now"
+                            : "only a job that has not ended can be cancelled");
         }
         String message = "cancelled by " + c.by() + (c.reason().isEmpty() ? "" : ": " + c.reason());
         CancelSource source =
@@ -79,6 +85,22 @@ final class JobDecisions {
             source = LegacyCodes.cancel(true, message);
         }
         return end(state, job, JobState.CANCELLED, Cause.CANCELLED, source, message);
+    }
+
+    static Decision forceCancel(ClusterState state, Command.ForceCancelJob c) {
+        Job job = ArrayDecisions.find(state, c.jobId());
+        var cancel = new Command.CancelJob(c.at(), c.jobId(), c.by(), c.reason());
+        if (job == null || !job.holds()) {
+            return cancel(state, cancel);
+        }
+        var events = new ArrayList<>(cancel(state, cancel).events());
+        int tasks = job.spec().array().map(ArrayRules::count).orElse(0);
+        for (long id = job.id(); id <= job.id() + tasks; id++) {
+            if (state.jobs().get(id) instanceof Job one && one.tasks() == null && one.holds()) {
+                events.add(new Event.GraceSkipped(id, c.by()));
+            }
+        }
+        return Decision.done(events, job.id());
     }
 
     static Decision missDeadline(ClusterState state, Command.MissDeadline c) {
@@ -129,7 +151,7 @@ final class JobDecisions {
         if (job.state() != JobState.PENDING) {
             return wrongState(job, "only a pending job can be held; requeue a running one first");
         }
-        if (!job.heldBy().isEmpty()) {
+        if (!takesHold(state, job, c.by())) {
             return Decision.nothing(
                     "job %d is held by %s already".formatted(job.id(), job.heldBy()));
         }
@@ -137,6 +159,13 @@ final class JobDecisions {
                 state,
                 job.id(),
                 Decision.done(List.of(new Event.JobHeld(job.id(), c.by())), job.id()));
+    }
+
+    /// An operator's hold replaces the owner's, which the owner could release.
+    static boolean takesHold(ClusterState state, Job job, String by) {
+        return job.heldBy().isEmpty()
+                || job.heldBy().equals(job.spec().user())
+                        && OperatorSetting.isOperator(by, job.spec().user(), state.featureLevel());
     }
 
     static Decision release(ClusterState state, Command.ReleaseJob c) {

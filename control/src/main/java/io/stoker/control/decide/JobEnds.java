@@ -11,6 +11,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The events that end an attempt or a job.
 final class JobEnds {
@@ -40,6 +41,22 @@ final class JobEnds {
             }
         }
         return events;
+    }
+
+    /// {@return the events that forget one large job, if those take too much} An array's tasks go
+    /// with it, because they share its text.
+    static List<Event> surplusBytes(ClusterState state) {
+        Job large = state.largeJobs().surplus(state).orElse(null);
+        if (large == null) {
+            return List.of();
+        }
+        Stream<Job> tasks =
+                large.tasks() == null
+                        ? Stream.empty()
+                        : state.finished().stream().filter(job -> large.equals(job.array()));
+        return Stream.concat(tasks, Stream.of(large))
+                .<Event>map(job -> new Event.JobForgotten(job.id()))
+                .toList();
     }
 
     /// {@return the events that end a live attempt: its exited workers give back what they held,

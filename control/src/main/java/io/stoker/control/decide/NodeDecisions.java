@@ -1,5 +1,6 @@
 package io.stoker.control.decide;
 
+import io.stoker.control.node.HardwareChanges;
 import io.stoker.control.node.Registration;
 import io.stoker.control.pool.decide.NodeIdentity;
 import io.stoker.control.pool.decide.PoolDecisions;
@@ -20,10 +21,13 @@ import io.stoker.model.FaultImage;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.NodeLocations;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
+import io.stoker.model.NodeTestStatus;
 import io.stoker.model.Rejection;
 import io.stoker.model.RunningWorker;
+import io.stoker.model.TopologyEvent;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerState;
 import io.stoker.model.feature.KubeNodes;
@@ -44,6 +48,7 @@ final class NodeDecisions {
 
     static Decision register(ClusterState state, Command.RegisterNode c) {
         Node node = state.nodesByName().get(c.spec().name());
+        NodeSpec offered = state.locate(NodeTestDecisions.withoutLabel(state, c.spec()));
         if (node == null) {
             if (state.decommissions().containsKey(c.spec().name())) {
                 return Decision.refused(
@@ -54,7 +59,9 @@ final class NodeDecisions {
             }
             int id = NodeIdentity.number(state, c.spec().name());
             String text = new Registration(c.incarnation(), c.number()).text();
-            return Decision.done(NodeIdentity.join(state, c.spec(), text), id);
+            var events = new ArrayList<>(NodeIdentity.join(state, offered, text));
+            events.addAll(NodeTestDecisions.registered(state, id, c.spec()));
+            return Decision.done(events, id);
         }
         var last = Registration.read(node.incarnation());
         var registration = new Registration(c.incarnation(), c.number());
@@ -63,32 +70,70 @@ final class NodeDecisions {
                     "node %s has registered again since".formatted(node.spec().name()));
         }
         var events = new ArrayList<Event>();
-        Predicate<Worker> gone;
-        // A worker may have been placed since the description was proposed.
-        NodeSpec spec =
-                state.featureLevel() >= FeatureLevel.PODS
-                                && KubeNodes.is(node.spec())
-                                && KubeNodes.is(c.spec())
-                                && node.spec().islands().isEmpty()
-                                && !node.holders().isEmpty()
-                        ? node.grownTowards(c.spec(), state.featureLevel())
-                        : c.spec();
-        if (!node.keepsWorkersAs(spec, state.featureLevel())) {
-            gone = _ -> true; // Other hardware: nothing held there can be carried over.
-        } else if (!last.sameLife(registration)) {
-            gone = NodeDecisions::ranOnce;
-        } else {
-            Set<RunningWorker> known = new LinkedHashSet<>(c.running());
-            gone = worker -> ranOnce(worker) && !known.contains(nameOf(worker));
-        }
+        NodeSpec spec = accepted(state, node, offered, c, last.sameLife(registration));
+        boolean keepsWorkers = node.keepsWorkersAs(spec, state.featureLevel());
+        // On other hardware, nothing that is held can be carried over.
+        Predicate<Worker> gone =
+                keepsWorkers
+                        ? missingWorkers(state, node, c, last.sameLife(registration))
+                        : _ -> true;
         loseWorkers(state, c.at(), node, gone, "the node came back without it", events);
+        if (keepsWorkers && moves(state, node.spec(), spec)) {
+            events.add(new Event.NodeMoved(node.id(), node.movedTo(spec)));
+        }
         events.add(new Event.NodeReturned(node.id(), spec, registration.text()));
+        events.addAll(NodeTestDecisions.registered(state, node.id(), c.spec()));
         for (FaultImage fault : state.openFaults().values()) {
             if (fault.nodeId() == node.id() && fault.report().gpu() < 0) {
                 events.add(new Event.FaultClosed(fault.id(), "recovery"));
             }
         }
         return Decision.done(events, node.id());
+    }
+
+    /// A worker may have been placed since the description was proposed.
+    private static NodeSpec accepted(
+            ClusterState state,
+            Node node,
+            NodeSpec offered,
+            Command.RegisterNode c,
+            boolean sameLife) {
+        if (state.featureLevel() >= FeatureLevel.PODS
+                && KubeNodes.is(node.spec())
+                && KubeNodes.is(offered)
+                && node.spec().islands().isEmpty()
+                && !node.holders().isEmpty()) {
+            return node.grownTowards(offered, state.featureLevel());
+        }
+        return sameLife && state.featureLevel() >= FeatureLevel.RELEASE_0_3
+                ? HardwareChanges.accepted(offered, state, HardwareChanges.among(c.running()))
+                : offered;
+    }
+
+    private static Predicate<Worker> missingWorkers(
+            ClusterState state, Node node, Command.RegisterNode c, boolean sameLife) {
+        Set<RunningWorker> known = new LinkedHashSet<>(sameLife ? c.running() : List.of());
+        // A worker that was ordered during a reboot must not start before the test.
+        boolean untested = NodeTestDecisions.rebooted(state, node.id(), c.spec());
+        return worker -> (untested || ranOnce(worker)) && !known.contains(nameOf(worker));
+    }
+
+    private static boolean moves(ClusterState state, NodeSpec from, NodeSpec to) {
+        return state.featureLevel() >= FeatureLevel.RELEASE_0_3
+                && !(NodeLocations.Location.of(from).equals(NodeLocations.Location.of(to))
+                        && from.islands().equals(to.islands()));
+    }
+
+    static Decision setTopology(ClusterState state, Command.SetTopology c) {
+        var events = new ArrayList<Event>();
+        events.add(new TopologyEvent.TopologySet(c.locations(), c.by()));
+        for (Node node : state.knownNodes()) {
+            NodeSpec spec = c.locations().locate(node.spec());
+            if (!spec.equals(node.spec())) {
+                events.add(new Event.NodeMoved(node.id(), spec));
+            }
+        }
+        return Decision.done(events, 0);
     }
 
     // A worker that was only ordered has left no trace yet, so its order is sent again; one that
@@ -251,11 +296,11 @@ final class NodeDecisions {
                         && PoolDecisions.drainedByPool(state, node)
                         && !automatic
                         && !PoolDecisions.isPool(state, c.by());
-        if (node.drained() && !takesOver) {
+        if (node.outOfService() && !takesOver) {
             return Decision.nothing("node %s is drained already".formatted(node.spec().name()));
         }
         if (automatic
-                && (!node.drained() || Quarantine.exempt(state, node.drainSource()))
+                && (!node.outOfService() || Quarantine.exempt(state, node.drainSource()))
                 && !Quarantine.exempt(state, c.source())
                 && !Quarantine.mayDrain(state)) {
             return Decision.nothing("automation has drained its share of the nodes");
@@ -270,7 +315,9 @@ final class NodeDecisions {
                         ? c.source()
                         : LegacyCodes.drain(reason);
         return Decision.done(
-                List.of(new Event.NodeDrained(node.id(), c.by(), reason, source)), node.id());
+                NodeTestDecisions.drained(
+                        state, node, new Event.NodeDrained(node.id(), c.by(), reason, source)),
+                node.id());
     }
 
     static Decision undrain(ClusterState state, Command.UndrainNode c) {
@@ -296,7 +343,7 @@ final class NodeDecisions {
         if (!node.drained()) {
             return Decision.nothing("node %s is not drained".formatted(node.spec().name()));
         }
-        return Decision.done(List.of(new Event.NodeUndrained(node.id(), c.by())), node.id());
+        return Decision.done(NodeTestDecisions.undrained(state, node, c.by()), node.id());
     }
 
     static Decision decommission(ClusterState state, DecommissionCommand.DecommissionNode c) {
@@ -449,7 +496,12 @@ final class NodeDecisions {
         if (fault == null || fault.closedAt() != 0) {
             return Decision.refused(new Rejection.UnknownFault(c.faultId()));
         }
-        return Decision.done(List.of(new Event.FaultClosed(c.faultId(), c.by())), c.faultId());
+        var events = new ArrayList<Event>(List.of(new Event.FaultClosed(c.faultId(), c.by())));
+        if (fault.quarantined()
+                && state.nodeTests().get(fault.nodeId()) instanceof NodeTestStatus test) {
+            events.add(NodeTestDecisions.repaired(state, test));
+        }
+        return Decision.done(events, c.faultId());
     }
 
     private static Decision busy(Node node, String wanted) {

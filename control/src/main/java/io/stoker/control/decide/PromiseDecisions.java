@@ -10,6 +10,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Level;
 import io.stoker.model.Promise;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.TimeRules;
 import io.stoker.model.TopologyRules;
@@ -69,6 +70,8 @@ final class PromiseDecisions {
         PromiseSearch search =
                 new PromiseSearch(state.scheduling(), state.policy(), state.featureLevel(), now);
         PromisedPlaces slots = state.scheduling().promised();
+        Optional<Long> overdue =
+                search.leaveOverduePlace(id, spec, queue -> isInLine(state, queue));
         Optional<Promise> found = search.earliest(slots, id, spec, 0, true).promise();
         if (found.isPresent()) {
             events.add(new Event.DeadlinePromised(id, found.get()));
@@ -83,9 +86,19 @@ final class PromiseDecisions {
                 ? refuse(
                         state,
                         id,
-                        infeasible(state, id, spec, search.earliest(slots, id, spec, 0, false)),
+                        infeasible(
+                                state,
+                                id,
+                                spec,
+                                search.earliest(slots, id, spec, 0, false),
+                                overdue),
                         events)
                 : Decision.done(events, id);
+    }
+
+    private static boolean isInLine(ClusterState state, String queue) {
+        return !state.queuePaused(queue)
+                && !(state.queues().get(queue) instanceof QueueSpec own && !own.order().isEmpty());
     }
 
     private static Decision refuse(
@@ -101,8 +114,21 @@ final class PromiseDecisions {
     }
 
     private static Rejection infeasible(
-            ClusterState state, long id, JobSpec spec, PromiseSearch.Found found) {
-        String why = obstacle(state, spec, found);
+            ClusterState state,
+            long id,
+            JobSpec spec,
+            PromiseSearch.Found found,
+            Optional<Long> overdue) {
+        String why =
+                overdue.map(first ->
+                                "job %d is ahead of it and has waited reserveAfter, so its place is not promised until it starts; elsewhere "
+                                        .formatted(first))
+                                .orElse("")
+                        + (overdue.isPresent()
+                                        && found.promise().isEmpty()
+                                        && found.obstacle().isEmpty()
+                                ? "no certain place was found"
+                                : obstacle(state, spec, found));
         return new Rejection.DeadlineInfeasible(
                 id, spec.time().deadlineAt(), found.promise().map(Promise::endAt).orElse(0L), why);
     }

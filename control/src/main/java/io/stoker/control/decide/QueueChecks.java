@@ -21,7 +21,7 @@ final class QueueChecks {
     private QueueChecks() {}
 
     static QueueAdmission rules(ClusterState state, JobSpec job) {
-        return QueueAdmission.of(job.queue(), state.queues()::get);
+        return QueueAdmission.of(job.queue(), state.queues()::get).at(state.featureLevel());
     }
 
     static Optional<Rejection> disabledUser(ClusterState state, JobSpec job) {
@@ -114,6 +114,14 @@ final class QueueChecks {
                     "each replica is stopped and replaced after %s, the maximum time of queue %s"
                             .formatted(TimeRules.limitText(rules.maxTimeMillis()), job.queue()));
         }
+        if (rules.maxGraceMillis() > 0 && job.stop().graceMillis() > rules.maxGraceMillis()) {
+            warnings.add(
+                    "checkpoint.grace: %s is cut to %s, the maximum of queue %s"
+                            .formatted(
+                                    TimeRules.limitText(job.stop().graceMillis()),
+                                    TimeRules.limitText(rules.maxGraceMillis()),
+                                    job.queue()));
+        }
         long gpuMilli =
                 job.elastic().active() ? job.gpuMilliOf(job.leastWorkers()) : job.totalGpuMilli();
         if (state.queues().get(job.queue()) instanceof QueueSpec queue
@@ -123,7 +131,7 @@ final class QueueChecks {
                     "the job needs more GPUs than queue %s allows, and waits until an operator raises that limit"
                             .formatted(job.queue()));
         }
-        long runMillis = rules.withDefaults(job).time().estimateMillis();
+        long runMillis = rules.withDefaults(job).time().longestMillis();
         if (state.queues().get(job.queue()) instanceof QueueSpec queue
                 && queue.hasBudget()
                 && gpuMilli / 1_000.0 * Math.min(runMillis, queue.budgetWindowMillis())

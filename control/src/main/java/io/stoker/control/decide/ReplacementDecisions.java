@@ -8,12 +8,15 @@ import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeLease;
 import io.stoker.model.NodeState;
 import io.stoker.model.PendingReason;
+import io.stoker.model.PodEvent;
 import io.stoker.model.RecoveryCommand;
 import io.stoker.model.RecoveryCommand.ExcludeSilentWorkers;
 import io.stoker.model.RecoveryCommand.ExpireReplacement;
+import io.stoker.model.RecoveryCommand.ReplaceHungWorkers;
 import io.stoker.model.RecoveryCommand.ReplaceWorkers;
 import io.stoker.model.RecoveryCommand.ReportWorkerJoined;
 import io.stoker.model.Rejection;
@@ -21,12 +24,14 @@ import io.stoker.model.Replacement;
 import io.stoker.model.ReplacementEvent.JoinReportsBegan;
 import io.stoker.model.ReplacementEvent.ReplacementPlaced;
 import io.stoker.model.ReplacementEvent.ReplacementRequested;
+import io.stoker.model.WarmStart;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerState;
 import io.stoker.model.reason.MoveCause;
 import io.stoker.scheduler.placement.PlaceShape;
 import io.stoker.scheduler.rule.Rules;
 import io.stoker.scheduler.rule.Run;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +52,8 @@ public final class ReplacementDecisions {
                     ifLive(state, c.jobId(), c.epoch(), live -> joined(state, live, c.member()));
             case ExcludeSilentWorkers c ->
                     ifLive(state, c.jobId(), c.epoch(), live -> exclude(state, live, c.nodeId()));
+            case ReplaceHungWorkers c ->
+                    ifLive(state, c.jobId(), c.epoch(), live -> hung(state, live, c));
             case ExpireReplacement c ->
                     ifLive(state, c.jobId(), c.epoch(), live -> expire(state, live, c));
         };
@@ -76,7 +83,7 @@ public final class ReplacementDecisions {
             return Decision.refused(new Rejection.PlacementStale(c.jobId(), refusal.get()));
         }
         var events = new ArrayList<Event>();
-        c.reused().forEach(member -> events.add(ReplacementProgress.released(attempt.at(member))));
+        release(state, attempt, c, events);
         var joining = new ArrayList<Allocation>();
         for (int member : c.members()) {
             Replacement one = attempt.roster().openAt(member).orElse(null);
@@ -97,6 +104,79 @@ public final class ReplacementDecisions {
         }
         events.add(new Event.GangGrown(c.jobId(), c.epoch(), joining));
         return Decision.done(events, c.jobId());
+    }
+
+    /// A warm spare takes over although the failed worker's GPUs are healthy, so these become the
+    /// spare.
+    private static void release(
+            ClusterState state, Attempt attempt, ReplaceWorkers c, List<Event> events) {
+        var healthy = new ArrayDeque<Allocation>();
+        if (prefersSpares(state, attempt)
+                && c.places().stream().allMatch(one -> isSpare(attempt, one))) {
+            kept(attempt, c.members()).stream()
+                    .map(one -> attempt.at(one).allocation())
+                    .filter(state.free()::takesWork)
+                    .filter(place ->
+                            state.rules()
+                                    .exclusions(
+                                            growth(
+                                                    state,
+                                                    attempt,
+                                                    1,
+                                                    Math.max(c.at(), state.lastAt())))
+                                    .reason(attempt.job().spec(), List.of(place))
+                                    .isEmpty())
+                    .forEach(healthy::add);
+        }
+        var moves = new ArrayList<Event>();
+        for (int member : c.reused()) {
+            Worker worker = attempt.at(member);
+            if (worker.spare() && !healthy.isEmpty()) {
+                moves.add(
+                        new PodEvent.WorkerMoved(
+                                c.jobId(),
+                                c.epoch(),
+                                worker.allocation().nodeId(),
+                                healthy.remove().withRank(member)));
+            } else {
+                events.add(ReplacementProgress.released(worker));
+            }
+        }
+        events.addAll(moves);
+    }
+
+    private static boolean isSpare(Attempt attempt, Allocation place) {
+        return attempt.spares().stream().anyMatch(one -> one.allocation().equals(place));
+    }
+
+    /// {@return whether a successor takes a spare before the GPUs of the worker that it replaces} A
+    /// group is only as fast as its slowest start.
+    public static boolean prefersSpares(ClusterState state, Attempt attempt) {
+        return state.featureLevel() >= FeatureLevel.RELEASE_0_3
+                && WarmStart.hasWarmSpares(attempt.job().spec())
+                && attempt.spares().stream().filter(Worker::holding).count()
+                        >= attempt.workerRetries().orElseThrow().group();
+    }
+
+    private static Decision hung(ClusterState state, Attempt attempt, ReplaceHungWorkers c) {
+        if (c.members().isEmpty()
+                || !c.members().stream()
+                        .allMatch(one ->
+                                attempt.hasWorker(one)
+                                        && attempt.at(one).state() == WorkerState.RUNNING)) {
+            return Decision.nothing("these workers of job %d do not run".formatted(c.jobId()));
+        }
+        var events = new ArrayList<Event>();
+        List<Worker> victims = c.members().stream().distinct().map(attempt::at).toList();
+        WorkerLoss.decide(state, victims, new WorkerExit(0, Cause.HANG, c.message()), events)
+                .ifPresent(why -> end(state, attempt, c.at(), why, events));
+        return Decision.done(events, c.jobId());
+    }
+
+    private static void end(
+            ClusterState state, Attempt attempt, long at, WorkerExit why, List<Event> events) {
+        events.addAll(JobEnds.endAttempt(attempt.job(), attempt, why.cause(), why.message()));
+        FailureDecisions.after(state, at, attempt.job(), why, why.message(), -1, events);
     }
 
     /// {@return why a group cannot get these places now} The free index is left as it was.
@@ -265,10 +345,7 @@ public final class ReplacementDecisions {
                     .forEach(
                             member -> events.add(ReplacementProgress.released(attempt.at(member))));
         }
-        end.ifPresent(why -> {
-            events.addAll(JobEnds.endAttempt(attempt.job(), attempt, why.cause(), why.message()));
-            FailureDecisions.after(state, c.at(), attempt.job(), why, why.message(), -1, events);
-        });
+        end.ifPresent(why -> end(state, attempt, c.at(), why, events));
         return Decision.done(events, c.jobId());
     }
 }

@@ -3,6 +3,7 @@ package io.stoker.control.decide;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.GpuRequest;
 import io.stoker.model.NodeState;
 import io.stoker.model.Realm;
 import io.stoker.model.ReservationImage;
@@ -112,7 +113,11 @@ public final class ReservedNodes {
     private static boolean works(ClusterState state, Node node) {
         return (node.state() != NodeState.LOST || state.free().isSuspended(node.id()))
                 && !node.drained()
-                && !node.spec().gpus().isEmpty();
+                && !node.spec().gpus().isEmpty()
+                && !(node.spec().gpus().getFirst().isVirtualSlot()
+                        && state.free()
+                                .hardware()
+                                .withholdsVirtual(node.spec().realm(), GpuRequest.whole(1)));
     }
 
     private static boolean busyAt(ClusterState state, Node node, long at) {

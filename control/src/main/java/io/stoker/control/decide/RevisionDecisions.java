@@ -34,7 +34,8 @@ record RevisionDecisions(ClusterState state, Service service, long at, String by
                         after.decisions(),
                         status.withCanary(
                                 status.canary().withPercent(spec.rollout().canaryPercent())),
-                        after.keptOwner())
+                        after.keptOwner(),
+                        after.scaledDownBy())
                 : after;
     }
 
@@ -96,7 +97,8 @@ record RevisionDecisions(ClusterState state, Service service, long at, String by
                         service.desired(),
                         service.decisions(),
                         status,
-                        keptOwner)
+                        keptOwner,
+                        service.scaledDownBy())
                 .scaled(
                         at,
                         service.desired(),

@@ -13,6 +13,7 @@ import io.stoker.model.ServiceEvent;
 import io.stoker.model.ServiceSpec;
 import io.stoker.model.ServiceStatus;
 import io.stoker.model.WorkerSize;
+import io.stoker.model.feature.OperatorSetting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,7 @@ final class ServiceDecisions {
         }
         return switch (command) {
             case ServiceCommand.PutService c -> put(state, c);
-            case ServiceCommand.ScaleService c -> scale(service, c);
+            case ServiceCommand.ScaleService c -> scale(state, service, c);
             case ServiceCommand.RollbackService c ->
                     new RevisionDecisions(state, service, c.at(), c.by()).rollback(c.revision());
             case ServiceCommand.RestartService c ->
@@ -93,6 +94,7 @@ final class ServiceDecisions {
         var events = new ArrayList<Event>();
         if (before != null) {
             new RevisionDecisions(state, before, c.at(), c.by()).stopAbandonedCanary(after, events);
+            after = marked(state, before, after, c.by());
         }
         events.add(new ServiceEvent.ServiceChanged(after, summary, c.by()));
         Keys.remember(state, c.at(), c.idempotencyKey(), 0, events);
@@ -158,7 +160,8 @@ final class ServiceDecisions {
                                 : rules.min() + " to " + rules.max());
     }
 
-    private static Decision scale(Service service, ServiceCommand.ScaleService c) {
+    private static Decision scale(
+            ClusterState state, Service service, ServiceCommand.ScaleService c) {
         ScalingRules rules;
         try {
             rules = service.spec().scaling().withBounds(c.min(), c.max());
@@ -174,13 +177,29 @@ final class ServiceDecisions {
                                 service.desired(),
                                 service.decisions(),
                                 service.status(),
-                                service.keptOwner())
+                                service.keptOwner(),
+                                service.scaledDownBy())
                         .scaled(
                                 c.at(),
                                 service.desired(),
                                 Service.Trigger.MANUAL,
                                 bounds(rules, c.by()));
-        return changed(after, bounds(rules, c.by()), c.by());
+        return changed(marked(state, service, after, c.by()), bounds(rules, c.by()), c.by());
+    }
+
+    /// An operator's lower bounds hold against the owner until an operator raises them.
+    private static Service marked(ClusterState state, Service before, Service after, String by) {
+        ScalingRules old = before.spec().scaling();
+        ScalingRules now = after.spec().scaling();
+        if (!OperatorSetting.isOperator(by, after.owner(), state.featureLevel())) {
+            return after;
+        }
+        if (now.max() < old.max() || now.min() < old.min()) {
+            return after.withScaledDownBy(by);
+        }
+        return now.max() == old.max() && now.min() == old.min()
+                ? after
+                : after.withScaledDownBy("");
     }
 
     static Decision rightSize(ClusterState state, RightSizeCommand.RightSizeService c) {

@@ -13,6 +13,7 @@ import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.Rejection;
 import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.rule.Exclusions;
+import io.stoker.scheduler.rule.Rules;
 import io.stoker.scheduler.rule.Run;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -154,18 +155,27 @@ final class SpareDecisions {
             int failedNode) {
         JobSpec spec = job.spec();
         int size = Math.min(members.size(), spec.workers());
+        Rules rules = state.rules();
+        Run run = Run.claim(job.pending(), state.lastAt(), 0);
         Exclusions excluded =
                 state.featureLevel() < FeatureLevel.RULES
                         ? new Exclusions()
-                        : state.rules().exclusions(Run.claim(job.pending(), state.lastAt(), 0));
+                        : rules.exclusions(run);
         Predicate<Allocation> usable =
                 place ->
                         usable(state, job, place, failedNode)
-                                && excluded.reason(spec, List.of(place)).isEmpty();
+                                && excluded.reason(spec, List.of(place)).isEmpty()
+                                && rules.excludesGang(run, List.of(place)).isEmpty();
         // An attempt begins with at most `workers`, so members beyond those count as spares.
         var spares = new ArrayList<>(held);
         spares.addAll(members.subList(size, members.size()));
         spares.removeIf(usable.negate());
+        members.stream()
+                .filter(usable)
+                .findFirst()
+                .ifPresent(survivor ->
+                        spares.removeIf(spare ->
+                                rules.excludesGang(run, List.of(survivor, spare)).isPresent()));
         var next = new ArrayList<Allocation>(size + spares.size());
         for (Allocation place : members.subList(0, size)) {
             if (usable.test(place)) {
@@ -182,7 +192,7 @@ final class SpareDecisions {
         while (!next.isEmpty() && !spec.mayStartWith(next.size())) {
             next.removeLast();
         }
-        return next.isEmpty() ? null : next;
+        return next.isEmpty() || rules.excludesGang(run, next).isPresent() ? null : next;
     }
 
     private static boolean usable(ClusterState state, Job job, Allocation place, int failedNode) {

@@ -2,6 +2,7 @@ package io.stoker.control.decide;
 
 import io.stoker.control.bounds.Invariant;
 import io.stoker.control.bounds.Limits;
+import io.stoker.control.repair.NodeTestProgress;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClockStep;
 import io.stoker.control.state.ClusterState;
@@ -23,6 +24,9 @@ import java.util.function.Supplier;
 /// Turns the journal into cluster state, one command at a time. The same commands in the same order
 /// give equal states on every replica and in the simulator.
 public final class StateMachine {
+
+    /// Spreads a large surplus over several commands.
+    private static final int MAX_KEYS_FORGOTTEN = 2_000;
 
     private final ClusterState state;
 
@@ -60,6 +64,7 @@ public final class StateMachine {
                     command instanceof Command.CommitPlan plan
                             ? withReplacements(at, place(at, plan))
                             : decide(at, command);
+            decision = withNodeTests(at, decision);
         } catch (RuntimeException bug) {
             throw new Invariant.CommandFailure(bug);
         }
@@ -83,8 +88,11 @@ public final class StateMachine {
 
     private Decision decide(long at, Command command) {
         Decision decision = Decider.decide(state, command);
+        if (command instanceof Command.FreeMemory && decision.rejection().isEmpty()) {
+            return freeMemory(at);
+        }
         evolve(at, decision.events());
-        decision = withReplacements(at, decision);
+        decision = withReplacements(at, withNodeTests(at, decision));
         boolean surplus = state.finishedCount() > Limits.FINISHED_JOBS_KEPT;
         boolean follows = othersMayFollow();
         if (!surplus && !follows) {
@@ -105,6 +113,20 @@ public final class StateMachine {
         return new Decision(all, decision.rejection(), decision.subject(), decision.replayed());
     }
 
+    /// Forgets ended jobs and keys that exceed their bytes.
+    private Decision freeMemory(long at) {
+        var all = new ArrayList<Event>();
+        List<Event> next;
+        do {
+            next = JobEnds.surplusBytes(state);
+            add(at, next, all);
+        } while (!next.isEmpty());
+        for (int i = 0; i < MAX_KEYS_FORGOTTEN && state.surplusKey().isPresent(); i++) {
+            add(at, List.of(new Event.KeyForgotten(state.surplusKey().get().key().key())), all);
+        }
+        return Decision.done(all, 0);
+    }
+
     /// Applies what follows for open replacements from events that are applied already.
     private Decision withReplacements(long at, Decision decision) {
         List<Attempt> affected = ReplacementProgress.affected(state, decision.events());
@@ -118,6 +140,25 @@ public final class StateMachine {
                 next = ReplacementProgress.next(state, attempt);
                 add(at, next, all);
             } while (!next.isEmpty());
+        }
+        return new Decision(
+                all,
+                decision.rejection(),
+                decision.subject(),
+                decision.replayed(),
+                decision.refused());
+    }
+
+    /// Applies what follows for node tests in the same entry, so that no job starts in between.
+    private Decision withNodeTests(long at, Decision decision) {
+        List<Event> next = NodeTestProgress.next(state, decision.events());
+        if (next.isEmpty()) {
+            return decision;
+        }
+        var all = new ArrayList<>(decision.events());
+        while (!next.isEmpty()) {
+            add(at, next, all);
+            next = NodeTestProgress.next(state, next);
         }
         return new Decision(
                 all,

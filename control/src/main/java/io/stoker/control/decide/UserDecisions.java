@@ -20,6 +20,10 @@ final class UserDecisions {
         User user = state.users().named(command.name());
         return switch (command) {
             case UserCommand.SetUserGroups c -> setGroups(state, user, c);
+            case UserCommand.DeleteUser c ->
+                    isLastAdministrator(state, c)
+                            ? lastAdministrator(c)
+                            : new UserDeletion(state, c).decide();
             case UserCommand.SetUserDisabled c when c.disabled() == user.disabled() ->
                     Decision.done(List.of(), 0);
             case UserCommand.SetUserDisabled c ->
@@ -56,24 +60,29 @@ final class UserDecisions {
     }
 
     private static Decision disable(ClusterState state, User user, UserCommand.SetUserDisabled c) {
+        return isLastAdministrator(state, c)
+                ? lastAdministrator(c)
+                : Decision.done(new UserEvent.UserDisabled(user.withDisabledBy(c.by())));
+    }
+
+    private static boolean isLastAdministrator(ClusterState state, UserCommand c) {
         List<String> administrators =
                 state.tokens().values().stream()
                         .filter(token -> token.administersCluster(c.at()))
                         .map(AccessToken::user)
                         .filter(name -> !state.users().isDisabled(name))
                         .toList();
-        boolean last =
-                !administrators.isEmpty()
-                        && administrators.stream()
-                                .allMatch(name ->
-                                        name.equals(c.name())
-                                                || User.hostOf(name).equals(c.name()));
-        return last
-                ? Decision.refused(
-                        new Rejection.UpdateRefused(
-                                "%s is the last administrator; first create another with `stoker token create NAME --role admin`"
-                                        .formatted(c.name())))
-                : Decision.done(new UserEvent.UserDisabled(user.withDisabledBy(c.by())));
+        return !administrators.isEmpty()
+                && administrators.stream()
+                        .allMatch(name ->
+                                name.equals(c.name()) || User.hostOf(name).equals(c.name()));
+    }
+
+    private static Decision lastAdministrator(UserCommand c) {
+        return Decision.refused(
+                new Rejection.UpdateRefused(
+                        "%s is the last administrator; first create another with `stoker token create NAME --role admin`"
+                                .formatted(c.name())));
     }
 
     private static Decision put(ClusterState state, UserSecret secret) {

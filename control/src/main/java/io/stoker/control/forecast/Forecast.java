@@ -92,18 +92,21 @@ public final class Forecast {
         Optional<String> expired = Optional.empty();
         long used = 0;
         int samples = 0;
+        Sample sample = null;
         while (!wanted.isEmpty() && samples < MOST_SAMPLES) {
             if (samples > 0 && used + used / samples > mostSteps) {
                 expired = Optional.of("%d of %d forecasts".formatted(samples, MOST_SAMPLES));
                 break;
             }
-            ClusterState fork = StateRestorer.lookAhead(image);
-            used += (fork.jobCount() + fork.nodes().size()) / COPIES_PER_STEP;
-            long seed = image.appliedIndex() * 64 + samples;
-            ForecastRun run = new ForecastRun(fork, new RunTimeDraws(history, seed), now);
-            more.ifPresent(run::submit);
-            boolean whole = run.run(wanted, Math.max(1, mostSteps - used));
-            used += run.steps();
+            // A run that drew nothing would go the same way again, and a fork of a large fleet is
+            // costly.
+            if (sample == null
+                    || !sample.run().bases().isEmpty()
+                    || used + sample.steps() >= mostSteps) {
+                sample = sample(samples, wanted, more, mostSteps - used);
+            }
+            ForecastRun run = sample.run();
+            used += sample.steps();
             samples++;
             run.bases()
                     .forEach((id, basis) -> {
@@ -117,12 +120,24 @@ public final class Forecast {
                             starts.get(id).add(at);
                         }
                     });
-            if (!whole) {
+            if (!sample.whole()) {
                 expired = Optional.of("a forecast after %d steps".formatted(mostSteps));
                 break;
             }
         }
         return made(starts, count(bases), samples, expired);
+    }
+
+    private record Sample(ForecastRun run, long steps, boolean whole) {}
+
+    private Sample sample(int number, Set<Long> wanted, Optional<JobSpec> more, long stepsLeft) {
+        ClusterState fork = StateRestorer.lookAhead(image);
+        long forkSteps = (fork.jobCount() + fork.nodes().size()) / COPIES_PER_STEP;
+        long seed = image.appliedIndex() * 64 + number;
+        ForecastRun run = new ForecastRun(fork, new RunTimeDraws(history, seed), now);
+        more.ifPresent(run::submit);
+        boolean whole = run.run(wanted, Math.max(1, stepsLeft - forkSteps));
+        return new Sample(run, forkSteps + run.steps(), whole);
     }
 
     private Map<Long, StartEstimate> made(

@@ -79,8 +79,11 @@ final class ForecastEnds {
                 job.spec().elastic().active()
                         ? (long) Math.ceil((double) millis * size / Math.max(1, attempt.size()))
                         : millis;
-        End end = new End(from + left, attempt.epoch(), job.id());
-        endOf.put(attempt.epoch(), end);
+        add(new End(from + left, attempt.epoch(), job.id()));
+    }
+
+    void add(End end) {
+        endOf.put(end.epoch(), end);
         ends.add(end);
     }
 }

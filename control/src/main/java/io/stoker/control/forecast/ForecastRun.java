@@ -16,13 +16,16 @@ import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
 import io.stoker.model.RecoveryCommand.ReportWorkerJoined;
+import io.stoker.model.StopRules;
 import io.stoker.model.WorkerExit;
+import io.stoker.scheduler.job.RunningGang;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /// One forecast: the shipped brain on a fork of the state, in virtual time, with nodes that never
 /// fail and run times that are known or drawn. It plans, the next run ends, it plans again, until
@@ -47,6 +50,10 @@ public final class ForecastRun {
     private final ArrayDeque<Command> proposals = new ArrayDeque<>();
     private final ArrayDeque<LaterJob> later = new ArrayDeque<>();
     private final Map<Long, Long> startedAt = new LinkedHashMap<>();
+
+    /// Attempts that are in a long grace period, and are assumed to use it up.
+    private final Set<Long> slowStops = new TreeSet<>();
+
     private Outcome answer = new Outcome.NotLeader();
     private Watcher watcher = Watcher.NOBODY;
     private long now;
@@ -157,6 +164,14 @@ public final class ForecastRun {
                                     .forEach(one -> joins(job.id(), live.epoch(), one.successor()));
                         }
                     });
+            for (RunningGang gang : brain.state().scheduling().running().stopping()) {
+                if (gang.job().spec().stop().graceMillis() > StopRules.DEFAULT.graceMillis()
+                        && gang.expectedEndAt() > now) {
+                    slowStops.add(gang.epoch());
+                    ends.add(
+                            new ForecastEnds.End(gang.expectedEndAt(), gang.epoch(), gang.jobId()));
+                }
+            }
             brain.step(now, new Input.Lead(), this::carryOut);
         }
     }
@@ -210,9 +225,9 @@ public final class ForecastRun {
 
     private void end(ForecastEnds.End end) {
         Job job = brain.state().jobs().get(end.jobId());
-        Attempt live = job == null ? null : job.liveAttempt();
-        if (live != null && live.epoch() == end.epoch()) {
-            for (Worker worker : live.workers()) {
+        Attempt attempt = job == null ? null : job.attemptOf(end.epoch());
+        if (attempt != null && (attempt.live() || slowStops.remove(end.epoch()))) {
+            for (Worker worker : attempt.workers()) {
                 if (!worker.exited()) {
                     exited(end.jobId(), end.epoch(), worker.rank());
                 }
@@ -245,8 +260,15 @@ public final class ForecastRun {
                             new Command.ReportWorkerStarted(
                                     now, start.jobId(), start.epoch(), start.allocation().rank()));
             case Order.TellGang _, Order.SetStopTime _, Order.AskToSave _ -> {}
-            case Order.AssignWitnesses _, Order.QueryWitness _, Order.PullImage _ -> {}
-            case Order.StopWorker stop -> exited(stop.jobId(), stop.epoch(), stop.rank());
+            case Order.AssignWitnesses _,
+                    Order.QueryWitness _,
+                    Order.PullImage _,
+                    Order.WarmSpare _ -> {}
+            case Order.StopWorker stop -> {
+                if (!slowStops.contains(stop.epoch())) {
+                    exited(stop.jobId(), stop.epoch(), stop.rank());
+                }
+            }
         }
     }
 

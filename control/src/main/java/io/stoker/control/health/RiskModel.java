@@ -108,9 +108,9 @@ public final class RiskModel {
         return switch (kind) {
             case MISSING_READINGS -> 0.2;
             case ANOMALY, TREND, NVLINK -> 0.06;
-            case CORRECTED_ERRORS, THROTTLE, XID -> 0.03;
+            case CORRECTED_ERRORS, THROTTLE, XID, NETWORK -> 0.03;
             case REMAPPED_ROWS -> 0.01;
-            case FOREIGN_PROCESS -> 0;
+            case FOREIGN_PROCESS, NOT_READY, CONFIGURATION -> 0;
         };
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.control.loop;
 
+import io.stoker.control.bounds.StaleTimers;
 import io.stoker.control.decide.CheckpointDecisions;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
@@ -11,6 +12,7 @@ import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.SaveReason;
+import io.stoker.model.reason.DrainSource;
 import java.util.LinkedHashSet;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -45,6 +47,7 @@ public final class CheckpointLoop implements Loop {
     }
 
     private final PriorityQueue<Due> dues = new PriorityQueue<>();
+    private final StaleTimers stale = new StaleTimers();
 
     @Override
     public void lead(long now, ClusterState state, Actions actions) {
@@ -84,8 +87,11 @@ public final class CheckpointLoop implements Loop {
                 }));
         on.event(
                 Event.NodeDrained.class,
-                rearming((at, e, state, actions) ->
-                        askHolders(at, e.nodeId(), SaveReason.DRAIN, e.by(), state, actions)));
+                rearming((at, e, state, actions) -> {
+                    if (!e.source().equals(DrainSource.NODE_TEST)) {
+                        askHolders(at, e.nodeId(), SaveReason.DRAIN, e.by(), state, actions);
+                    }
+                }));
         on.event(
                 Event.ReservationChanged.class,
                 rearming((at, e, state, actions) -> {
@@ -103,6 +109,11 @@ public final class CheckpointLoop implements Loop {
             int before = dues.size();
             handler.handle(at, event, state, actions);
             if (dues.size() > before) {
+                if (state.isLive()) {
+                    stale.purge(
+                            dues,
+                            one -> one.kind() == Kind.LIMIT && state.jobs().hasEnded(one.id()));
+                }
                 askForNext(actions);
             }
         };

@@ -1,6 +1,7 @@
 package io.stoker.control.loop;
 
 import io.stoker.control.decide.ReplacementDecisions;
+import io.stoker.control.fabric.ImexClaims;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -42,6 +43,7 @@ public final class DispatchLoop implements Loop {
 
     private final Timings config;
     private final StopGate gate;
+    private final ImexClaims channels = new ImexClaims();
 
     /// Soft: orders of late, in the order they were sent. Whether one was answered is read off the
     /// state when its time comes, so that answering costs nothing here.
@@ -54,7 +56,7 @@ public final class DispatchLoop implements Loop {
     /// Soft: jobs whose time limit may have changed while they were starting.
     private final Set<Long> retimed = new TreeSet<>();
 
-    /// Soft: shared by the starts of a large group, until any membership changes.
+    /// Soft: shared by the starts and reconnects of a large gang, until any membership changes.
     private @Nullable Musters lateStarts;
 
     private record Sent(Worker worker, WorkerState asked, long at) {
@@ -73,6 +75,7 @@ public final class DispatchLoop implements Loop {
         sent.clear();
         strayStops.clear();
         retimed.clear();
+        channels.lead(state);
         lateStarts = null;
         for (Node node : state.nodes()) {
             resend(now, node, state, actions);
@@ -89,11 +92,12 @@ public final class DispatchLoop implements Loop {
                     if (attempt != null) {
                         Muster muster = Muster.of(state, attempt);
                         for (Worker worker : attempt.workers()) {
-                            start(at, worker, muster, actions);
+                            start(at, worker, muster, state, actions);
                         }
                     }
                 });
         subscribeToMembership(on);
+        SpareOrders.subscribe(on);
         on.event(
                 Event.AttemptEnded.class,
                 (at, e, state, actions) -> {
@@ -101,11 +105,14 @@ public final class DispatchLoop implements Loop {
                     Job job = state.jobs().get(e.jobId());
                     Attempt attempt = job == null ? null : job.attemptOf(e.epoch());
                     if (attempt != null) {
-                        for (Worker worker : attempt.workers()) {
-                            if (worker.state() == WorkerState.STOPPING) {
-                                stop(at, worker, state, actions);
-                            }
-                        }
+                        stopAll(at, attempt, state, actions);
+                    }
+                });
+        on.event(
+                Event.GraceSkipped.class,
+                (at, e, state, actions) -> {
+                    if (state.jobs().get(e.jobId()) instanceof Job job) {
+                        job.attempts().forEach(attempt -> stopAll(at, attempt, state, actions));
                     }
                 });
         on.event(
@@ -144,8 +151,9 @@ public final class DispatchLoop implements Loop {
                 (at, e, state, actions) -> {
                     if (e.fromNodeId() != e.to().nodeId()
                             && state.jobs().get(e.jobId()) instanceof Job job
-                            && job.liveAttempt() instanceof Attempt live) {
-                        start(at, live.at(e.to().rank()), Muster.of(state, live), actions);
+                            && job.liveAttempt() instanceof Attempt live
+                            && !live.at(e.to().rank()).spare()) {
+                        start(at, live.at(e.to().rank()), Muster.of(state, live), state, actions);
                     }
                 });
         on.event(
@@ -252,7 +260,7 @@ public final class DispatchLoop implements Loop {
             } else if (worker.left()) {
                 stop(at, worker, state, actions);
             } else {
-                start(at, worker, muster, actions);
+                start(at, worker, muster, state, actions);
             }
         }
         Set<Integer> known = new LinkedHashSet<>(changed);
@@ -267,9 +275,13 @@ public final class DispatchLoop implements Loop {
     private void started(Event.WorkerStarted e, ClusterState state, Actions actions) {
         Attempt live = ReplacementDecisions.live(state, e.jobId()).orElse(null);
         if (live != null && live.resizedAt() != 0) {
-            lateStarts = lateStarts == null ? new Musters(state) : lateStarts;
-            tell(live.at(e.rank()), lateStarts.of(live), actions);
+            tell(live.at(e.rank()), currentMuster(state, live), actions);
         }
+    }
+
+    private Muster currentMuster(ClusterState state, Attempt attempt) {
+        lateStarts = lateStarts == null ? new Musters(state) : lateStarts;
+        return lateStarts.of(attempt);
     }
 
     /// When the first member has finished, late workers learn that they may find nobody to join.
@@ -372,11 +384,11 @@ public final class DispatchLoop implements Loop {
         Musters musters = new Musters(state);
         for (Worker worker : node.holders()) {
             switch (worker.state()) {
-                case ORDERED -> start(now, worker, musters.of(worker.attempt()), actions);
+                case ORDERED -> start(now, worker, musters.of(worker.attempt()), state, actions);
                 case STOPPING -> stop(now, worker, state, actions);
                 case RUNNING -> {
                     if (worker.attempt().resizedAt() != 0) {
-                        tell(worker, musters.of(worker.attempt()), actions);
+                        tell(worker, currentMuster(state, worker.attempt()), actions);
                     }
                     worker.job()
                             .checkpoints()
@@ -384,7 +396,8 @@ public final class DispatchLoop implements Loop {
                             .filter(asked -> asked.epoch() == worker.attempt().epoch())
                             .ifPresent(asked -> askToSave(now, worker, asked, actions));
                 }
-                case EXITED, SPARE -> {}
+                case SPARE -> SpareOrders.send(worker, state, actions);
+                case EXITED -> {}
             }
         }
     }
@@ -398,7 +411,7 @@ public final class DispatchLoop implements Loop {
             Sent next = sent.removeFirst();
             Worker worker = next.worker();
             if (next.unanswered() && worker.state() == WorkerState.ORDERED) {
-                start(now, worker, musters.of(worker.attempt()), actions);
+                start(now, worker, musters.of(worker.attempt()), state, actions);
             } else if (next.unanswered()) {
                 stop(now, worker, state, actions);
             }
@@ -408,7 +421,8 @@ public final class DispatchLoop implements Loop {
         }
     }
 
-    private void start(long now, Worker worker, Muster muster, Actions actions) {
+    private void start(
+            long now, Worker worker, Muster muster, ClusterState state, Actions actions) {
         Allocation allocation = worker.allocation();
         remember(now, worker, actions);
         actions.send(
@@ -418,7 +432,8 @@ public final class DispatchLoop implements Loop {
                         worker.attempt().number(),
                         worker.attempt().epoch(),
                         allocation,
-                        JobFeature.forNodes(withTimeLeft(now, worker)),
+                        channels.withChannel(
+                                JobFeature.forNodes(withTimeLeft(now, worker)), worker, state),
                         muster.seenBy(worker),
                         muster.recovery()));
     }
@@ -433,6 +448,14 @@ public final class DispatchLoop implements Loop {
                         spec.time()
                                 .withLimitMillis(
                                         Math.max(1, limit - (now - worker.attempt().startedAt()))));
+    }
+
+    private void stopAll(long now, Attempt attempt, ClusterState state, Actions actions) {
+        for (Worker worker : attempt.workers()) {
+            if (worker.state() == WorkerState.STOPPING) {
+                stop(now, worker, state, actions);
+            }
+        }
     }
 
     private void stop(long now, Worker worker, ClusterState state, Actions actions) {
@@ -457,10 +480,7 @@ public final class DispatchLoop implements Loop {
     }
 
     private static Order.StopWorker stopOrder(Worker worker, long graceMillis) {
-        Cause cause =
-                worker.left()
-                        ? Cause.RESIZED
-                        : worker.attempt().cause() == null ? Cause.NODE : worker.attempt().cause();
+        Cause cause = StopCauses.of(worker);
         return new Order.StopWorker(
                 worker.allocation().nodeId(),
                 worker.job().id(),

@@ -143,7 +143,18 @@ record Muster(Order.Gang gang, Order.Gang afterMoves, Order.Recovery recovery) {
                 newest.map(saved -> nameOf(state, saved.nodeId())).orElse(""),
                 newest.map(Checkpoints.Saved::step).orElse(-1L),
                 job.checkpoints().saveMillis(),
-                meanMillisToFailure(state, job, nodes.size()));
+                meanMillisToFailure(state, job, outlivesNodes(attempt) ? 1 : nodes.size()));
+    }
+
+    /// Survivors keep the state, and save it if the attempt ends. The rate of one node then stands
+    /// for the faults that hit all replicas at once. A gang that has failed as a whole may have no
+    /// such survivors.
+    private static boolean outlivesNodes(Attempt attempt) {
+        return attempt.workerRetries().filter(rules -> rules.group() < attempt.size()).isPresent()
+                && attempt.job().maySave()
+                && attempt.job().attempts().stream()
+                        .map(Attempt::cause)
+                        .allMatch(cause -> cause == null || cause.withNotice());
     }
 
     /// Its nodes fail at the rate of all nodes; its own failures of late come on top.

@@ -35,6 +35,7 @@ public final class PromiseLoop implements Loop {
                         Event.NodeRemoved.class,
                         Event.NodeJoined.class,
                         Event.NodeReturned.class,
+                        Event.NodeMoved.class,
                         Event.NodeUndrained.class,
                         Event.FaultOpened.class,
                         Event.FaultClosed.class,

@@ -51,6 +51,7 @@ public final class ReservationLoop implements Loop {
                         Event.NodeRemoved.class,
                         Event.NodeJoined.class,
                         Event.NodeReturned.class,
+                        Event.NodeMoved.class,
                         Event.NodeUndrained.class,
                         Event.FaultOpened.class,
                         Event.FaultClosed.class,

@@ -317,6 +317,7 @@ public final class SchedulingLoop implements Loop {
                     Event.JobFinished _,
                     Event.NodeJoined _,
                     Event.NodeReturned _,
+                    Event.NodeMoved _,
                     Event.ForeignUseChanged _,
                     Event.NodeCleared _,
                     Event.NodeUndrained _,

@@ -1,5 +1,6 @@
 package io.stoker.control.loop;
 
+import io.stoker.control.bounds.StaleTimers;
 import io.stoker.control.node.AccountRefusals;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
@@ -23,6 +24,7 @@ public final class TimerLoop implements Loop {
     private static final long REFUSALS_MILLIS = 60_000;
 
     private final PriorityQueue<Timer> timers = new PriorityQueue<>();
+    private final StaleTimers stale = new StaleTimers();
     private final NodeContact contact;
 
     /// The jobs that have a timer for their [RefusedNodes].
@@ -157,6 +159,13 @@ public final class TimerLoop implements Loop {
             int before = timers.size();
             handler.handle(at, event, state, actions);
             if (timers.size() > before) {
+                if (state.isLive()) {
+                    stale.purge(
+                            timers,
+                            one ->
+                                    one.kind() != Timer.Kind.REFUSALS
+                                            && state.jobs().hasEnded(one.jobId()));
+                }
                 askForNext(actions);
             }
         };

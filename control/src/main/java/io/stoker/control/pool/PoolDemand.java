@@ -19,6 +19,7 @@ import io.stoker.model.Pool;
 import io.stoker.model.PoolStatus;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.scheduler.Planner;
+import io.stoker.scheduler.capacity.HardwareIndex;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.queue.Shape;
 import java.util.List;
@@ -91,6 +92,8 @@ final class PoolDemand {
                     && (node.state() != NodeState.LOST
                             || member.phase() != PoolStatus.Phase.RESUMING)) {
                 poolOf.put(node.id(), pool.name());
+                anticipate(step, member, node);
+
                 if (member.phase() == PoolStatus.Phase.DRAINING && step.allows(member.node())) {
                     if (PoolDecisions.drainedBy(pool.name(), node)) {
                         Evolver.evolve(fork, now, new Event.NodeUndrained(node.id(), ""));
@@ -110,11 +113,35 @@ final class PoolDemand {
         }
     }
 
+    /// After a boot, GPUs get ready and the node test runs. Neither is a reason to resume more
+    /// nodes.
+    private void anticipate(PoolStep step, PoolStatus.Member member, Node node) {
+        boolean booting = now < member.since() + step.pool().spec().times().bootTimeoutMillis();
+        boolean testing =
+                member.phase() == PoolStatus.Phase.UP
+                        && node.drainedForTest()
+                        && step.underTest(node);
+        if (booting || testing && step.testRuns(node)) {
+            fork.free().addNode(node.id(), HardwareIndex.whenReady(node.spec()));
+        }
+        if (testing && node.holders().isEmpty()) {
+            Evolver.evolve(fork, now, new Event.NodeUndrained(node.id(), ""));
+            added.add(node.id());
+        }
+    }
+
     private Optional<Integer> add(Pool pool, Optional<NodeSpec> shape, String name) {
         int id = NodeIdentity.number(fork, name);
-        Optional<NodeSpec> spec = fork.suspended().expected(name, shape);
+        Optional<NodeSpec> spec =
+                fork.suspended()
+                        .expected(name, shape)
+                        .map(HardwareIndex::whenReady)
+                        .map(fork::locate);
         if (fork.node(id) instanceof Node lost) {
-            Evolver.evolve(fork, now, new Event.NodeReturned(id, lost.spec(), ""));
+            Evolver.evolve(
+                    fork,
+                    now,
+                    new Event.NodeReturned(id, HardwareIndex.whenReady(lost.spec()), ""));
         } else if (spec.isPresent()) {
             NodeIdentity.join(fork, spec.get(), "")
                     .forEach(event -> Evolver.evolve(fork, now, event));

@@ -8,6 +8,7 @@ import io.stoker.model.Command;
 import io.stoker.model.HostList;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
+import io.stoker.model.NodeTestStatus;
 import io.stoker.model.Pool;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.PoolStatus;
@@ -15,6 +16,7 @@ import io.stoker.model.PoolStatus.Backoff;
 import io.stoker.model.PoolStatus.Call;
 import io.stoker.model.PoolStatus.Member;
 import io.stoker.model.PoolStatus.Phase;
+import io.stoker.scheduler.capacity.HardwareIndex;
 import io.stoker.scheduler.job.PendingJob;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -117,7 +119,7 @@ final class PoolStep {
     }
 
     private void joined(Node node) {
-        learned = Optional.of(node.spec());
+        learned = Optional.of(HardwareIndex.whenReady(node.spec()));
         move(node.spec().name(), Phase.UP, "joined");
     }
 
@@ -218,6 +220,7 @@ final class PoolStep {
             if (member.phase() == Phase.UP
                     && node(member.node()) instanceof Node node
                     && node.holders().isEmpty()
+                    && !testRuns(node)
                     && !drainedByOperator(node)
                     && reached(
                             Math.max(
@@ -437,7 +440,7 @@ final class PoolStep {
                     commands.addAll(DecommissionLoop.removal(now, state, node, by));
                 } else if (leaves && !node.drained()) {
                     commands.add(PoolDecisions.drain(now, node.id(), pool.name()));
-                } else if (!leaves && node.drained() && !drainedByOperator(node)) {
+                } else if (!leaves && node.outOfService() && !drainedByOperator(node)) {
                     commands.add(new Command.UndrainNode(now, node.id(), by));
                 }
             }
@@ -462,7 +465,17 @@ final class PoolStep {
     }
 
     private boolean drainedByOperator(Node node) {
-        return node.drained() && !PoolDecisions.drainedBy(pool.name(), node);
+        return node.outOfService() && !PoolDecisions.drainedBy(pool.name(), node);
+    }
+
+    /// A node in a pair test counts between its rounds too.
+    boolean testRuns(Node node) {
+        return state.nodeTests().get(node.id()) instanceof NodeTestStatus test
+                && (test.run().isPresent() || test.pendingInPairs());
+    }
+
+    boolean underTest(Node node) {
+        return state.nodeTests().get(node.id()) instanceof NodeTestStatus test && test.pending();
     }
 
     private @Nullable Node node(String name) {

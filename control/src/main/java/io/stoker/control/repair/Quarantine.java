@@ -46,9 +46,11 @@ public final class Quarantine {
     }
 
     /// {@return whether a drain from this source is outside the limit} Nothing can start on a full
-    /// disk, so leaving such a node in service would only fail jobs.
+    /// disk or without a driver, so leaving such a node in service would only fail jobs.
     public static boolean exempt(ClusterState state, DrainSource source) {
-        return state.featureLevel() >= FeatureLevel.RULES && source.equals(DrainSource.DISK_FULL);
+        return source.equals(DrainSource.NOT_READY)
+                || state.featureLevel() >= FeatureLevel.RULES
+                        && source.equals(DrainSource.DISK_FULL);
     }
 
     /// {@return how many nodes automation keeps drained within its limit}

@@ -71,15 +71,22 @@ public final class Repairs {
     private static List<Command> drainCommands(
             ClusterState state, long now, Node node, NodeCheck check, boolean repairs) {
         List<Command> commands = new ArrayList<>();
-        boolean full = Quarantine.exempt(state, check.source());
+        DrainSource source =
+                check.source().equals(DrainSource.NOT_READY)
+                                && state.featureLevel() < FeatureLevel.RELEASE_0_3
+                        ? DrainSource.HEALTH_CHECK
+                        : check.source();
+        boolean full = Quarantine.exempt(state, source);
         // Any other problem needs a drain of its own, within the limit.
         boolean hasRoomAgain =
                 !full && node.drained() && Quarantine.exempt(state, node.drainSource());
         if (hasRoomAgain) {
             commands.add(new Command.UndrainNode(now, node.id(), Quarantine.ACTOR));
         }
-        if (repairs && (!node.drained() || hasRoomAgain) && (full || Quarantine.mayDrain(state))) {
-            commands.add(drain(now, node.id(), check.source(), check.problem()));
+        if (repairs
+                && (!node.outOfService() || hasRoomAgain)
+                && (full || Quarantine.mayDrain(state))) {
+            commands.add(drain(now, node.id(), source, check.problem()));
         }
         return commands;
     }

@@ -108,7 +108,7 @@ public final class ReplacementLoop implements Loop, SchedulingLoop.Urgent {
     }
 
     private void moveIfDrained(long now, @Nullable Node node, Actions actions) {
-        if (node != null && node.drained()) {
+        if (node != null && node.outOfService()) {
             node.holders()
                     .forEach(worker -> moves.request(now, worker, MoveCause.DRAINED, actions));
         }

@@ -23,6 +23,7 @@ import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -111,14 +112,14 @@ final class SuccessorPlanner {
         Run run = ReplacementDecisions.growth(state, attempt, members.size(), now);
         Exclusions excluded = view.rules().exclusions(run);
         var released = new TreeSet<>(ReplacementDecisions.kept(attempt, members));
+        boolean sparesFirst = ReplacementDecisions.prefersSpares(state, attempt);
         List<Allocation> held =
-                Stream.concat(released.stream().map(attempt::at), attempt.spares().stream())
-                        .filter(one -> one.holding() && !reused.contains(one))
-                        .map(Worker::allocation)
+                heldBy(attempt, released, sparesFirst)
                         .filter(one ->
                                 free.takesWork(one)
                                         && !avoided.contains(one.nodeId())
                                         && excluded.reason(spec, List.of(one)).isEmpty())
+                        .filter(one -> view.rules().excludesGang(run, List.of(one)).isEmpty())
                         .limit(members.size())
                         .toList();
         // Places from different sources may not form a segment.
@@ -132,16 +133,9 @@ final class SuccessorPlanner {
             int before = free.mark();
             take(attempt, released, places);
             RunningGang gang = state.scheduling().running().find(attempt.epoch()).orElseThrow();
+            Target target = free.target(spec.realm(), spec.worker().gpus());
             // A new place must not look like a held one.
-            view.search(
-                            excluded,
-                            () ->
-                                    ElasticGrowth.place(
-                                            placer,
-                                            gang,
-                                            missing,
-                                            avoided,
-                                            free.target(spec.realm(), spec.worker().gpus())))
+            view.search(excluded, () -> ElasticGrowth.place(placer, gang, missing, avoided, target))
                     .forEach(one -> places.add(one.withRank(attempt.nextRank())));
             free.rollback(before);
         }
@@ -160,12 +154,22 @@ final class SuccessorPlanner {
                         .isPresent()) {
             return false;
         }
-        take(attempt, released, places);
+        // The GPUs that a warm spare is exchanged for stay with the gang.
+        if (!sparesFirst || missing > 0) {
+            take(attempt, released, places);
+        }
         released.forEach(member -> reused.add(attempt.at(member)));
         if (places.size() > released.size()) {
             view.rules().count(run.withPlaces(places.size() - released.size()));
         }
         return commands.add(command);
+    }
+
+    private Stream<Allocation> heldBy(Attempt attempt, Set<Integer> kept, boolean sparesFirst) {
+        return Stream.concat(kept.stream().map(attempt::at), attempt.spares().stream())
+                .filter(one -> one.holding() && !reused.contains(one))
+                .sorted(Comparator.comparing(one -> one.spare() != sparesFirst))
+                .map(Worker::allocation);
     }
 
     private void take(Attempt attempt, Set<Integer> released, List<Allocation> places) {

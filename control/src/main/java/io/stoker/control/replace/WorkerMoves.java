@@ -116,7 +116,7 @@ public final class WorkerMoves {
                 && !worker.left()
                 && state.node(worker.allocation().nodeId()) instanceof Node node
                 && switch (why) {
-                    case DRAINED -> node.drained();
+                    case DRAINED -> node.outOfService();
                     case AT_RISK -> state.free().risky().contains(node.id());
                     case STRAGGLER, NONE -> true;
                 };

@@ -3,6 +3,7 @@ package io.stoker.control.replica;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.control.loop.Strays;
+import io.stoker.control.node.HardwareChanges;
 import io.stoker.control.node.Registration;
 import io.stoker.control.repair.Repairs;
 import io.stoker.control.state.ClusterState;
@@ -62,6 +63,9 @@ public final class AgentProtocol {
         }
     }
 
+    /// What the agent has described, and as much of it as its workers allowed.
+    private record Offer(NodeSpec described, NodeSpec proposed) {}
+
     /// The controller, as one stream uses it.
     public interface Controller {
         boolean leading();
@@ -103,6 +107,7 @@ public final class AgentProtocol {
     private final Agent agent;
     private volatile int nodeId = NOT_REGISTERED;
     private volatile String registration = "";
+    private volatile Optional<Offer> offer = Optional.empty();
 
     /// The leader assigns witnesses only once all controllers understand the commands for them.
     private volatile boolean assigned;
@@ -125,7 +130,10 @@ public final class AgentProtocol {
     }
 
     private void register(Hello hello, ClusterState state) {
-        NodeSpec spec = GpuVariants.accepted(hello.spec(), state);
+        NodeSpec spec =
+                HardwareChanges.accepted(
+                        hello.spec(), state, HardwareChanges.among(hello.running()));
+        offer = Optional.of(new Offer(hello.spec(), spec));
         Forks forks = hello.files().map(claim -> forks(claim, hello, state)).orElse(Forks.NONE);
         Set<RunningWorker> strays =
                 new LinkedHashSet<>(Strays.among(hello.live(), spec, hello.incarnation(), state));
@@ -250,10 +258,29 @@ public final class AgentProtocol {
         Optional<NodeImage> node = controller.node(id).filter(one -> one.state() != NodeState.LOST);
         if (node.isPresent()) {
             controller.tell(new Input.Heartbeat(id));
+            offer.ifPresent(one -> applyDeferred(one, node.get()));
         } else {
             agent.refuse("register_again", "the lease ran out; register again", "");
         }
         return node;
+    }
+
+    private void applyDeferred(Offer one, NodeImage image) {
+        if (one.described().equals(one.proposed())
+                && HardwareChanges.sameHardware(one.described(), image.spec())) {
+            return;
+        }
+        controller.read(state -> {
+            NodeSpec next = HardwareChanges.accepted(one.described(), state, _ -> true);
+            if (state.node(image.id()) instanceof Node node
+                    && !(next.equals(one.proposed())
+                            && HardwareChanges.sameHardware(next, node.spec()))) {
+                agent.refuse(
+                        "register_again",
+                        "the node's new description can be applied now; register again",
+                        "");
+            }
+        });
     }
 
     /// Acknowledges a report once it is in the journal, whether or not it changed anything. The

@@ -8,6 +8,7 @@ import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.Service;
+import io.stoker.scheduler.capacity.NodeTable;
 import java.util.TreeMap;
 
 /// The jobs on GPUs that a service may need back. The scheduler decides which of them yield; this
@@ -31,8 +32,11 @@ final class Borrowers {
                 state.policy().preemption().equals("priority") && state.queues().size() <= 1;
         int priority = service.spec().template().job().priority();
 
-        return (byPriority ? graceMillis.headMap(priority) : graceMillis)
-                .values().stream().mapToLong(Long::longValue).max().orElse(0);
+        long longest = 0;
+        for (long millis : (byPriority ? graceMillis.headMap(priority) : graceMillis).values()) {
+            longest = Math.max(longest, millis);
+        }
+        return longest;
     }
 
     /// {@return the end of a scale-up's reason; empty when there are enough free GPUs}
@@ -67,12 +71,11 @@ final class Borrowers {
             if (node.state() != NodeState.UP || node.drained()) {
                 continue;
             }
-            for (int gpu = 0; gpu < node.spec().gpus().size(); gpu++) {
-                boolean faulty = (node.faultyGpus() >>> gpu & 1) != 0;
-                freeMilli +=
-                        faulty
-                                ? 0
-                                : GpuRequest.WHOLE_MILLI - state.free().heldMilli(node.id(), gpu);
+            NodeTable table = state.free().table();
+            long free = table.usable(node.id());
+            freeMilli += (long) GpuRequest.WHOLE_MILLI * Long.bitCount(free);
+            for (long shared = table.sharable(node.id()); shared != 0; shared &= shared - 1) {
+                freeMilli += table.freeMilli(node.id(), Long.numberOfTrailingZeros(shared));
             }
             for (Worker worker : node.holders()) {
                 JobSpec job = worker.job().spec();

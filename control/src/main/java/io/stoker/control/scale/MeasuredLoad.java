@@ -26,6 +26,8 @@ final class MeasuredLoad {
     private final long sinceAt;
     private long heardAt;
     private long usedAt;
+    private double windowMean;
+    private double recentMean;
 
     MeasuredLoad(ScalingRules rules, long sinceAt) {
         this.rules = rules;
@@ -61,6 +63,8 @@ final class MeasuredLoad {
         long fromAt = Math.max(sinceAt, heardAt - Math.max(1, load.millis()));
         window.add(fromAt, heardAt, level);
         recent.add(fromAt, heardAt, level);
+        windowMean = window.mean(heardAt, Math.max(PANIC_MILLIS, coveredMillis()));
+        recentMean = recent.mean(heardAt, Math.max(PANIC_MILLIS, coveredMillis()));
         if (used(load)) {
             usedAt = heardAt;
         }
@@ -88,14 +92,12 @@ final class MeasuredLoad {
     }
 
     double mean() {
-        return window.mean(heardAt, Math.max(PANIC_MILLIS, coveredMillis()))
-                + outstanding(rules.windowMillis(), false);
+        return windowMean + outstanding(rules.windowMillis(), false);
     }
 
     /// {@return the mean over the panic window}
     double recent() {
-        return recent.mean(heardAt, Math.max(PANIC_MILLIS, coveredMillis()))
-                + outstanding(Math.min(PANIC_MILLIS, rules.windowMillis()), false);
+        return recentMean + outstanding(Math.min(PANIC_MILLIS, rules.windowMillis()), false);
     }
 
     /// {@return the last load of the gateways that have stopped reporting}

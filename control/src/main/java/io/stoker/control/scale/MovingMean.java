@@ -3,9 +3,13 @@ package io.stoker.control.scale;
 /// The time-weighted mean of a sum of levels over the last span, in constant memory.
 final class MovingMean {
     private static final int SLOTS = 30;
+
+    /// A power of two, so that finding a slot takes no division.
+    private static final int RING_SIZE = SLOTS + 2;
+
     private final long spanMillis;
     private final long slotMillis;
-    private final double[] integrals = new double[SLOTS + 2];
+    private final double[] integrals = new double[RING_SIZE];
     private long newestSlot;
 
     MovingMean(long spanMillis) {
@@ -33,16 +37,17 @@ final class MovingMean {
     double mean(long now, long coveredMillis) {
         long startAt = now - spanMillis;
         double sum = 0;
-        for (long slot = Math.floorDiv(startAt, slotMillis); slot <= newestSlot; slot++) {
-            sum +=
-                    integrals[index(slot)]
-                            * Math.min(slotMillis, (slot + 1) * slotMillis - startAt)
-                            / slotMillis;
+        long first = Math.floorDiv(startAt, slotMillis);
+        double millis = (first + 1) * slotMillis - startAt;
+        // A running sum would keep rounding errors, so that an idle service never came back to 0.
+        for (long slot = first; slot <= newestSlot; slot++) {
+            sum += integrals[index(slot)] * millis / slotMillis;
+            millis = slotMillis;
         }
         return sum / Math.min(spanMillis, coveredMillis);
     }
 
-    private int index(long slot) {
-        return Math.floorMod(slot, integrals.length);
+    private static int index(long slot) {
+        return (int) slot & (RING_SIZE - 1);
     }
 }

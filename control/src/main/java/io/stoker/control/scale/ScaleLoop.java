@@ -7,13 +7,14 @@ import io.stoker.control.service.GatewayReport;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
 /// Sets the desired replicas of services. It acts only when a gateway reports, so a lack of reports
 /// never removes a replica.
 public final class ScaleLoop implements Loop {
-    private final TreeMap<String, ServiceScaler> scalers = new TreeMap<>();
+    private final Map<String, ServiceScaler> scalers = new LinkedHashMap<>();
     private final Borrowers borrowers = new Borrowers();
 
     @Override

@@ -1,9 +1,14 @@
 package io.stoker.control.service;
 
 import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// The newest report of each live gateway. Soft: a new leader starts without any.
 public final class Gateways {
@@ -23,13 +28,21 @@ public final class Gateways {
             Set<Long> ejected,
             Set<Long> failing) {}
 
-    private final TreeMap<String, Heard> reports = new TreeMap<>();
+    private final Map<String, Heard> reports = new LinkedHashMap<>();
+
+    /// Those of them that name an ejected or failing replica; usually none.
+    private final Map<String, Heard> complaints = new LinkedHashMap<>();
+
     private final TreeMap<Long, Long> busyAt = new TreeMap<>();
     private long completeAt;
+
+    /// No report is older than this, so most calls need not look for expired ones.
+    private long oldestAt = Long.MAX_VALUE;
 
     /// @param known whether gateways may be routing already
     void lead(long now, boolean known) {
         reports.clear();
+        complaints.clear();
         busyAt.clear();
         completeAt = known ? now + RECONNECT_MILLIS : 0;
     }
@@ -45,11 +58,17 @@ public final class Gateways {
                 new Heard(
                         now,
                         report.index(),
-                        new TreeSet<>(report.draining()),
-                        new TreeSet<>(report.healthy()),
-                        new TreeSet<>(report.ejected()),
-                        new TreeSet<>(report.failing()));
+                        setOf(report.draining()),
+                        setOf(report.healthy()),
+                        setOf(report.ejected()),
+                        setOf(report.failing()));
         reports.put(report.gateway(), after);
+        if (after.ejected().isEmpty() && after.failing().isEmpty()) {
+            complaints.remove(report.gateway());
+        } else {
+            complaints.put(report.gateway(), after);
+        }
+        oldestAt = Math.min(oldestAt, now);
         busyAt.values().removeIf(at -> now - at > BUSY_KEPT_MILLIS);
         report.draining().forEach(epoch -> busyAt.put(epoch, now));
         return !after.failing().isEmpty()
@@ -66,19 +85,30 @@ public final class Gateways {
 
     /// {@return whether a gateway's breaker keeps requests from the replica}
     boolean ejected(long now, long epoch) {
-        return live(now).stream().anyMatch(one -> one.ejected().contains(epoch));
+        return !complaints.isEmpty()
+                && liveComplaints(now).anyMatch(one -> one.ejected().contains(epoch));
     }
 
     /// {@return whether its requests keep failing} One gateway with a broken network is no reason
     /// to restart a replica that answers another.
     boolean failing(long now, long epoch) {
-        return live(now).stream().anyMatch(one -> one.failing().contains(epoch))
+        return !complaints.isEmpty()
+                && liveComplaints(now).anyMatch(one -> one.failing().contains(epoch))
                 && answersNone(epoch);
     }
 
     /// {@return whether a gateway has ejected the replica, and no other gets answers from it}
     boolean ejectedEverywhere(long now, long epoch) {
         return ejected(now, epoch) && answersNone(epoch);
+    }
+
+    private static Set<Long> setOf(List<Long> epochs) {
+        return epochs.isEmpty() ? Collections.emptySet() : new TreeSet<>(epochs);
+    }
+
+    private Stream<Heard> liveComplaints(long now) {
+        live(now);
+        return complaints.values().stream();
     }
 
     private boolean answersNone(long epoch) {
@@ -97,7 +127,11 @@ public final class Gateways {
     }
 
     private Collection<Heard> live(long now) {
-        reports.values().removeIf(one -> now - one.at() > GatewayReport.EXPIRY_MILLIS);
+        if (oldestAt < now - GatewayReport.EXPIRY_MILLIS) {
+            reports.values().removeIf(one -> now - one.at() > GatewayReport.EXPIRY_MILLIS);
+            complaints.keySet().retainAll(reports.keySet());
+            oldestAt = reports.values().stream().mapToLong(Heard::at).min().orElse(Long.MAX_VALUE);
+        }
         return reports.values();
     }
 }

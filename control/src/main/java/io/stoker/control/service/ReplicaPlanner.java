@@ -104,9 +104,11 @@ record ReplicaPlanner(ClusterState state, Gateways gateways, ServiceStep step) {
     private List<Replica> surplus() {
         List<Replica> surplus = new ArrayList<>();
         for (int revision : step.status().wanted()) {
-            List<Replica> current = leastUseful(current(revision));
-            surplus.addAll(
-                    current.subList(0, Math.max(0, current.size() - step.desired(revision))));
+            List<Replica> current = current(revision);
+            int tooMany = current.size() - step.desired(revision);
+            if (tooMany > 0) {
+                surplus.addAll(leastUseful(current).subList(0, tooMany));
+            }
         }
         return surplus;
     }
@@ -250,7 +252,7 @@ record ReplicaPlanner(ClusterState state, Gateways gateways, ServiceStep step) {
                 && live.workers().stream()
                         .anyMatch(worker ->
                                 state.node(worker.allocation().nodeId()) instanceof Node node
-                                        && node.drained());
+                                        && node.outOfService());
     }
 
     /// {@return in the order of removal: waiting, not ready, on a shared node, newest}

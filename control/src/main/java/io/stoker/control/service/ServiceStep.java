@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The next status of one service, while it is being planned.
 final class ServiceStep {
@@ -23,6 +24,7 @@ final class ServiceStep {
     private final List<ServiceCommand.Stop> stops = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private ServiceStatus status;
+    private @Nullable List<Replica> active;
     private ServiceCommand.Additions additions = ServiceCommand.Additions.NONE;
     private long recheckAt = Long.MAX_VALUE;
     private final TreeSet<Integer> failedRevisions = new TreeSet<>();
@@ -49,15 +51,23 @@ final class ServiceStep {
 
     /// {@return the replicas whose jobs have not ended}
     List<Replica> active() {
-        return replicas.values().stream().filter(one -> one.phase() != Phase.DRAINING).toList();
+        if (active == null) {
+            active =
+                    replicas.values().stream()
+                            .filter(one -> one.phase() != Phase.DRAINING)
+                            .toList();
+        }
+        return active;
     }
 
     void set(Replica replica) {
         replicas.put(replica.jobId(), replica);
+        active = null;
     }
 
     void remove(Replica replica) {
         replicas.remove(replica.jobId());
+        active = null;
     }
 
     void stop(Replica replica, boolean failure, String why) {

@@ -74,10 +74,12 @@ final class Spread {
         int usable = 0;
         for (int gpu = 0; gpu < spec.gpus().size(); gpu++) {
             boolean fits =
-                    (node.faultyGpus() >>> gpu & 1) == 0
+                    (free.table().faulty()[node.id()] >>> gpu & 1) == 0
                             && free.heldMilli(node.id(), gpu) + gpus.milliEach()
                                     <= GpuRequest.WHOLE_MILLI
-                            && spec.gpus().get(gpu).isOneOf(gpus.types());
+                            && spec.gpus().get(gpu).isOneOf(gpus.types())
+                            && !(spec.gpus().get(gpu).isVirtualSlot()
+                                    && free.hardware().withholdsVirtual(job.realm(), gpus));
             usable += fits ? 1 : 0;
         }
         return usable >= gpus.count();

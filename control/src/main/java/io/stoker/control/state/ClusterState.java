@@ -14,6 +14,9 @@ import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeLease;
+import io.stoker.model.NodeLocations;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.NodeTestStatus;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationImage;
@@ -57,7 +60,8 @@ public final class ClusterState {
     final Table<Long, Job> arrays = new Table<>(arraysInOrder);
     final Table<String, QueueSpec> queues = new Table<>(new TreeMap<>());
     final FaultTable faults = new FaultTable();
-    final Table<String, KeyImage> keys = new Table<>(new LinkedHashMap<>());
+    private final KeyTable sizedKeys = new KeyTable();
+    final Table<String, KeyImage> keys = sizedKeys;
     final Table<String, Long> externalIds = new Table<>(new LinkedHashMap<>());
     final ArrayDeque<Job> finished = new ArrayDeque<>();
 
@@ -86,10 +90,16 @@ public final class ClusterState {
     final UserTable users = new UserTable();
     final SecretTable secrets = new SecretTable();
     final UsageTable tokenUsage = new UsageTable();
+    final NodeTestTable nodeTests = new NodeTestTable();
+    final TopologyTable topology = new TopologyTable();
+    final LargeJobs largeJobs = new LargeJobs();
     final WaitingCounts waiting = new WaitingCounts();
 
     /// Not part of the state: forks and simulations have none.
     transient @Nullable Accountant accountant;
+
+    /// Not part of the image: see [Forks#setLive].
+    boolean live = true;
 
     /// The one list of resource kinds. Its order is that of the image, so a new kind goes last.
     final List<ResourceTable<?, ?>> tables =
@@ -111,7 +121,10 @@ public final class ClusterState {
                     timelines,
                     users,
                     secrets,
-                    tokenUsage);
+                    tokenUsage,
+                    nodeTests,
+                    topology,
+                    largeJobs);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel = FeatureLevel.FIRST;
@@ -396,6 +409,20 @@ public final class ClusterState {
         return queues;
     }
 
+    public LargeJobs largeJobs() {
+        return largeJobs;
+    }
+
+    /// {@return whether controllers keep this state, and not a simulation or a forecast}
+    public boolean isLive() {
+        return live;
+    }
+
+    /// {@return the next key to forget, if the keys exceed their limit}
+    public Optional<KeyImage> surplusKey() {
+        return sizedKeys.surplus();
+    }
+
     public Table<String, KeyImage> keys() {
         return keys;
     }
@@ -426,6 +453,15 @@ public final class ClusterState {
 
     public IssuerUserTable issuerUsers() {
         return issuerUsers;
+    }
+
+    public Table<Integer, NodeTestStatus> nodeTests() {
+        return nodeTests;
+    }
+
+    /// {@return a node's description with the location that the topology file gives it}
+    public NodeSpec locate(NodeSpec node) {
+        return topology.get("") instanceof NodeLocations file ? file.locate(node) : node;
     }
 
     public UserTable users() {
@@ -496,6 +532,9 @@ public final class ClusterState {
     private void configure(FreeIndex index) {
         if (featureLevel >= FeatureLevel.RULES) {
             index.matchMigProfiles();
+        }
+        if (featureLevel >= FeatureLevel.RELEASE_0_3) {
+            index.hardware().enable();
         }
     }
 }

@@ -8,6 +8,7 @@ import io.stoker.model.PriceEvent;
 import io.stoker.model.SecretEvent;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.StateImage.KeyImage;
+import io.stoker.model.TopologyEvent;
 import io.stoker.model.UserEvent;
 import java.util.Optional;
 
@@ -54,6 +55,7 @@ public final class Evolver {
                 state.scheduling.setPolicy(e.policy());
                 state.placementsChanged();
             }
+            case TopologyEvent.TopologySet e -> state.topology.store(state, e.locations());
             case UserEvent e -> state.users.evolve(state, e.user());
             case Event.UsageChanged e -> state.tokenUsage.evolve(state, e);
             case SecretEvent e -> state.secrets.evolve(state, e);
@@ -62,7 +64,7 @@ public final class Evolver {
             case PriceEvent.RateSet e -> state.rates.evolve(state, e);
             case PoolEvent e -> state.pools.evolve(state, e);
             case ServiceEvent e -> state.services.evolve(state, e);
-            case Event.ScheduleEvent e -> state.schedules.evolve(e);
+            case Event.ScheduleEvent e -> state.schedules.evolve(state.featureLevel, e);
             case Event.PowerEvent e -> state.powerBudgets.evolve(state, e);
             case Event.TokenCreated e -> state.tokens.put(e.token().id(), e.token());
             case Event.TokenRevoked e -> state.tokens.remove(e.id());

@@ -31,6 +31,11 @@ public final class Forks {
         return id;
     }
 
+    /// The loops of a state that is not live keep the timers of ended jobs until they are due.
+    public static void setLive(ClusterState fork, boolean live) {
+        fork.live = live;
+    }
+
     /// Lets no node be lost for silence: nodes send no heartbeats to a fork.
     public static void dropLeases(ClusterState fork) {
         for (Node node : fork.nodes()) {

@@ -7,6 +7,8 @@ import io.stoker.model.JobState;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.PodEvent;
 import io.stoker.model.ReplacementEvent;
+import io.stoker.model.StopRules;
+import io.stoker.model.feature.OperatorSetting;
 import io.stoker.model.feature.RefusedNodes;
 import io.stoker.scheduler.reservation.Claims;
 import java.util.Optional;
@@ -22,7 +24,9 @@ final class JobEvolver {
         } else if (event instanceof Event.TaskDiverged e) {
             ArrayEvolver.diverged(state, e);
         } else {
-            evolve(state, at, job(state, event.jobId()), event);
+            Job job = job(state, event.jobId());
+            evolve(state, at, job, event);
+            state.largeJobs.changed(state, job);
         }
     }
 
@@ -44,10 +48,16 @@ final class JobEvolver {
             case Event.JobHeld e -> hold(state, job, e.by());
             case Event.JobReleased _ -> hold(state, job, "");
             case Event.JobResumed _ -> resumed(state, job);
-            case Event.PriorityChanged e ->
-                    respecify(state, job, job.spec.withPriority(e.priority()));
+            case Event.PriorityChanged e -> priorityChanged(state, job, e);
+            case Event.GraceSkipped _ -> graceSkipped(state, job);
             case Event.NodeSelectorChanged e ->
-                    nodesChanged(state, job, NodeSelector.with(job.spec, e.role(), e.selector()));
+                    nodesChanged(
+                            state,
+                            job,
+                            NodeSelector.with(
+                                    marked(state, job, OperatorSetting.NODES, e.by()),
+                                    e.role(),
+                                    e.selector()));
             case Event.RefusedNodesChanged e ->
                     nodesChanged(
                             state,
@@ -56,11 +66,7 @@ final class JobEvolver {
             case Event.TimeLimitChanged e -> timeLimitChanged(state, job, e.limitMillis());
             case Event.QueueOfJobChanged e -> queueChanged(state, job, e);
             case Event.JobRightSized e -> respecify(state, job, e.size().applyTo(job.spec));
-            case Event.JobScaled e ->
-                    respecify(
-                            state,
-                            job,
-                            job.spec.withElastic(job.spec.elastic().withWanted(e.workers())));
+            case Event.JobScaled e -> scaled(state, job, e);
             case Event.DependenciesChanged e -> dependenciesChanged(state, job, e);
             case Event.GangClaimed e -> claimed(state, job, e);
             case Event.ClaimDropped _ -> claimDropped(state, job);
@@ -86,6 +92,34 @@ final class JobEvolver {
         reindex(state, job);
     }
 
+    private static JobSpec marked(ClusterState state, Job job, OperatorSetting setting, String by) {
+        return OperatorSetting.isOperator(by, job.spec.user(), state.featureLevel)
+                        && !job.spec.workload().standsForPods()
+                ? setting.addTo(job.spec)
+                : job.spec;
+    }
+
+    private static void priorityChanged(ClusterState state, Job job, Event.PriorityChanged e) {
+        JobSpec spec =
+                e.priority() > job.spec.priority()
+                        ? job.spec
+                        : marked(state, job, OperatorSetting.PRIORITY, e.by());
+        respecify(state, job, spec.withPriority(e.priority()));
+    }
+
+    private static void scaled(ClusterState state, Job job, Event.JobScaled e) {
+        JobSpec spec =
+                e.workers() == 0 ? job.spec : marked(state, job, OperatorSetting.WORKERS, e.by());
+        respecify(state, job, spec.withElastic(spec.elastic().withWanted(e.workers())));
+    }
+
+    private static void graceSkipped(ClusterState state, Job job) {
+        job.spec = StopRules.cut(job.spec, 0);
+        for (Attempt attempt : job.attempts) {
+            state.scheduling.running().changed(attempt.epoch, job.pending());
+        }
+    }
+
     private static void resumed(ClusterState state, Job job) {
         job.pausedUntil = 0;
         reindex(state, job);
@@ -99,7 +133,9 @@ final class JobEvolver {
     private static void dependenciesChanged(
             ClusterState state, Job job, Event.DependenciesChanged e) {
         state.waits.remove(job);
-        job.spec = job.spec.withDependencies(e.dependencies());
+        job.spec =
+                marked(state, job, OperatorSetting.DEPENDENCIES, e.by())
+                        .withDependencies(e.dependencies());
         PromisesEvolver.keepPlace(state, job);
         state.waits.add(state, job);
         ArrayEvolver.dependenciesChanged(state, job, e);
@@ -198,6 +234,7 @@ final class JobEvolver {
     private static void forgotten(ClusterState state, Job job) {
         Invariant.require(job.over(), "job %d forgotten too early", job.id, 0);
         state.forgotten = state.forgotten.plus(job.account);
+        state.largeJobs.forgotten(state, job);
         state.jobs.remove(job.id);
         if (job.tasks != null) {
             state.arrays.remove(job.id);
@@ -223,7 +260,8 @@ final class JobEvolver {
     private static void queueChanged(ClusterState state, Job job, Event.QueueOfJobChanged e) {
         state.waiting.count(job, -1);
         CheckpointEvolver.countStored(state, job, -1);
-        respecify(state, job, e.defaults().withDefaults(job.spec.withQueue(e.queue())));
+        JobSpec moved = marked(state, job, OperatorSetting.QUEUE, e.by()).withQueue(e.queue());
+        respecify(state, job, e.defaults().withDefaults(moved));
         CheckpointEvolver.countStored(state, job, 1);
         state.waiting.count(job, 1);
     }

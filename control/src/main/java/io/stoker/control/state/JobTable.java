@@ -34,6 +34,11 @@ public final class JobTable {
         return page == null ? null : page.jobs[(int) (id & (PAGE_SIZE - 1))];
     }
 
+    /// {@return whether a job that had a record is terminal or forgotten}
+    public boolean hasEnded(long id) {
+        return !(get(id) instanceof Job job) || job.state.terminal();
+    }
+
     void put(Job job) {
         int page = Math.toIntExact(job.id >>> PAGE_BITS);
         if (pageCount == 0) {

@@ -210,12 +210,14 @@ final class Ledger {
         return worker.left() ? Math.min(from, worker.leftAt) : from;
     }
 
-    // A service's requests were answered even if somebody then stops it; other work counts when it
-    // ended well, or as far as a checkpoint holds it.
+    // Work that somebody cancels is not the cluster's loss; other work counts when it ended well,
+    // or as far as a checkpoint holds it.
     private static boolean survives(
             ClusterState state, Job job, @org.jspecify.annotations.Nullable Cause cause) {
         return cause == Cause.SUCCESS
-                || (job.spec.kind() == JobKind.SERVICE && cause == Cause.CANCELLED)
+                || (cause == Cause.CANCELLED
+                        && (job.spec.kind() == JobKind.SERVICE
+                                || state.featureLevel >= FeatureLevel.RELEASE_0_3))
                 || (state.featureLevel >= FeatureLevel.TEAMS && Interactive.isSession(job.spec));
     }
 

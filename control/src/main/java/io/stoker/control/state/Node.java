@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// One node of the state. Changed by [Evolver] alone.
 public final class Node {
@@ -87,15 +88,51 @@ public final class Node {
         return spec;
     }
 
-    /// {@return whether its workers outlive a registration with this description: labels may
-    /// change, and a Kubernetes node may grow}
+    /// {@return whether its workers outlive a registration with this description: labels and its
+    /// place in the topology may change, and a Kubernetes node may grow}
     public boolean keepsWorkersAs(NodeSpec next, int featureLevel) {
         return spec.equals(next)
+                || featureLevel >= FeatureLevel.RELEASE_0_3
+                        && (movedTo(next).equals(next) || changesOnlyFreeGpus(next))
                 || featureLevel >= FeatureLevel.SIXTH && spec.differsInLabelsOnly(next)
                 || featureLevel >= FeatureLevel.PODS
                         && KubeNodes.is(spec)
                         && spec.islands().isEmpty()
                         && grownTowards(next, featureLevel).equals(next);
+    }
+
+    /// New MIG slices and a late driver need no idle node.
+    private boolean changesOnlyFreeGpus(NodeSpec next) {
+        if (holderCount == 0
+                || KubeNodes.is(spec)
+                || next.gpus().size() < spec.gpus().size()
+                || next.gpus().stream().anyMatch(GpuSpec::virtual)) {
+            return false;
+        }
+        long held =
+                holders().stream()
+                        .mapToLong(one -> one.allocation().gpuMask())
+                        .reduce(0, (a, b) -> a | b);
+        return IntStream.range(0, spec.gpus().size())
+                        .allMatch(i ->
+                                (held >>> i & 1) == 0
+                                        || spec.gpus().get(i).equals(next.gpus().get(i)))
+                && movedTo(next).toBuilder()
+                        .gpus(next.gpus())
+                        .islands(next.islands())
+                        .build()
+                        .equals(next);
+    }
+
+    /// {@return this node with the labels and the topology of another description}
+    public NodeSpec movedTo(NodeSpec next) {
+        return spec.toBuilder()
+                .labels(next.labels())
+                .rack(next.rack())
+                .block(next.block())
+                .row(next.row())
+                .islands(next.gpus().size() == spec.gpus().size() ? next.islands() : spec.islands())
+                .build();
     }
 
     /// {@return as much of a description as a Kubernetes node can take on while it has workers}
@@ -118,6 +155,7 @@ public final class Node {
                 .labels(next.labels())
                 .block(place.block())
                 .rack(place.rack())
+                .row(featureLevel >= FeatureLevel.RELEASE_0_3 ? next.row() : spec.row())
                 .gpus(gpus)
                 .cpuMilli(Math.max(spec.cpuMilli(), next.cpuMilli()))
                 .memoryMib(Math.max(spec.memoryMib(), next.memoryMib()))
@@ -140,6 +178,16 @@ public final class Node {
 
     public boolean drained() {
         return drained;
+    }
+
+    /// {@return whether only its node test keeps it drained}
+    public boolean drainedForTest() {
+        return drainSource.equals(DrainSource.NODE_TEST);
+    }
+
+    /// {@return whether it has a drain that moves its workers away} A node test waits for them.
+    public boolean outOfService() {
+        return drained && !drainedForTest();
     }
 
     public DrainSource drainSource() {

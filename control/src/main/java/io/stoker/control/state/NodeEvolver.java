@@ -4,6 +4,7 @@ import io.stoker.control.bounds.Invariant;
 import io.stoker.model.Event;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeState;
+import io.stoker.model.SuspendedNode;
 import io.stoker.model.reason.DrainSource;
 
 /// Applies the events of nodes, and keeps the free index in line with them.
@@ -15,6 +16,9 @@ final class NodeEvolver {
         switch (event) {
             case Event.NodeJoined e -> joined(state, at, e);
             case Event.NodeReturned e -> returned(state, at, e);
+            case Event.NodeMoved e -> relocate(state, e);
+            case Event.NodeTestChanged e -> state.nodeTests.store(state, e.test());
+            case Event.NodeTestRemoved e -> state.nodeTests.remove(e.nodeId());
             case Event.ForeignUseChanged e -> state.foreign.evolve(state, e.use());
             case Event.NodeSuspected e ->
                     moveNode(state, at, e.nodeId(), NodeState.SUSPECT, "silent");
@@ -89,6 +93,23 @@ final class NodeEvolver {
         } else {
             state.free.setOpen(node.id, node.open());
             state.free.setFaulty(node.id, node.faultyGpus);
+        }
+    }
+
+    private static void relocate(ClusterState state, Event.NodeMoved e) {
+        if (state.suspended.get(e.nodeId()) instanceof SuspendedNode suspended) {
+            var node = new Node(suspended.node());
+            node.spec = e.spec();
+            if (suspended.described()) {
+                state.free.removeNode(node.id);
+                state.free.addNode(node.id, node.spec);
+            }
+            nodeChanged(state, node);
+        } else {
+            Node node = node(state, e.nodeId());
+            state.foreign.grow(state, node, e.spec());
+            node.spec = e.spec();
+            nodeChanged(state, node);
         }
     }
 

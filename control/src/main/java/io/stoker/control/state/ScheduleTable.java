@@ -4,6 +4,7 @@ import io.stoker.control.bounds.Invariant;
 import io.stoker.model.Event;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.Subject;
+import io.stoker.model.feature.OperatorSetting;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,20 +20,31 @@ public final class ScheduleTable extends ResourceTable<String, ScheduleImage> {
         return id;
     }
 
-    void evolve(Event.ScheduleEvent event) {
+    void evolve(int featureLevel, Event.ScheduleEvent event) {
         switch (event) {
-            case Event.ScheduleChanged e -> changed(e);
+            case Event.ScheduleChanged e -> changed(featureLevel, e);
             case Event.ScheduleDeleted e -> remove(e.name());
             case Event.ScheduleRan e -> ran(e);
             case Event.ScheduleSkipped e -> skipped(e);
         }
     }
 
-    private void changed(Event.ScheduleChanged e) {
+    private void changed(int featureLevel, Event.ScheduleChanged e) {
         ScheduleImage old = get(e.schedule().name());
         long waiting = old == null || e.schedule().paused() ? 0 : old.waitingDueAt();
         List<ScheduleImage.Run> runs = old == null ? List.of() : old.runs();
-        put(e.schedule().name(), new ScheduleImage(e.schedule(), e.nextAt(), waiting, runs));
+        String pausedBy =
+                OperatorSetting.isOperator(e.by(), e.schedule().job().user(), featureLevel)
+                        ? e.by()
+                        : old == null ? "" : old.pausedBy();
+        put(
+                e.schedule().name(),
+                new ScheduleImage(
+                        e.schedule(),
+                        e.nextAt(),
+                        waiting,
+                        runs,
+                        e.schedule().paused() ? pausedBy : ""));
     }
 
     private void ran(Event.ScheduleRan e) {

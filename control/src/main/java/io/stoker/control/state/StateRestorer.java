@@ -32,19 +32,14 @@ public final class StateRestorer {
     /// without what submits jobs by itself, the generator, schedules and services, and without
     /// pools}
     public static ClusterState lookAhead(StateImage image) {
-        ClusterState fork = restore(image, job -> !job.state().terminal() || holds(job));
+        ClusterState fork = restore(image, job -> !job.state().terminal() || job.holds());
+        fork.live = false;
         fork.generator = GeneratorSpec.OFF;
         fork.schedules.clear();
         fork.services.clear();
         fork.pools.clear();
         fork.decommissions.clear();
         return fork;
-    }
-
-    private static boolean holds(JobImage job) {
-        return job.attempts().stream()
-                .flatMap(attempt -> attempt.workers().stream())
-                .anyMatch(WorkerImage::holding);
     }
 
     private static ClusterState restore(StateImage image, Predicate<JobImage> kept) {

@@ -6,6 +6,7 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.Pool;
 import io.stoker.model.SuspendedNode;
+import io.stoker.scheduler.capacity.HardwareIndex;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -93,7 +94,9 @@ public final class SuspendedNodes extends ResourceTable<Integer, SuspendedNode> 
         node.drained = was.drained();
         node.drainReason = was.drainReason();
         node.drainSource = was.drainSource();
-        if (described && upgraded(was.spec(), node.spec)) {
+        NodeSpec ready =
+                state.free.hardware().isEnabled() ? HardwareIndex.whenReady(node.spec) : node.spec;
+        if (described && upgraded(was.spec(), ready)) {
             // A new image or instance type is likely to apply to the nodes that were like this one.
             for (Pool pool : state.pools.values()) {
                 if (pool.spec().nodeNames().contains(node.spec.name())) {

@@ -16,6 +16,7 @@ import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.PendingReason;
+import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
@@ -85,6 +86,26 @@ class AdvisorTest {
                         new Advice.Help("queue: default", 0),
                         new Advice.Help(
                                 "queue small: --max-gpus raised to 2", Advice.Who.OPERATOR, 0));
+    }
+
+    @Test
+    void namesASearchLimitForTheJobsBeyondIt() {
+        theatre.joinReal("n1", 2, 0);
+        theatre.ask(
+                new Command.SetPolicy(
+                        theatre.now,
+                        PolicySpec.DEFAULT.withBackfill("conservative").withBackfillDepth(1),
+                        "test"));
+        JobSpec job = JobSpec.named("job").withWorkers(2).withTime(new TimeRules(60_000, 0, 0, 0));
+        theatre.startAll(theatre.submit(job));
+        long first = theatre.submit(job);
+        long second = theatre.submit(job);
+
+        assertThat(advise(first).reasons())
+                .extracting(PendingReason::code)
+                .contains("Resources")
+                .doesNotContain("SearchLimit");
+        assertThat(advise(second).reasons().getLast().message()).contains("backfillDepth");
     }
 
     private void queue(long maxGpuMilli) {

@@ -51,7 +51,7 @@ class RefusalWordingTest {
                         "queue q holds 0 GPUs of its quota of 0 and may take 1 more now; this job wants 2"),
                 arguments(
                         new CannotBorrow("q", 1000, 2500),
-                        "a job that cannot be preempted does not borrow: queue q has 1 GPU left for such jobs, and this job needs 2.5; raise the quota, or make the job preemptible with a minRun under 1h",
+                        "a job that cannot be preempted does not borrow: queue q has 1 GPU left for such jobs, and this job needs 2.5; raise the quota, or make the job preemptible with minRun and grace together under 1h",
                         "a job that cannot be preempted does not borrow: queue q has 1 GPUs left for such jobs, and this job wants 2.5; raise the quota, or make the job preemptible with a minRun under 1h"));
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.control.Outcome;
 import io.stoker.control.Theatre;
+import io.stoker.control.node.HardwareChanges;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuRequest;
@@ -15,6 +16,8 @@ import io.stoker.model.MigDevice;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.feature.NodeHardware;
+import io.stoker.model.reason.NotReady;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +38,38 @@ class RealGpusTest {
         return JobSpec.named("job")
                 .withRealm(Realm.SIMULATED)
                 .withWorker(new WorkerRequest(gpus, 0, 0));
+    }
+
+    private NodeSpec accepted(NodeSpec offered) {
+        return HardwareChanges.accepted(offered, t.state(), _ -> true);
+    }
+
+    @Test
+    void aBusyNodeKeepsItsWorkersThroughNewNamesAndMemoryButNotThroughAnotherCard() {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.ACCOUNTS));
+        NodeSpec old = node("n", new GpuSpec("a", "RTX6000", 48_000, false));
+        t.join(old);
+        run(GpuRequest.whole(1));
+        NodeSpec upgraded =
+                node("n", old.gpus().getFirst().withVariant("Ada"))
+                        .withCapacity(1_000, 5)
+                        .in("", "domain");
+        NodeSpec replaced = node("n", new GpuSpec("b", "RTX6000", 48_000, false));
+
+        assertThat(accepted(upgraded)).isEqualTo(old);
+        assertThat(HardwareChanges.accepted(upgraded, t.state(), _ -> false)).isEqualTo(upgraded);
+        assertThat(accepted(replaced)).isEqualTo(replaced);
+    }
+
+    @Test
+    void aHeldGpuThatLosesItsIsolationKeepsItsWorkerAndTakesNoOther() {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.NEWEST));
+        NodeSpec old = node("n", H100.withSharing(Isolation.MEMORY));
+        t.join(old);
+        run(GpuRequest.whole(1));
+
+        assertThat(accepted(node("n", H100)))
+                .isEqualTo(NodeHardware.withNotReady(old, NotReady.CHANGED, 1));
     }
 
     private JobState run(GpuRequest gpus) {
@@ -94,13 +129,13 @@ class RealGpusTest {
         NodeSpec plain = node("n", H100);
         NodeSpec offered = node("n", H100.withVariant("SXM"));
         t.join(plain);
-        assertThat(GpuVariants.accepted(offered, t.state())).isEqualTo(plain);
+        assertThat(accepted(offered)).isEqualTo(plain);
         t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.SIXTH));
-        assertThat(GpuVariants.accepted(offered, t.state())).isEqualTo(offered);
+        assertThat(accepted(offered)).isEqualTo(offered);
         run(GpuRequest.whole(1));
-        assertThat(GpuVariants.accepted(offered, t.state())).isEqualTo(plain);
+        assertThat(accepted(offered)).isEqualTo(plain);
         var labels = new TreeMap<>(Map.of("zone", "a"));
-        assertThat(GpuVariants.accepted(offered.toBuilder().labels(labels).build(), t.state()))
+        assertThat(accepted(offered.toBuilder().labels(labels).build()))
                 .isEqualTo(plain.toBuilder().labels(labels).build());
     }
 }

@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -73,6 +74,7 @@ public final class ClusterProcess implements AutoCloseable {
         FirstPolicy.markIfNew(plan);
         ControllerProcess controller =
                 parts.keep(controller(guard, member(raft, wanted, agents), agents));
+        controller.endpoint().advertise(guard::apiForNodes);
         this.shell = controller.shell();
         FirstPolicy.apply(plan, shell);
         AdminToken.ensureKeys(plan, shell);
@@ -164,18 +166,7 @@ public final class ClusterProcess implements AutoCloseable {
                             settings.text(Setting.KUBE_RELEASE),
                             settings.text(Setting.KUBE_BINDING).equals("extender")));
         }
-        if (!open && !settings.text(Setting.SIGN_IN_SOCKET).isEmpty()) {
-            parts.keep(
-                    SignInSocket.open(
-                            Path.of(settings.text(Setting.SIGN_IN_SOCKET)).toAbsolutePath(),
-                            url(),
-                            plan.data().resolve("ca/ca.pem"),
-                            user ->
-                                    LocalTokens.issue(
-                                            controller.shell().views().access(),
-                                            user,
-                                            controller.shell().now())));
-        }
+        serveLocalUsers(guard);
         this.gateway =
                 GatewayProcess.builtIn(
                                 settings,
@@ -211,6 +202,31 @@ public final class ClusterProcess implements AutoCloseable {
             RandomGenerator random = new SplittableRandom(shell.now());
             parts.keep(RealWork.start(shell, plan.data(), agents.toString(), url(), random));
         }
+    }
+
+    private void serveLocalUsers(PortGuard guard) throws IOException {
+        Optional<Path> socket =
+                Optional.of(plan.settings().text(Setting.SIGN_IN_SOCKET))
+                        .filter(name -> !name.isEmpty() && token().isPresent())
+                        .map(name -> Path.of(name).toAbsolutePath());
+        if (socket.isPresent()) {
+            parts.keep(
+                    SignInSocket.open(
+                            socket.get(),
+                            url(),
+                            user -> LocalTokens.issue(shell.views().access(), user, shell.now())));
+        }
+        Supplier<List<String>> urls =
+                () ->
+                        Stream.concat(
+                                        Stream.of(url()),
+                                        shell.members().status().members().stream()
+                                                .map(seen -> seen.member().http())
+                                                .filter(other -> !other.isEmpty())
+                                                .map(guard::url))
+                                .distinct()
+                                .toList();
+        parts.keep(new LocalFiles(plan.data(), socket, urls, guard.credentials(Setting.HTTP)));
     }
 
     /// Starts everything in the plan; when this returns, jobs are taken.
@@ -307,7 +323,7 @@ public final class ClusterProcess implements AutoCloseable {
             JournalConfig journal =
                     plan.join().isPresent()
                             ? plan.join().get().join(own, new EncryptionKeys(plan.data()))
-                            : own;
+                            : Newcomer.announceMove(own, guard, plan.data());
             ControllerProcess controller =
                     ControllerProcess.start(
                             new ControllerProcess.Config(

@@ -8,11 +8,15 @@ import io.stoker.agent.trust.SecureLines;
 import io.stoker.cli.config.Address;
 import io.stoker.trust.Credentials;
 import io.stoker.trust.Holder;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// The channels from this machine's agent to controllers, made when one is called first. Every
 /// channel to an agents' port is made here.
@@ -23,20 +27,35 @@ final class ControllerChannels implements ControllerLines, AutoCloseable {
     private final List<String> names;
     private final Optional<Credentials> credentials;
     private volatile String called;
-    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private Optional<X509Certificate> presented;
+    private Optional<AddressFile> file = Optional.empty();
+    private boolean followsApi;
+    private final List<ManagedChannel> replaced = new ArrayList<>();
+    private final Map<String, ManagedChannel> direct = new HashMap<>();
+    private final Map<String, ManagedChannel> channels = new HashMap<>();
 
     private ControllerChannels(List<String> names, Optional<Credentials> credentials) {
         this.names = List.copyOf(names);
         this.credentials = credentials;
         this.called = names.getFirst();
+        this.presented = credentials.map(Credentials::certificate);
     }
 
     /// {@return channels over the network}
     ///
     /// @param credentials absent where the channels speak plainly
-    static ControllerChannels to(List<Address> controllers, Optional<Credentials> credentials) {
-        return new ControllerChannels(
-                controllers.stream().map(Address::toString).toList(), credentials);
+    /// @param file keeps what the leader says of the controllers
+    static ControllerChannels to(
+            List<Address> controllers,
+            Optional<Credentials> credentials,
+            AddressFile file,
+            boolean followsApi) {
+        var lines =
+                new ControllerChannels(
+                        controllers.stream().map(Address::toString).toList(), credentials);
+        lines.file = Optional.of(file);
+        lines.followsApi = followsApi;
+        return lines;
     }
 
     /// {@return channels of an agent in the process of a controller; others are called over the
@@ -48,7 +67,7 @@ final class ControllerChannels implements ControllerLines, AutoCloseable {
     static ControllerChannels beside(
             Address own, ManagedChannel direct, Optional<Credentials> credentials) {
         ControllerChannels lines = new ControllerChannels(List.of(own.toString()), credentials);
-        lines.channels.put(own.toString(), direct);
+        lines.direct.put(own.toString(), direct);
         return lines;
     }
 
@@ -58,9 +77,28 @@ final class ControllerChannels implements ControllerLines, AutoCloseable {
     }
 
     @Override
-    public Channel to(String controller) {
+    public synchronized Channel to(String controller) {
         called = controller;
-        return channels.computeIfAbsent(controller, this::open);
+        // A connection keeps the certificate that it was opened with. Its open calls may finish.
+        Optional<X509Certificate> own = credentials.map(Credentials::certificate);
+        if (!own.equals(presented)) {
+            presented = own;
+            replaced.removeIf(ManagedChannel::isTerminated);
+            channels.values().forEach(old -> replaced.add(old.shutdown()));
+            channels.clear();
+        }
+        ManagedChannel inProcess = direct.get(controller);
+        return inProcess != null ? inProcess : channels.computeIfAbsent(controller, this::open);
+    }
+
+    @Override
+    public void remember(List<String> controllers) {
+        file.ifPresent(kept -> kept.write(controllers.isEmpty() ? List.of(called) : controllers));
+    }
+
+    @Override
+    public boolean followsApi() {
+        return followsApi;
     }
 
     /// {@return the channel to the controller that was called last}
@@ -81,7 +119,9 @@ final class ControllerChannels implements ControllerLines, AutoCloseable {
     }
 
     @Override
-    public void close() {
-        channels.values().forEach(ManagedChannel::shutdownNow);
+    public synchronized void close() {
+        Stream.of(channels.values(), direct.values(), replaced)
+                .flatMap(Collection::stream)
+                .forEach(ManagedChannel::shutdownNow);
     }
 }

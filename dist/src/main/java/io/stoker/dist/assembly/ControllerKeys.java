@@ -13,9 +13,6 @@ import io.stoker.trust.Holder;
 import io.stoker.trust.JoinToken;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
@@ -94,15 +91,8 @@ public final class ControllerKeys {
         if (!Authority.isIn(authority)) {
             return false;
         }
-        try {
-            byte[] known =
-                    Authority.fingerprint(
-                            Authority.open(authority, InstantSource.system()).certificate());
-            if (MessageDigest.isEqual(known, token.authority())) {
-                return true;
-            }
-        } catch (GeneralSecurityException never) {
-            throw new IOException(never);
+        if (Authority.wasIn(authority, token.authority())) {
+            return true;
         }
         throw new IOException(
                 "%s holds the keys of another cluster; choose an empty directory with --data-dir"

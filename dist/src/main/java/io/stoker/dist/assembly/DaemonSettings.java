@@ -80,6 +80,7 @@ public final class DaemonSettings {
                             settings.millis(Setting.IMAGE_PULL_TIMEOUT),
                             settings.text(Setting.PIN_CORES),
                             settings.text(Setting.NODE_ENV))
+                    .withMounts(settings.text(Setting.NODE_MOUNTS))
                     .withMpi(
                             settings.text(Setting.MPI_DEFAULT), settings.text(Setting.PMIX_LIBRARY))
                     .withImageLimits(
@@ -103,7 +104,12 @@ public final class DaemonSettings {
                             settings.text(Setting.OIDC_AUDIENCE),
                             settings.text(Setting.OIDC_USER_CLAIM),
                             settings.text(Setting.OIDC_GROUPS_CLAIM),
-                            IssuerConfig.grants(settings.text(Setting.OIDC_GRANTS))));
+                            IssuerConfig.grants(settings.text(Setting.OIDC_GRANTS)),
+                            settings.text(
+                                    settings.text(Setting.OIDC_CLIENT_ID).isEmpty()
+                                            ? Setting.OIDC_AUDIENCE
+                                            : Setting.OIDC_CLIENT_ID),
+                            settings.text(Setting.OIDC_SCOPES)));
         } catch (IllegalArgumentException wrong) {
             throw CliFailure.usage(String.valueOf(wrong.getMessage()));
         }

@@ -19,6 +19,7 @@ import io.stoker.gateway.GatewayError;
 import io.stoker.gateway.LocalControlPlane;
 import io.stoker.gateway.RemoteControlPlane;
 import io.stoker.gateway.http.TrustedProxies;
+import io.stoker.model.edge.Periodic;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.server.api.gateway.GatewayHub;
@@ -35,6 +36,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
@@ -44,6 +47,7 @@ import org.slf4j.LoggerFactory;
 public final class GatewayProcess {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayProcess.class);
     private static final int PORT_OFFSET = 3;
+    private static final long LEARN_SECONDS = 5;
     private static final int MAX_PORT = 65_535;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -126,17 +130,23 @@ public final class GatewayProcess {
     public static Gateway separate(Settings settings, ServerClient controllers) {
         PrometheusRegistry registry = new PrometheusRegistry();
         JvmMetrics.builder().register(registry);
+        var remote = new RemoteControlPlane(controllers.servers(), controllers.transport());
+        var learned =
+                new AddressFile(
+                        settings.dataDirectory()
+                                .resolve(
+                                        "gateway-%d.controllers"
+                                                .formatted(
+                                                        settings.address(Setting.GATEWAY).port())),
+                        controllers.servers().keySet().toString());
+        remote.learn(usable(learned.read(), controllers.server()));
         Gateway gateway;
         try {
             Optional<SSLContext> tls = ownCertificate(settings, registry);
             if (tls.isEmpty() && PortGuard.guards(settings, Setting.GATEWAY)) {
                 tls = Optional.of(controllerCertificate(settings, registry));
             }
-            gateway =
-                    start(
-                            config(settings, tls, false),
-                            new RemoteControlPlane(controllers.servers(), controllers.transport()),
-                            registry);
+            gateway = start(config(settings, tls, false), remote, registry);
         } catch (IOException refused) {
             throw new CliFailure(ExitCode.FAILURE, DataDirectory.message(refused));
         }
@@ -147,7 +157,40 @@ public final class GatewayProcess {
                     "the controller refuses this gateway: %s%n  Put a token from `stoker token create gateway --role gateway` into STOKER_TOKEN or STOKER_TOKEN_FILE."
                             .formatted(refused.getMessage()));
         }
+        Periodic.schedule(
+                Executors.newSingleThreadScheduledExecutor(
+                        Thread.ofPlatform().daemon().name("controller-list").factory()),
+                () -> {
+                    try {
+                        List<String> all = usable(remote.controllers(), controllers.server());
+                        remote.learn(all);
+                        learned.write(all);
+                    } catch (IOException | GatewayError unknown) {
+                        // The routing table's poll reports outages. Controllers of 0.2.0 refuse
+                        // this call.
+                        LOG.debug("the controllers are not known: {}", unknown.toString());
+                    }
+                },
+                0,
+                LEARN_SECONDS,
+                TimeUnit.SECONDS);
         return gateway;
+    }
+
+    /// Without TLS a token stays on this machine, and behind a proxy loopback is another machine.
+    private static List<String> usable(List<String> controllers, URI given) {
+        boolean local = new Address(given.getHost().replaceAll("[\\[\\]]", ""), 0).loopback();
+        return controllers.stream()
+                .filter(one -> {
+                    try {
+                        return Address.parse(one).loopback()
+                                ? local
+                                : given.getScheme().equals("https");
+                    } catch (IllegalArgumentException damaged) {
+                        return false;
+                    }
+                })
+                .toList();
     }
 
     private static Gateway start(

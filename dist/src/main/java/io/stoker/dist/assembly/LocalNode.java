@@ -12,6 +12,9 @@ import io.stoker.cli.core.Version;
 import io.stoker.dist.monitoring.AgentMetrics;
 import io.stoker.dist.monitoring.MetricsPort;
 import io.stoker.model.NamedResources;
+import io.stoker.raft.Membership;
+import io.stoker.raft.api.JournalException;
+import io.stoker.raft.storage.Seat;
 import io.stoker.server.listener.HttpListener;
 import io.stoker.trust.Credentials;
 import java.io.IOException;
@@ -26,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 final class LocalNode implements AutoCloseable {
     private static final long STOP_GRACE_MILLIS = 2_000;
     private static final long LOOK_EVERY_MILLIS = 5;
+    private static final String UNNAMED = "local";
     private final Agent agent;
     private final ControllerChannels controllers;
     private final boolean stopsWorkers;
@@ -67,8 +71,7 @@ final class LocalNode implements AutoCloseable {
                 withExecutors(name(settings), data)
                         .withAddress(address.isEmpty() ? place.address() : address)
                         .withCredentials(place.credentials())
-                        .withVirtualGpus(
-                                settings.gpus().orElse(Runtime.getRuntime().availableProcessors()))
+                        .withVirtualGpus(HardwareSettings.virtualGpus(settings))
                         .withHeartbeat(
                                 settings.millis(Setting.HEARTBEAT), settings.millis(Setting.LEASE))
                         .withCheckpointBytes(settings.nodeCheckpointsBytes())
@@ -83,6 +86,7 @@ final class LocalNode implements AutoCloseable {
                         .withRow(settings.text(Setting.NODE_ROW))
                         .toBuilder()
                         .labels(settings.nodeLabels())
+                        .hardware(HardwareSettings.of(settings))
                         .named(NamedResources.parse(settings.text(Setting.NODE_RESOURCES)))
                         .build()
                         .withIslands(settings.text(Setting.NODE_ISLANDS))
@@ -120,7 +124,9 @@ final class LocalNode implements AutoCloseable {
                 settings.text(Setting.PROLOG),
                 settings.text(Setting.EPILOG),
                 settings.millis(Setting.HEALTH_INTERVAL),
-                settings.millis(Setting.HEALTH_TIMEOUT));
+                settings.millis(Setting.HEALTH_TIMEOUT),
+                settings.text(Setting.NODE_TEST).strip(),
+                settings.millis(Setting.NODE_TEST_TIMEOUT));
     }
 
     private static AgentConfig withExecutors(String name, Path data) {
@@ -135,16 +141,33 @@ final class LocalNode implements AutoCloseable {
 
     /// {@return what this machine is called, as a node and as a controller}
     static String name(Settings settings) {
-        return settings.nodeName().orElseGet(LocalNode::hostName);
+        return settings.nodeName()
+                .orElseGet(() -> wasUnnamed(settings) ? UNNAMED : hostName().split("\\.")[0]);
     }
 
-    private static String hostName() {
+    /// Releases before 0.3.0 called a machine `local` if its name did not resolve. A new name would
+    /// restart its jobs.
+    private static boolean wasUnnamed(Settings settings) {
         try {
-            String name = InetAddress.getLocalHost().getHostName();
-            int dot = name.indexOf('.');
-            return dot > 0 ? name.substring(0, dot) : name;
+            return Membership.seatOf(settings.dataDirectory().resolve("journal"))
+                    .map(Seat::name)
+                    .equals(Optional.of(UNNAMED));
+        } catch (JournalException reportedAtStart) {
+            return false;
+        }
+    }
+
+    /// {@return the kernel's name of this machine, which need not resolve}
+    static String hostName() {
+        try {
+            Path kernel = Path.of("/proc/sys/kernel/hostname");
+            String name =
+                    Files.exists(kernel)
+                            ? Files.readString(kernel).strip()
+                            : InetAddress.getLocalHost().getHostName();
+            return name.matches("[A-Za-z0-9][A-Za-z0-9._-]*") ? name : UNNAMED;
         } catch (IOException unnamed) {
-            return "local";
+            return UNNAMED;
         }
     }
 

@@ -2,10 +2,14 @@ package io.stoker.dist.assembly;
 
 import io.stoker.api.cluster.ControllerAdmission;
 import io.stoker.api.cluster.NewController;
+import io.stoker.cli.config.Address;
+import io.stoker.cli.config.SecretFile;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
+import io.stoker.client.wire.HttpWire;
+import io.stoker.client.wire.ServerClient;
 import io.stoker.model.reason.LegacyCodes;
 import io.stoker.raft.Membership;
 import io.stoker.raft.api.Admission;
@@ -13,9 +17,15 @@ import io.stoker.raft.api.JournalConfig;
 import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
+import io.stoker.raft.storage.Seat;
 import io.stoker.server.shell.JournalLink;
 import io.stoker.trust.EncryptionKeys;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,6 +33,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +60,41 @@ public final class Newcomer {
         this.cluster = clients.get();
     }
 
+    /// {@return the journal, admitted again if the others know this controller at other addresses}
+    static JournalConfig announceMove(JournalConfig journal, PortGuard guard, Path data)
+            throws JournalException, IOException {
+        List<JournalMember> known = Membership.stored(journal.directory());
+        String name = Membership.seatOf(journal.directory()).map(Seat::name).orElse("");
+        Optional<String> token = SecretFile.read(AdminToken.file(data));
+        Map<URI, Optional<String>> others = new LinkedHashMap<>();
+        known.stream()
+                .filter(one -> !one.name().equals(name) && !one.http().isEmpty())
+                .forEach(one -> others.put(URI.create(guard.url(one.http())), token));
+        if (others.isEmpty()
+                || known.stream()
+                        .noneMatch(one ->
+                                one.name().equals(name)
+                                        && !one.equals(journal.self().withName(name)))) {
+            return journal;
+        }
+        // Without TLS the token must stay on this machine.
+        if (guard.toOthers().isEmpty()
+                && !known.stream().allMatch(one -> Address.parse(one.raft()).loopback())) {
+            return journal;
+        }
+        var wire = new HttpWire(guard.toOthers().map(SSLContext::getSocketFactory));
+        try {
+            LOG.info("this controller has new addresses; telling the others");
+            return new Newcomer(() -> new StokerClient(new ServerClient(others, wire, LOG::warn)))
+                    .join(journal, journal.self().withName(name), new EncryptionKeys(data));
+        } catch (CliFailure refused) {
+            LOG.warn(
+                    "the other controllers keep this one's old addresses ({}); start it with --join",
+                    refused.words());
+            return journal;
+        }
+    }
+
     /// {@return the token by which it was let in}
     Optional<String> token() {
         return cluster.connection().token();
@@ -58,12 +104,17 @@ public final class Newcomer {
     /// in the cluster before goes on by itself, and a new one keeps asking for a while}
     JournalConfig join(JournalConfig journal, EncryptionKeys keys)
             throws JournalException, IOException {
+        return join(journal, journal.self(), keys);
+    }
+
+    private JournalConfig join(JournalConfig journal, JournalMember self, EncryptionKeys keys)
+            throws JournalException, IOException {
         Optional<String> seat = Membership.seatOf(journal.directory());
         long until = System.nanoTime() + ASKING_NANOS;
         int denials = 0;
         for (boolean first = true; ; first = false) {
             try {
-                return journal.admitted(ask(journal.self(), seat, keys));
+                return journal.admitted(ask(self, seat, keys));
             } catch (ClientException failed) {
                 CliFailure refused = CliFailure.of(failed);
                 if (seat.isPresent() && refused.exitCode() == ExitCode.UNREACHABLE) {

@@ -17,9 +17,6 @@ import io.stoker.trust.JoinToken;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -28,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,10 +37,14 @@ final class NodeKeys implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeKeys.class);
 
     private static final String JOINED = "joined";
+    private static final long CHECK_SECONDS = 1;
+    private static final long RETRY_SECONDS = 10;
 
     private final Path directory;
     private final Credentials credentials;
     private final Faces faces;
+    private long retryAt = System.nanoTime();
+    private String lastFailure = "";
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("certificate-renewal").factory());
@@ -54,7 +56,8 @@ final class NodeKeys implements AutoCloseable {
                         directory,
                         directory,
                         InstantSource.system(),
-                        stranger -> LOG.warn("certificate not trusted: {}", stranger.getMessage()));
+                        stranger ->
+                                LOG.debug("certificate not trusted: {}", stranger.getMessage()));
         this.faces = Faces.read(directory).orElse(Faces.NONE);
     }
 
@@ -76,7 +79,8 @@ final class NodeKeys implements AutoCloseable {
     /// @param word the token as it was typed
     /// @param name that this node wants to have
     /// @throws CliFailure that says why it was refused
-    static void join(Path data, String word, String name) {
+    /// @param learned the addresses of the cluster that it belonged to before
+    static void join(Path data, String word, String name, Path learned) {
         JoinToken token;
         try {
             token = JoinToken.parse(word);
@@ -96,6 +100,7 @@ final class NodeKeys implements AutoCloseable {
             }
             Joining.join(token, name, List.of(), new Joining.Places(directory, directory));
             new Faces(token.agents(), token.api(), false).write(directory);
+            Files.deleteIfExists(learned);
             SecretFile.write(used, token.word());
         } catch (IOException refused) {
             // Version 0.1.0 kept no record of the token.
@@ -109,17 +114,15 @@ final class NodeKeys implements AutoCloseable {
 
     private static boolean isMember(Path directory, JoinToken token) {
         try {
-            Credentials own =
-                    Credentials.open(directory, directory, InstantSource.system(), _ -> {});
-            for (X509Certificate authority : own.trust().authorities()) {
-                if (MessageDigest.isEqual(Authority.fingerprint(authority), token.authority())) {
-                    return true;
-                }
-            }
-            return false;
-        } catch (IOException | GeneralSecurityException noCertificate) {
+            return Credentials.areIn(directory) && Authority.wasIn(directory, token.authority());
+        } catch (IOException noCertificate) {
             return false;
         }
+    }
+
+    /// {@return the certificate as it is, even if it has expired}
+    Credentials stored() {
+        return credentials;
     }
 
     /// {@return what ports and channels are opened with}
@@ -174,32 +177,41 @@ final class NodeKeys implements AutoCloseable {
                 || !settings.addresses(Setting.AGENTS).stream().allMatch(Address::loopback);
     }
 
-    /// Looks every hour whether a new certificate is due.
+    /// Renews the certificate when it is due, which a rotation of the authority makes it at once.
     ///
-    /// @param controller a channel to one that answers
-    /// @param firstMinutes until the first look
-    void renewOver(Supplier<Channel> controller, long firstMinutes) {
+    /// @param controller a channel to one that answers, while `connected`
+    void renewOver(Supplier<Channel> controller, BooleanSupplier connected) {
         Periodic.schedule(
                 timer,
                 () -> {
-                    try {
-                        if (credentials.renewalDue()) {
-                            Joining.renew(
-                                    controller.get(),
-                                    credentials,
-                                    new Joining.Places(directory, directory));
-                            LOG.info("this node has a new certificate");
-                        }
-                    } catch (IOException | RuntimeException later) {
-                        LOG.error(
-                                "this node's certificate was not renewed, and expires at {}: {}",
-                                credentials.certificate().getNotAfter().toInstant(),
-                                later.getMessage());
+                    if (credentials.renewalDue()
+                            && connected.getAsBoolean()
+                            && System.nanoTime() - retryAt >= 0) {
+                        renew(controller);
                     }
                 },
-                firstMinutes,
-                60,
-                TimeUnit.MINUTES);
+                0,
+                CHECK_SECONDS,
+                TimeUnit.SECONDS);
+    }
+
+    private void renew(Supplier<Channel> controller) {
+        try {
+            Joining.renew(controller.get(), credentials, new Joining.Places(directory, directory));
+            LOG.info("this node has a new certificate");
+            lastFailure = "";
+        } catch (IOException | RuntimeException later) {
+            if (!later.toString().equals(lastFailure)) {
+                LOG.error(
+                        "this node's certificate was not renewed, and expires at {}: {}",
+                        credentials.certificate().getNotAfter().toInstant(),
+                        later.getMessage());
+            }
+            lastFailure = later.toString();
+        }
+        if (credentials.renewalDue()) {
+            retryAt = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_SECONDS);
+        }
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.stoker.cli.config.Address;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.core.CliFailure;
+import io.stoker.raft.api.JournalMember;
 import io.stoker.server.trust.Doorkeeper;
 import io.stoker.server.trust.Refusals;
 import io.stoker.trust.Authority;
@@ -206,6 +207,25 @@ final class PortGuard implements AutoCloseable {
         return refusals;
     }
 
+    /// {@return the URL of a controller's API} All controllers of a cluster use the same scheme.
+    String url(String http) {
+        return (guards(settings, Setting.HTTP) ? "https://" : "http://") + http;
+    }
+
+    /// {@return the URL at which a controller's nodes reach its API; empty if they cannot}
+    String apiForNodes(JournalMember member) {
+        return member.http().isEmpty() || member.agents().isEmpty()
+                ? ""
+                : apiForNodes(Address.parse(member.http()), Address.parse(member.agents()));
+    }
+
+    /// An API on loopback serves the nodes of its own machine; others need the proxy.
+    private String apiForNodes(Address http, Address agents) {
+        return !http.loopback() || agents.loopback()
+                ? url(http.toString())
+                : settings.publicUrl().map(URI::toString).orElse("");
+    }
+
     /// Leaves word for `stoker certs join`, which is another process.
     void tell(int agentsPort, int httpPort) throws IOException {
         if (!Authority.isIn(Doorkeeper.authorityIn(data))) {
@@ -213,18 +233,13 @@ final class PortGuard implements AutoCloseable {
         }
         Address agents = new Address(settings.address(Setting.AGENTS).host(), agentsPort);
         Address http = new Address(settings.address(Setting.HTTP).host(), httpPort);
-        String api =
-                (guards(settings, Setting.HTTP) ? "https://" : "http://")
-                        + advertised(settings, http);
-        // An API on loopback serves the nodes of this machine; others need the proxy.
-        boolean reached = !http.loopback() || agents.loopback();
         // With `tls: on`, controllers on one machine need a join token too.
         boolean oneMachine = agents.loopback() && guards(settings, Setting.AGENTS);
         new Faces(
                         guards(settings, Setting.AGENTS)
                                 ? advertised(settings, agents).toString()
                                 : "",
-                        reached ? api : settings.publicUrl().map(URI::toString).orElse(""),
+                        apiForNodes(advertised(settings, http), advertised(settings, agents)),
                         oneMachine
                                 || !http.loopback() && !settings.address(Setting.RAFT).loopback())
                 .write(Doorkeeper.authorityIn(data));
@@ -246,7 +261,7 @@ final class PortGuard implements AutoCloseable {
         hosts.remove("");
         hosts.remove("0.0.0.0");
         hosts.remove("::");
-        hosts.add(InetAddress.getLocalHost().getHostName());
+        hosts.add(LocalNode.hostName());
         addresses().map(PortGuard::withoutZone).forEach(hosts::add);
         return List.copyOf(hosts);
     }

@@ -3,7 +3,6 @@ package io.stoker.dist.assembly;
 import io.stoker.cli.config.Address;
 import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
-import java.net.ServerSocket;
 
 /// Chooses ports where the user left the choice.
 final class Ports {
@@ -18,9 +17,6 @@ final class Ports {
             // The kernel may give an ephemeral port to a connection before the server binds it.
             return new Address(address.host(), FreePorts.next());
         }
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(address.socketAddress());
-            return new Address(address.host(), socket.getLocalPort());
-        }
+        return new Address(address.host(), FreePorts.probe(address.socketAddress()));
     }
 }

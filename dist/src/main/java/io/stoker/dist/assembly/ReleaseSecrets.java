@@ -242,7 +242,7 @@ final class ReleaseSecrets implements AutoCloseable {
     private void write(String secret, Map<String, String> stored, Map<String, String> entries)
             throws IOException {
         Map<String, String> wanted = new HashMap<>(entries);
-        wanted.put(AUTHORITY_KEY, Authority.pem(authority.certificate()));
+        wanted.put(AUTHORITY_KEY, authority.trust().authoritiesPem());
         if (wanted.equals(stored)) {
             return;
         }

@@ -14,7 +14,6 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
@@ -44,9 +43,8 @@ final class SignInSocket implements AutoCloseable {
         this.tokenOf = tokenOf;
     }
 
-    /// @param authority the certificate that callers need for an `https` URL
     /// @param tokenOf makes the token of a user
-    static SignInSocket open(Path path, String url, Path authority, UnaryOperator<String> tokenOf)
+    static SignInSocket open(Path path, String url, UnaryOperator<String> tokenOf)
             throws IOException {
         ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         try {
@@ -54,14 +52,7 @@ final class SignInSocket implements AutoCloseable {
             deleteIfStale(path);
             channel.bind(UnixDomainSocketAddress.of(path));
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw-rw-"));
-            if (url.startsWith("https")) {
-                Files.setPosixFilePermissions(
-                        Files.copy(
-                                authority,
-                                LocalSignIn.authority(path),
-                                StandardCopyOption.REPLACE_EXISTING),
-                        PosixFilePermissions.fromString("rw-r--r--"));
-            }
+
         } catch (IOException refused) {
             channel.close();
             throw CliFailure.usage(
@@ -113,6 +104,5 @@ final class SignInSocket implements AutoCloseable {
     public void close() throws IOException {
         channel.close();
         Files.deleteIfExists(path);
-        Files.deleteIfExists(LocalSignIn.authority(path));
     }
 }

@@ -1,13 +1,13 @@
 package io.stoker.dist.doctor;
 
-import io.stoker.agent.gpu.NvmlGpus;
+import io.stoker.agent.gpu.GpuProbe;
 import io.stoker.cli.config.Address;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.core.Session;
-import io.stoker.model.GpuSpec;
+import io.stoker.dist.assembly.HardwareSettings;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -18,7 +18,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// Looks at this machine.
 public final class HostChecks {
@@ -34,25 +35,32 @@ public final class HostChecks {
         this.session = session;
     }
 
-    /// {@return all findings, in the order of a checklist}
-    public List<Check> all() {
+    /// {@return the findings that matter for these roles; all, if there is none}
+    ///
+    /// @param running whether this machine's controller answers, and so holds its ports
+    public List<Check> of(Set<Role> roles, boolean running) {
+        boolean node = roles.isEmpty() || roles.contains(Role.NODE);
         List<Check> checks = new ArrayList<>();
         checks.add(java());
         checks.add(cores());
         checks.add(memory());
         checks.add(dataDirectory());
-        checks.add(port(Setting.HTTP));
-        checks.add(port(Setting.RAFT));
-        checks.add(port(Setting.AGENTS));
-        checks.add(gpus());
-        checks.addAll(new IsolationChecks(session, settings).all());
+        if (!running && (roles.isEmpty() || roles.contains(Role.CONTROLLER))) {
+            Stream.of(Setting.HTTP, Setting.RAFT, Setting.AGENTS)
+                    .map(this::port)
+                    .forEach(checks::add);
+        }
+        if (node) {
+            checks.add(gpus());
+            checks.addAll(new IsolationChecks(session, settings).all());
+            checks.add(
+                    program(
+                            "python",
+                            "python3",
+                            "jobs of the examples",
+                            "apt-get install python3-minimal"));
+        }
         checks.add(clock());
-        checks.add(
-                program(
-                        "python",
-                        "python3",
-                        "jobs of the examples",
-                        "apt-get install python3-minimal"));
         String home = session.properties().getOrDefault("stoker.home", "");
         if (!home.isEmpty() && Files.exists(Path.of(home, "pom.xml"))) {
             checks.addAll(developmentTools());
@@ -170,11 +178,13 @@ public final class HostChecks {
     }
 
     private Check port(Setting setting) {
-        Address address = settings.address(setting);
+        Address address =
+                setting == Setting.AGENTS
+                        ? settings.addresses(setting).getFirst()
+                        : settings.address(setting);
         String subject = "port " + setting.key();
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true);
-            socket.bind(address.socketAddress());
+        try {
+            FreePorts.probe(address.socketAddress());
             return Check.ok(subject, address + " is free");
         } catch (IOException taken) {
             return Check.note(
@@ -185,24 +195,24 @@ public final class HostChecks {
         }
     }
 
-    private static Check gpus() {
-        Optional<NvmlGpus> found = NvmlGpus.open("libnvidia-ml.so.1");
-        if (found.isPresent()) {
-            try (NvmlGpus gpus = found.get()) {
-                gpus.read();
-                if (!gpus.problems().isEmpty()) {
-                    return Check.broken(
-                            "gpus",
-                            String.join("; ", gpus.problems()),
-                            "see what nvidia-smi and `stoker health scan` say; a reset or a reboot may help");
-                }
-                List<String> types = gpus.specs().stream().map(GpuSpec::type).toList();
-                return Check.ok("gpus", "NVIDIA driver found, with GPUs " + types);
-            }
+    private Check gpus() {
+        GpuProbe found =
+                GpuProbe.of(
+                        GpuProbe.LIBRARY,
+                        HardwareSettings.virtualGpus(settings),
+                        HardwareSettings.of(settings));
+        if (!found.problems().isEmpty()) {
+            return Check.broken(
+                    "gpus",
+                    String.join("; ", found.problems()),
+                    "see what nvidia-smi or amd-smi, and `stoker health scan` say; a reset or a reboot may help");
+        }
+        if (!found.types().isEmpty()) {
+            return Check.ok("gpus", "driver found, with GPUs " + found.types());
         }
         return Check.note(
                 "gpus",
-                "no NVIDIA driver (libnvidia-ml.so.1 does not load, or shows no GPU)",
+                "no NVIDIA driver (libnvidia-ml.so.1 does not load, or shows no GPU), and no AMD GPU",
                 "install the driver, or use virtual GPU slots: --gpus N");
     }
 

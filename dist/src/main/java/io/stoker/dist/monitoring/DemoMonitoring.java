@@ -4,12 +4,12 @@ import io.stoker.cli.config.Address;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.core.CliFailure;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -202,8 +202,8 @@ public final class DemoMonitoring implements AutoCloseable {
     }
 
     private static int freePort(int usual) throws IOException {
-        try (ServerSocket socket = new ServerSocket(usual, 1, InetAddress.getByName(HOST))) {
-            return socket.getLocalPort();
+        try {
+            return FreePorts.probe(new InetSocketAddress(HOST, usual));
         } catch (BindException taken) {
             if (usual == 0) {
                 throw taken;

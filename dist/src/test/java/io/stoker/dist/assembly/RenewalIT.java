@@ -72,7 +72,7 @@ class RenewalIT {
                                 Holder.Kind.CONTROLLER)
                         .build();
         try (keys) {
-            keys.renewOver(() -> channel, 0);
+            keys.renewOver(() -> channel, () -> true);
             TestWaits.await()
                     .atMost(Duration.ofSeconds(30))
                     .untilAsserted(() -> assertThat(own.renewalDue()).isFalse());

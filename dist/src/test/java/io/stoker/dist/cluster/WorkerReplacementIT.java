@@ -146,6 +146,33 @@ class WorkerReplacementIT {
     }
 
     @Test
+    void eachGroupCanHaveARendezvousOfItsOwn() throws IOException {
+        Files.writeString(
+                folder.resolve("worker.sh"),
+                "echo group $REPLICA_GROUP_ID/$NUM_REPLICA_GROUPS $PET_NODE_RANK/$PET_NNODES :$PET_MASTER_PORT\n"
+                        + SCRIPT);
+        submit("workers: 4, env: {STOKER_RENDEZVOUS: group}, retries: {scope: worker, group: 2}");
+
+        List<String> lines =
+                TestWaits.await()
+                        .until(
+                                () ->
+                                        stoker("logs", "1")
+                                                .lines()
+                                                .filter(line -> line.contains("group"))
+                                                .sorted()
+                                                .toList(),
+                                all -> all.size() == 4);
+        assertThat(lines)
+                .extracting(line -> line.substring(10, 17))
+                .containsExactly("0/2 0/2", "0/2 1/2", "1/2 0/2", "1/2 1/2");
+        List<String> ports = lines.stream().map(line -> line.substring(18)).toList();
+        assertThat(ports.get(0)).isEqualTo(ports.get(1)).isNotEqualTo(ports.get(2));
+        Files.delete(folder.resolve("run"));
+        stoker("wait", "1");
+    }
+
+    @Test
     void aGroupReturnsAndMovesAndARestartOfTheControllerChangesNothing() throws IOException {
         submit("workers: 4, output: first.out, retries: {scope: worker, group: 2}");
         Shell.Running follower = shell.start("logs", "1", "--rank", "0", "--follow");

@@ -159,7 +159,7 @@ class SignInBrowserIT {
                     page.waitForSelector(
                             screen + "-screen " + (screen.endsWith("es") ? rows : ".panel"));
                     // The forms wait for the cluster's size.
-                    page.waitForSelector("side-nav [href='#/simulator']");
+                    page.waitForSelector("top-bar .badge");
                     assertThat(page.locator("fault-form, .row-actions button").count() > 0)
                             .as("%s on %s", role, screen)
                             .isEqualTo(role.equals("operator"));

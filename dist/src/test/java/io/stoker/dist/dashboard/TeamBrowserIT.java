@@ -1,6 +1,7 @@
 package io.stoker.dist.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Download;
@@ -8,6 +9,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
+import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
 import java.io.IOException;
@@ -34,6 +36,7 @@ class TeamBrowserIT {
     private static final String PROGRAM =
             """
             echo "<b>Attempt[$STOKER_ATTEMPT]</b> $GREETING"; test $STOKER_ATTEMPT$TOKEN = 1hf-value || exit 1
+            stoker-notify progress --step 7 --loss 0.25
             cd $STOKER_OUTPUT_DIR; mkdir -p plots; echo '<h1>loss' > 'plots/a #1.html'
             seq 20000; sleep 300
             """;
@@ -132,12 +135,51 @@ class TeamBrowserIT {
                     .as("quota, in use, borrowed")
                     .containsExactly("1", "3", "2");
             assertThat(ada.innerText("main")).contains("of 100 GPU-hours", "ada\tnormal\t2h 00m");
+            beginsAtTheOwnWork();
+            show(ada, "compare?jobs=" + job);
+            assertThat(ada.innerText("compare-screen tr:has-text('0.25')")).contains("7");
+            ada.waitForSelector("compare-screen canvas");
+            opensAShell(job);
             anotherUserIsRefusedAndThenDisabled(job);
         } finally {
             call(admin, "POST", "jobs/" + job + "/cancel", "{}");
             show(ada, "job/" + job);
             ada.waitForSelector(".screen-head :text('cancelled')");
         }
+    }
+
+    private void beginsAtTheOwnWork() {
+        ada.navigate(cluster.url() + "/ui/");
+        assertThat(ada.innerText("[data-active]:has(tbody tr)")).contains("running");
+        ada.waitForSelector("[data-quota]:not(:has-text('nlp')):has-text('of 100 GPU-hours')");
+        assertThat(ada.innerText("side-nav nav")).contains("My work").doesNotContain("Faults");
+        ada.click("side-nav button");
+        ada.waitForSelector("side-nav :text('Faults')");
+    }
+
+    private void opensAShell(String job) {
+        show(ada, "job/" + job);
+        String input =
+                ada.waitForResponse("**/console", () -> ada.click("text=Open a shell"))
+                        .headerValue("location");
+        for (String line : List.of("printf '\\033[1m<b>job=%s\\n' $STOKER_JOB_ID", "sleep 600")) {
+            ada.fill("job-console [name=line]", line);
+            ada.keyboard().press("Enter");
+        }
+        ada.waitForSelector("job-console pre:has-text('<b>job=" + job + "'):has-text('sleep 600')");
+        assertThatThrownBy(() -> call(admin, "POST", input.replace("/api/v1/", ""), "{text: 'id'}"))
+                .hasMessageContaining("an open console of this sign-in");
+        ada.click("job-console :text('Close')");
+        ada.waitForSelector("text=Open a shell");
+        TestWaits.await()
+                .untilAsserted(() ->
+                        assertThatThrownBy(() ->
+                                        call(
+                                                ada,
+                                                "POST",
+                                                input.replace("/api/v1/", ""),
+                                                "{text: ''}"))
+                                .hasMessageContaining("start another"));
     }
 
     private String submitFromTheForm() {
@@ -187,6 +229,8 @@ class TeamBrowserIT {
             show(ben, "job/" + job);
             ben.waitForSelector("text=Only ada and operators");
             assertThat(ben.locator("job-outputs, job-screen button").count()).isZero();
+            assertThatThrownBy(() -> call(ben, "POST", "jobs/" + job + "/console", "{}"))
+                    .hasMessageContaining("ada");
             for (String path : List.of("logs/download", "outputs/list", "outputs/download")) {
                 assertThat(
                                 ben.evaluate(

@@ -26,8 +26,8 @@ class ImportTest {
         assertThat(
                         ran.out()
                                 .replaceAll(
-                                        "run:\\n( +)- bash\\n.*\\n.*\\n(\\1  .*\\n)+",
-                                        "run: SCRIPT\n"))
+                                        "(run|setup):\\n( +)- bash\\n.*\\n.*\\n(\\2  .*\\n)+",
+                                        "$1: SCRIPT\n"))
                 .isEqualTo(yaml);
         assertThat(ran.err()).doesNotContain("to do:");
     }
@@ -95,7 +95,7 @@ class ImportTest {
                 # approximated:
                 #   line 2   num_nodes        `workers`: in SKYPILOT_NODE_IPS all but the first are names of nodes
                 #   line 8   resources.ports  the program keeps its number, which `stoker port-forward JOB NUMBER` reaches; `ports` lets the node choose one
-                #   line 10  setup            `run`: it comes first at each start, not once a cluster
+                #   line 10  setup            `setup`: it runs once on each node; with an `image`, only what it writes to its working directory is kept
                 # left out:
                 #   line 4   resources.infra  `nodeSelector` chooses nodes by their labels
                 name: finetune
@@ -107,6 +107,7 @@ class ImportTest {
                 onePerNode: true
                 env:
                   MODEL: "13b"
+                setup: SCRIPT
                 run: SCRIPT
                 """);
     }

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 public final class Planning {
     private static final long LAYOUT_MILLIS = 5_000;
 
+    /// Time for kube-scheduler to forget the nodes of pods whose binds were refused.
+    private static final long FORGET_MILLIS = 1_000;
+
     /// For its pod affinity.
     public final Domain affinity = new Domain();
 
@@ -30,6 +33,7 @@ public final class Planning {
     private @Nullable Pause backoff;
     private OptionalLong distrustedUntil = OptionalLong.empty();
     private @Nullable Layout layout;
+    private OptionalLong assumedUntil = OptionalLong.empty();
 
     public record Pause(long until, String why) {}
 
@@ -52,6 +56,16 @@ public final class Planning {
     public void backOff(long now, String why) {
         backoff = new Pause(now + (1_000L << Math.min(conflicts++, 6)), why);
         ruleOutAffinityDomain();
+    }
+
+    /// The gang gives back places that kube-scheduler has accepted.
+    public void releaseAccepted(long now) {
+        assumedUntil = OptionalLong.of(now + FORGET_MILLIS);
+    }
+
+    /// {@return whether an offer of this time may hold only beside the gang's former places}
+    public boolean isOutdated(long offeredAt) {
+        return offeredAt < assumedUntil.orElse(offeredAt);
     }
 
     public void ruleOutAffinityDomain() {

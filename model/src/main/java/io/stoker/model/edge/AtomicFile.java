@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /// Replaces a file by writing a temporary one and renaming it, so a reader sees the old content or
 /// the new. `write` survives a crash of the process; `writeDurably` also survives a power failure.
@@ -33,6 +34,16 @@ public final class AtomicFile {
     /// {@return a file that only its owner can ever read} It may have concurrent writers.
     public static AtomicFile secret(Path file) {
         return new AtomicFile(file, true);
+    }
+
+    /// Gives a file that every user can read this text, unless it has it already.
+    public static void publish(Path file, String text) throws IOException {
+        if (!Files.exists(file) || !Files.readString(file).equals(text)) {
+            of(file).write(unfinished ->
+                    Files.setPosixFilePermissions(
+                            Files.writeString(unfinished, text),
+                            PosixFilePermissions.fromString("rw-r--r--")));
+        }
     }
 
     public void write(String text) throws IOException {

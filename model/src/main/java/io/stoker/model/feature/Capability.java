@@ -30,7 +30,10 @@ public enum Capability {
     MPI("launcher: mpi", FeatureLevel.TOOLS, false),
     JAX("launcher: jax", FeatureLevel.TOOLS, false),
     SCRIPT_CONTAINERS("batch scripts in containers", FeatureLevel.TOOLS, false),
-    ENGINE_KEY("route.engineKey", FeatureLevel.SHARED_SERVING, false);
+    ENGINE_KEY("route.engineKey", FeatureLevel.SHARED_SERVING, false),
+    MOUNTS("mounts", FeatureLevel.RELEASE_0_3, false),
+    IMEX("IMEX channels", FeatureLevel.RELEASE_0_3, false),
+    SETUP("setup", FeatureLevel.RELEASE_0_3, false);
 
     /// The label of a node that lacks something: `pod`, or `agent-` and the agent's feature level.
     /// Controllers set it from [FeatureLevel#RULES] on.
@@ -87,13 +90,16 @@ public enum Capability {
         return JobFeature.capabilities(job);
     }
 
-    /// {@return what a node cannot do; 0 for a current agent and for a simulated node}
+    /// {@return what a node cannot do; usually 0}
     public static int lackedBy(NodeSpec node) {
         String runtime = node.labels().get(RUNTIME);
+        // Such a GPU takes one process, and so no second share.
+        int exclusive = node.labels().containsKey(NodeHardware.EXCLUSIVE) ? GPU_SHARES.bit() : 0;
         if (runtime == null) {
-            return 0;
+            return exclusive;
         }
-        return LACKED.getOrDefault(runtime, 0)
+        return exclusive
+                | LACKED.getOrDefault(runtime, 0)
                 | (node.labels().containsKey(NodeSelector.TAINTED) ? UNTAINTED.bit() : 0);
     }
 

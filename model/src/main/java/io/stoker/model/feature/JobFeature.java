@@ -58,6 +58,18 @@ public enum JobFeature {
             "upload",
             variables(List.of(JobFiles.UPLOAD), job -> JobFiles.upload(job).isPresent()),
             Capability.UPLOADS),
+    MOUNTS(
+            "mounts",
+            variables(
+                    List.of(BindMount.VARIABLE),
+                    job ->
+                            !BindMount.of(job.environment()).isEmpty()
+                                    && !ScriptImage.of(job).isEmpty()),
+            Capability.MOUNTS),
+    SETUP(
+            "setup",
+            variables(List.of(SetupCommand.VARIABLE), job -> SetupCommand.of(job).isPresent()),
+            Capability.SETUP),
     PORTS(
             "ports",
             label(Interactive.PORTS, job -> !Interactive.of(job.labels()).ports().isEmpty()),
@@ -89,12 +101,14 @@ public enum JobFeature {
     REQUESTS("requests", field(JobFeature::hasRequests)),
     NODE_SELECTOR("nodeSelector", label(NodeSelector.LABEL)),
     SPLIT("split", label(WorkerSplit.LABEL, job -> WorkerSplit.of(job).isPresent())),
+    NVLINK("topology.required", label(NvlinkGang.LABEL, NvlinkGang::is)),
     ONE_PER_NODE("onePerNode", label(OnePerNode.LABEL, OnePerNode::of)),
     WHOLE_NODES("wholeNodes", label(WholeNodes.LABEL, job -> WholeNodes.of(job).isPresent())),
     NOTIFY(
             "notify",
             variables(
                     Notification.VARIABLES, job -> Notification.of(job.environment()).isPresent())),
+    MATRIX("matrix", variables(List.of(Matrix.VARIABLE), job -> Matrix.of(job).isPresent())),
     RELATIVE_WORKDIR("workdir", label(JobFiles.RELATIVE_WORKDIR)),
     LIVENESS("liveness", probe(ReplicaTemplate.LIVENESS)),
     DRAIN("drain", label(ReplicaTemplate.DRAIN, job -> ReplicaTemplate.drainMillis(job) > 0)),
@@ -105,6 +119,7 @@ public enum JobFeature {
     PODS_NEVER_PREEMPT("", label(PodJob.NEVER_PREEMPTS)),
     PODS_PROTECTED("", label(PodJob.PROTECTED)),
     REFUSED_BY("", label(RefusedNodes.LABEL)),
+    SET_BY_OPERATOR("", label(OperatorSetting.LABEL)),
     SUBMITTED_BY("", label("stoker/submitted-by-job")),
     BOUND_TO_QUEUE("", label("stoker/bound-to-its-queue")),
     SCRIPT_CONTAINER("", variable("STOKER_CONTAINER"), Capability.SCRIPT_CONTAINERS),
@@ -209,8 +224,10 @@ public enum JobFeature {
         return warnings;
     }
 
-    /// {@return the job as its nodes get it: without `notify`, whose URL may be a secret}
-    public static JobSpec forNodes(JobSpec job) {
+    /// {@return the job as its nodes get it: without `notify`, whose URL may be a secret, and with
+    /// its own values of `matrix`}
+    public static JobSpec forNodes(JobSpec stored) {
+        JobSpec job = Matrix.expand(stored);
         if (!NOTIFY.usedBy(job)) {
             return job;
         }

@@ -37,7 +37,13 @@ public record Finding(int gpu, String uuid, Kind kind, String evidence) {
         /// A process that belongs to no job uses the GPU.
         FOREIGN_PROCESS,
         /// The driver logged an error that leaves the GPU usable.
-        XID
+        XID,
+        /// CUDA cannot start on a GPU for now.
+        NOT_READY,
+        /// An RDMA port is down, slow or counts errors.
+        NETWORK,
+        /// The hardware or its set-up differs from what the settings or its peers suggest.
+        CONFIGURATION
     }
 
     /// Cuts both texts to one line of bounded length, as they come from nodes.

@@ -11,12 +11,14 @@ public record DrainSource(Kind kind, String pool) {
     public static final DrainSource HEALTH_CHECK = new DrainSource(Kind.HEALTH_CHECK, "");
     public static final DrainSource DISK_FULL = new DrainSource(Kind.DISK_FULL, "");
     public static final DrainSource KERNEL_LOG = new DrainSource(Kind.KERNEL_LOG, "");
+    public static final DrainSource NOT_READY = new DrainSource(Kind.NOT_READY, "");
+    public static final DrainSource NODE_TEST = new DrainSource(Kind.NODE_TEST, "");
     public static final DrainSource HOOK = new DrainSource(Kind.HOOK, "");
     public static final DrainSource KUBERNETES = new DrainSource(Kind.KUBERNETES, "");
 
     public enum Kind {
         OPERATOR,
-        /// The site's health check or the GPU driver; ends when the agent reports no problem.
+        /// The site's health check or missing hardware; ends when the agent reports no problem.
         HEALTH_CHECK,
         /// Outside the limit of automatic drains.
         DISK_FULL,
@@ -26,7 +28,11 @@ public record DrainSource(Kind kind, String pool) {
         HOOK,
         POOL,
         /// The Kubernetes node is cordoned or not ready.
-        KUBERNETES
+        KUBERNETES,
+        /// The GPU driver does not work. Outside the limit, because all nodes can boot together.
+        NOT_READY,
+        /// The node test has not passed. Outside the limit; any other drain replaces it.
+        NODE_TEST
     }
 
     public static DrainSource ofPool(String pool) {
@@ -36,8 +42,8 @@ public record DrainSource(Kind kind, String pool) {
     /// {@return whether an agent's report caused the drain}
     public boolean isAutomatic() {
         return switch (kind) {
-            case HEALTH_CHECK, DISK_FULL, KERNEL_LOG, HOOK -> true;
-            case OPERATOR, POOL, KUBERNETES -> false;
+            case HEALTH_CHECK, DISK_FULL, KERNEL_LOG, HOOK, NOT_READY -> true;
+            case OPERATOR, POOL, KUBERNETES, NODE_TEST -> false;
         };
     }
 

@@ -27,8 +27,8 @@ public final class LegacyCodes {
         DrainSource source = drain(reason);
         String actor =
                 switch (source.kind()) {
-                    case OPERATOR -> by;
-                    case HEALTH_CHECK, DISK_FULL, KERNEL_LOG, HOOK -> "health check";
+                    case OPERATOR, NODE_TEST -> by;
+                    case HEALTH_CHECK, DISK_FULL, KERNEL_LOG, HOOK, NOT_READY -> "health check";
                     case POOL -> POOL + source.pool();
                     case KUBERNETES -> "kubernetes";
                 };

@@ -6,7 +6,8 @@ import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Proxy;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -80,6 +81,20 @@ public final class FreePorts {
         return "127.0.0.1:" + next();
     }
 
+    /// {@return the port that a server would get at an address}
+    ///
+    /// The probe does not listen. A process that another thread starts meanwhile has a copy of the
+    /// socket for a moment, and a listening copy would keep the server from binding the port.
+    ///
+    /// @throws BindException if the port is in use
+    public static int probe(InetSocketAddress address) throws IOException {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.setReuseAddress(true);
+            socket.bind(address);
+            return socket.getLocalPort();
+        }
+    }
+
     private static String ephemeralRange() throws IOException {
         return Files.isReadable(EPHEMERAL_RANGE)
                 ? Files.readAllLines(EPHEMERAL_RANGE).getFirst()
@@ -117,8 +132,8 @@ public final class FreePorts {
         } catch (BindException reserved) {
             return false;
         }
-        try (ServerSocket probe = new ServerSocket()) {
-            probe.bind(new InetSocketAddress(port));
+        try {
+            probe(new InetSocketAddress(port));
         } catch (BindException inUse) {
             reservation.close();
             return false;

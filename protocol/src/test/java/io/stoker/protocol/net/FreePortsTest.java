@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +47,24 @@ class FreePortsTest {
         System.gc();
 
         assertThat(inAnotherProcess(Integer.toString(port))).contains("no free port from " + port);
+    }
+
+    @Test
+    void aProbedPortCanBeBoundWhileAnotherThreadStartsProcesses() throws Exception {
+        var starts =
+                new FutureTask<Void>(() -> {
+                    for (int i = 0; i < 300; i++) {
+                        new ProcessBuilder("true").start().waitFor();
+                    }
+                    return null;
+                });
+        var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next());
+        Thread.ofPlatform().start(starts);
+        // The second probe fails wherever a server would.
+        do {
+            assertThat(FreePorts.probe(address)).isEqualTo(address.getPort());
+        } while (!starts.isDone());
+        starts.get();
     }
 
     private static String inAnotherProcess(String... port) throws Exception {

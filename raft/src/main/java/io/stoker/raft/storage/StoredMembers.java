@@ -20,21 +20,23 @@ public final class StoredMembers {
     /// @throws JournalException when the file is damaged: a member that forgot the others might
     ///   lead without them
     public static Optional<List<String>> read(Path group) throws JournalException {
+        List<String> ids = peers(group).stream().map(peer -> peer.getId().toStringUtf8()).toList();
+        return ids.isEmpty() ? Optional.empty() : Optional.of(ids);
+    }
+
+    /// {@return the members with their addresses}
+    public static List<RaftPeerProto> peers(Path group) throws JournalException {
         Path file = group.resolve("current").resolve("raft-meta.conf");
         try {
             if (!Files.exists(file)) {
-                return Optional.empty();
+                return List.of();
             }
             LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(file));
-            List<String> ids =
-                    entry.getConfigurationEntry().getPeersList().stream()
-                            .map(RaftPeerProto::getId)
-                            .map(id -> id.toStringUtf8())
-                            .toList();
-            if (ids.isEmpty()) {
+            List<RaftPeerProto> peers = entry.getConfigurationEntry().getPeersList();
+            if (peers.isEmpty()) {
                 throw damaged(file, "it names no member");
             }
-            return Optional.of(ids);
+            return peers;
         } catch (InvalidProtocolBufferException broken) {
             throw damaged(file, String.valueOf(broken.getMessage()));
         } catch (IOException unreadable) {

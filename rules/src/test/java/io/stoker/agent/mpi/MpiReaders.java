@@ -66,7 +66,8 @@ public final class MpiReaders {
                     own.tick(100L * (bytes.length - in.available()));
                     return Message.read(in);
                 },
-                _ -> {});
+                _ -> {},
+                "127.0.0.1");
         return own;
     }
 }

@@ -1,6 +1,7 @@
 package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
+import io.stoker.scheduler.job.CutOff;
 import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.Promises;
 import io.stoker.scheduler.queue.Promises.Promise;
@@ -24,10 +25,11 @@ import java.util.Optional;
 /// after those that have one, whatever its priority: priorities decide who is promised first in one
 /// cycle, and who moves forward first.
 ///
-/// The first [#MOST_COUNTED] jobs in the order are promised a start where a count of slots is exact
-/// ([SlotTimetable]: the soonest there is), else the first [#MOST_PLACED] ([PlaceTimetable]: a
-/// bound). The policy's `backfillDepth` replaces both numbers. Jobs behind them may start when they
-/// harm no promise, and move up as those before them start.
+/// The first [CutOff#CONSERVATIVE_COUNTED_JOBS] jobs in the order are promised a start where a
+/// count of slots is exact ([SlotTimetable]: the soonest there is), else the first
+/// [CutOff#CONSERVATIVE_PLACED_JOBS] ([PlaceTimetable]: a bound). The policy's `backfillDepth`
+/// replaces both numbers. Jobs behind them may start when they harm no promise, and move up as
+/// those before them start.
 ///
 /// Worked example: 4 GPUs; A holds 3 until t=10. B wants 4 for 10: promised t=10. C wants 2 for 10:
 /// promised t=20. D wants 1 for 10 and starts at once. E wants 1 for 15: it would run into B's
@@ -37,12 +39,6 @@ import java.util.Optional;
 /// Backfilling", IPPS 1998.
 final class ConservativeBackfill implements TimeGuard {
 
-    /// Promises of a realm where counting is exact.
-    static final int MOST_COUNTED = 10_000;
-
-    /// Promises of a realm where each needs a place.
-    static final int MOST_PLACED = 100;
-
     private final GuardRoom room;
     private final Promises promises;
     private final Promises.Stamp stamp;
@@ -51,6 +47,7 @@ final class ConservativeBackfill implements TimeGuard {
     private Optional<Plan> plan = Optional.empty();
     private Optional<QueuedJob> head = Optional.empty();
     private int heard;
+    private boolean firstInLineTried;
     private boolean resumed;
 
     /// @param depth how many jobs are promised a start; 0 for the default
@@ -82,6 +79,12 @@ final class ConservativeBackfill implements TimeGuard {
         return plan.get();
     }
 
+    private static CutOff cutOff(Timetable table) {
+        return table instanceof PlaceTimetable
+                ? CutOff.CONSERVATIVE_PLACED_JOBS
+                : CutOff.CONSERVATIVE_COUNTED_JOBS;
+    }
+
     private Plan make() {
         ExpectedEnds ends = new ExpectedEnds(room.running(), room.realm(), room.now());
         Optional<Slots> slots = Slots.of(room);
@@ -98,7 +101,7 @@ final class ConservativeBackfill implements TimeGuard {
         if (!table.enter(promises.all(room.realm()))) {
             promises.breakAll(room.realm());
         }
-        int most = depth > 0 ? depth : slots.isPresent() ? MOST_COUNTED : MOST_PLACED;
+        int most = depth > 0 ? depth : cutOff(table).limit();
         return new Plan(table, most, unforeseen || leftRoom);
     }
 
@@ -235,15 +238,18 @@ final class ConservativeBackfill implements TimeGuard {
 
     @Override
     public void refused(QueuedJob job) {
-        if (!asksForMore()) {
+        if (!asksForMore() || heard >= plan().most() && !room.fitsIdleCluster(job)) {
             return;
         }
-        heard++;
         Timetable table = plan().table();
+        if (++heard == plan().most()) {
+            room.cutOffs().reached(cutOff(table));
+        }
         Optional<Promise> own = promises.of(room.realm(), job.job().jobId());
         if (own.isEmpty() || forward()) {
             table.soonest(job, own)
                     .filter(found -> room.mayReserve(job, found.startAt(), found.place()))
+                    .or(() -> atOtherTimes(job, own.map(Promise::startAt).orElse(Long.MAX_VALUE)))
                     .ifPresent(sooner -> {
                         own.ifPresent(table::remove);
                         table.add(sooner);
@@ -253,11 +259,30 @@ final class ConservativeBackfill implements TimeGuard {
         if (head.isEmpty() && promises.of(room.realm(), job.job().jobId()).isPresent()) {
             head = Optional.of(job);
         }
+        firstInLineTried =
+                firstInLineTried
+                        || head.isPresent() && room.view().isPlain()
+                        || room.fitsIdleCluster(job);
+    }
+
+    /// Until the first job in line has had its turn, no time is left out.
+    private Optional<Promise> atOtherTimes(QueuedJob job, long until) {
+        if (!(plan().table() instanceof PlaceTimetable places)) {
+            return Optional.empty();
+        }
+        boolean leftOut = places.leftOutTimes(job, until);
+        if (!firstInLineTried && (!room.view().isPlain() || leftOut && room.fitsIdleCluster(job))) {
+            return places.sweep(job, until);
+        }
+        if (leftOut) {
+            room.cutOffs().reached(CutOff.CONSERVATIVE_TIMES);
+        }
+        return Optional.empty();
     }
 
     @Override
     public boolean asksForMore() {
-        return heard < plan().most();
+        return heard < plan().most() || !firstInLineTried;
     }
 
     @Override

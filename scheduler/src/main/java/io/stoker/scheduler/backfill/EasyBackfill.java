@@ -2,6 +2,7 @@ package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
 import io.stoker.scheduler.capacity.SetAside;
+import io.stoker.scheduler.job.CutOff;
 import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.Promises;
 import io.stoker.scheduler.queue.QueuedJob;
@@ -23,7 +24,8 @@ import java.util.OptionalLong;
 /// A gang past its expected end counts as ending now. One that nobody gave a run time never ends in
 /// this picture, and a waiting job without one never ends by the shadow time. A job for which no
 /// such time is found, because it is larger than the cluster or waits for gangs without a run time,
-/// has no reservation; the next one that does not fit gets it, of the first [#MOST_HEADS].
+/// has no reservation; the next one that does not fit gets it, of the first [CutOff#EASY_HEADS].
+/// The first that waits only for other jobs is always tried.
 ///
 /// Example: 4 GPUs; A holds 3 until t=10. B wants 4 for 10: its shadow time is 10. C (1 GPU, 10)
 /// starts at once since it ends by then; D (1 GPU, 11) does not.
@@ -31,14 +33,12 @@ import java.util.OptionalLong;
 /// Source: D. Lifka, "The ANL/IBM SP Scheduling System", JSSPP 1995.
 final class EasyBackfill implements TimeGuard {
 
-    /// Refused jobs that a reservation is sought for; bounds the time of a cycle.
-    static final int MOST_HEADS = 16;
-
     private final GuardRoom room;
     private final ExpectedEnds ends;
     private Optional<Kept> kept = Optional.empty();
     private Optional<QueuedJob> head = Optional.empty();
     private int sought;
+    private boolean firstInLineTried;
 
     /// The reservation of the first job that also waits for a window to end. It is kept beside that
     /// of the head, who would otherwise starve until then.
@@ -93,7 +93,7 @@ final class EasyBackfill implements TimeGuard {
 
     @Override
     public boolean asksForMore() {
-        return head.isEmpty() && sought < MOST_HEADS;
+        return head.isEmpty() && (sought < CutOff.EASY_HEADS.limit() || !firstInLineTried);
     }
 
     @Override
@@ -123,7 +123,9 @@ final class EasyBackfill implements TimeGuard {
                         ? Room.OPEN
                         : kept().hold(job);
         if (afterWindow.isPresent()
-                && ConservativeBackfill.endOf(job, room.now()) > afterWindow.get().startAt()) {
+                && ConservativeBackfill.endOf(job, room.now()) > afterWindow.get().startAt()
+                && !room.mayPass(
+                        job, afterWindow.get().job().job().jobId(), afterWindow.get().startAt())) {
             afterWindow.get().place().forEach(worker -> SetAside.of(room.free(), worker, holding));
         }
         return left == Room.OPEN && !holding.isEmpty() ? Room.GUARDED : left;
@@ -138,21 +140,22 @@ final class EasyBackfill implements TimeGuard {
 
     @Override
     public void refused(QueuedJob job) {
-        if (asksForMore() && !(afterWindow.isPresent() && room.waitsForWindow(job))) {
-            sought++;
-            if (!kept().keep(job)
-                    || !room.mayReserve(
-                            job,
-                            kept().startAt(),
-                            kept() instanceof KeptPlace chosen ? chosen.place() : List.of())) {
-                return;
-            }
-            if (kept() instanceof KeptPlace found && room.waitsForWindow(job)) {
-                afterWindow = Optional.of(new AfterWindow(job, found.startAt(), found.place()));
-
-            } else {
-                head = Optional.of(job);
-            }
+        if (!asksForMore()
+                || afterWindow.isPresent() && room.waitsForWindow(job)
+                || sought >= CutOff.EASY_HEADS.limit() && !room.fitsIdleCluster(job)) {
+            return;
+        }
+        if (!kept().keep(job)) {
+            firstInLineTried = firstInLineTried || room.fitsIdleCluster(job);
+        } else if (kept() instanceof KeptPlace found && room.waitsForWindow(job)) {
+            afterWindow = Optional.of(new AfterWindow(job, found.startAt(), found.place()));
+        } else {
+            head = Optional.of(job);
+            return;
+        }
+        sought += 1 + ends.read() / ExpectedEnds.MANY;
+        if (sought >= CutOff.EASY_HEADS.limit()) {
+            room.cutOffs().reached(CutOff.EASY_HEADS);
         }
     }
 
@@ -185,6 +188,11 @@ final class EasyBackfill implements TimeGuard {
 
     @Override
     public boolean hasRoomOutside(Shape shape) {
+        if (!room.view().isPlain()) {
+            // The answer stands for a whole lane, so it must not count one job's exclusions.
+            return !(kept() instanceof KeptPlace place) || place.mayHaveRoomOutside(shape);
+        }
+
         boolean found = kept().hold(shape.last()) != Room.TOO_LITTLE;
         kept().release();
         return found;

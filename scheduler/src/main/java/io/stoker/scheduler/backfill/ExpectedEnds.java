@@ -3,9 +3,11 @@ package io.stoker.scheduler.backfill;
 import io.stoker.model.Allocation;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.CutOff;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.running.RunningJobs;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -20,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// listed: it never ends in this picture.
 public final class ExpectedEnds {
 
-    /// Gangs of the realm that are looked at; bounds the time of a cycle.
-    static final int MOST_ENDS = 10_000;
+    /// A search through so many ends takes some milliseconds.
+    static final int MANY = CutOff.EASY_RENEWAL_ENDS.limit();
 
     /// @param at when, epoch ms
     /// @param held what comes back
@@ -35,7 +37,7 @@ public final class ExpectedEnds {
             new PriorityQueue<>(Comparator.comparingLong(End::at));
     private @Nullable Iterator<RunningGang> unread;
     private @Nullable End nextRunning;
-    private int runningRead;
+
     private boolean anyStarted;
 
     public ExpectedEnds(RunningJobs running, Realm realm, long now) {
@@ -82,12 +84,12 @@ public final class ExpectedEnds {
         if (unread == null) {
             unread = running.byExpectedEnd().iterator();
         }
-        while (nextRunning == null && runningRead < MOST_ENDS && unread.hasNext()) {
+        while (nextRunning == null && unread.hasNext()) {
             RunningGang gang = unread.next();
             if (gang.expectedEndAt() == RunningGang.UNKNOWN_END) {
-                runningRead = MOST_ENDS;
+                unread = Collections.emptyIterator();
             } else if (gang.job().spec().realm() == realm) {
-                runningRead++;
+
                 nextRunning = new End(Math.max(now, gang.expectedEndAt()), gang.held());
             }
         }
@@ -97,6 +99,11 @@ public final class ExpectedEnds {
     /// {@return how many ends there are; reads all of them}
     int size() {
         has(Integer.MAX_VALUE);
+        return ends.size();
+    }
+
+    /// {@return how many ends were read so far}
+    int read() {
         return ends.size();
     }
 

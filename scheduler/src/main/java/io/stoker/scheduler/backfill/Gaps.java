@@ -7,11 +7,13 @@ import io.stoker.scheduler.queue.Demand;
 import io.stoker.scheduler.queue.Openings;
 import io.stoker.scheduler.queue.Promises.Promise;
 import io.stoker.scheduler.queue.QueuedJob;
+import io.stoker.scheduler.rule.Exclusions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -188,6 +190,26 @@ final class Gaps {
             }
         }
         return size == times.length ? times : Arrays.copyOf(times, size);
+    }
+
+    /// {@return whether the gaps of the last [#times] may hold the job beside what rules exclude}
+    boolean mayHold(QueuedJob job, long at, Supplier<Exclusions> rules) {
+        int wanted = job.shape().key().workers();
+        Exclusions excluded = null;
+        long room = 0;
+        for (int i = 0; i < found.size && room < wanted; i++) {
+            if (found.from[i] <= at && at <= found.until[i]) {
+                excluded = excluded == null ? rules.get() : excluded;
+                long shut = excluded.gpusOn(found.nodes[i].node);
+                room +=
+                        shut == -1L
+                                ? 0
+                                : Math.min(
+                                        found.workers[i],
+                                        Long.bitCount(allowed(found.nodes[i]) & ~shut) / count);
+            }
+        }
+        return room >= wanted;
     }
 
     /// {@return the nodes that may have room for the job of the last [#times] if it starts at a

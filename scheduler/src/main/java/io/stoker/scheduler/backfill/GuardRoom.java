@@ -4,6 +4,8 @@ import io.stoker.model.Allocation;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.CutOff;
+import io.stoker.scheduler.job.CutOffCounts;
 import io.stoker.scheduler.placement.IdleFit;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.PendingQueue;
@@ -35,29 +37,78 @@ public record GuardRoom(
         long now) {
     /// The maximum time that GPUs stay idle for a job that waits for a reservation or maintenance
     /// to end.
-    private static final long MAX_WINDOW_WAIT_MILLIS = 30 * 60_000;
+    private static final long MAX_WINDOW_WAIT_MILLIS = CutOff.WINDOW_WAIT_MINUTES.limit() * 60_000L;
 
-    /// A later start on nodes that are reserved now would keep the reservation's own jobs off them.
+    CutOffCounts cutOffs() {
+        return free.listing().cutOffs();
+    }
+
     boolean mayReserve(QueuedJob job, long startAt, List<Allocation> place) {
         return startAt - now <= MAX_WINDOW_WAIT_MILLIS
-                || view.rules().isPlain()
-                || !waitsForWindow(job)
-                        && view.rules()
-                                .excludes(Run.start(job.job(), now), place)
-                                .filter(PendingReason.ReservedForOthers.class::isInstance)
-                                .isEmpty();
+                || startAt < reservesBefore(job) && !blocksReservation(job, startAt, place);
+    }
+
+    /// {@return the time from which on no start is reserved for the job} One that has waited
+    /// through a period of a recurring window looks a period ahead, or it could lose its start to
+    /// every repetition.
+    long reservesBefore(QueuedJob job) {
+        if (!waitsForWindow(job)) {
+            return Long.MAX_VALUE;
+        }
+        long waited = now - job.job().queuedAt();
+        long period =
+                Math.max(
+                        view.rules().maintenancePeriodMillis(waited),
+                        view.rules().reservationPeriodMillis(waited));
+        return now + 1 + Math.max(MAX_WINDOW_WAIT_MILLIS, period);
+    }
+
+    /// {@return whether a job of a reservation may take what is kept for a later start of a job
+    /// outside it}
+    boolean mayPass(QueuedJob job, long otherId, long startAt) {
+        return job.job().spec().reservation().isPresent()
+                && startAt - now > MAX_WINDOW_WAIT_MILLIS
+                && queue.queued(otherId)
+                        .filter(other ->
+                                !other.job()
+                                        .spec()
+                                        .reservation()
+                                        .equals(job.job().spec().reservation()))
+                        .filter(this::waitedThroughReservation)
+                        .isPresent();
+    }
+
+    private boolean waitedThroughReservation(QueuedJob job) {
+        return view.rules().reservationPeriodMillis(now - job.job().queuedAt()) > 0;
+    }
+
+    /// A later start on nodes that are reserved now would keep the reservation's own jobs off them.
+    /// A job that needs them after each time of a recurring one gets it all the same: see
+    /// [#mayPass].
+    boolean blocksReservation(QueuedJob job, long startAt, List<Allocation> place) {
+        return startAt - now > MAX_WINDOW_WAIT_MILLIS
+                && !view.rules().isPlain()
+                && view.rules()
+                        .excludes(Run.start(job.job(), now), place)
+                        .filter(PendingReason.ReservedForOthers.class::isInstance)
+                        .isPresent()
+                && !(waitedThroughReservation(job) && waitsForWindow(job));
     }
 
     /// {@return whether the job would not start now even if no other job ran}
     boolean waitsForWindow(QueuedJob job) {
+        return !view.rules().isPlain() && !fitsIdleCluster(job);
+    }
+
+    /// {@return whether the job waits only for other jobs} The first such job is the first in line.
+    boolean fitsIdleCluster(QueuedJob job) {
         Rules rules = view.rules();
-        return !rules.isPlain()
-                && IdleFit.nodes(
-                                free.idle(),
-                                rules,
-                                job.shape(),
-                                job.shape().key().at(job.job(), now),
-                                rules.exclusions(Run.start(job.job(), now)))
-                        .isEmpty();
+        return !IdleFit.nodes(
+                        free.idle(),
+                        rules,
+                        job.shape(),
+                        job.shape().key().at(job.job(), now),
+                        rules.exclusions(Run.start(job.job(), now)))
+                .isEmpty();
     }
 }

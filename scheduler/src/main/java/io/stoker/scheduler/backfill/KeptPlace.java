@@ -4,21 +4,24 @@ import io.stoker.model.Allocation;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.SetAside;
 import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.job.CutOff;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.Demand;
 import io.stoker.scheduler.queue.Memory;
 import io.stoker.scheduler.queue.Openings;
+import io.stoker.scheduler.queue.Promises;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.rule.RuleView;
 import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.score.IndexedPlacement;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The head's room as places on nodes.
 ///
@@ -33,9 +36,6 @@ import java.util.TreeSet;
 /// that would have done no harm; none starts that would.
 public final class KeptPlace implements Kept {
 
-    /// Times tried for one job while anything is reserved; bounds the time of a cycle.
-    static final int MOST_TRIES = 256;
-
     private final GuardRoom room;
     private final FreeIndex free;
     private final ExpectedEnds ends;
@@ -46,11 +46,18 @@ public final class KeptPlace implements Kept {
     private List<Allocation> place = List.of();
     private long startAt;
     private boolean stale;
+    private @Nullable BitSet filledNodes;
     private final List<Allocation> holding = new ArrayList<>();
 
     /// How many workers of a demand had room outside the place. A cycle only takes room, so these
     /// are upper bounds until the place changes.
     private final Map<Demand, Long> fitting = new LinkedHashMap<>();
+
+    /// The same under power budgets, which leave GPUs free that nobody can use.
+    private final Map<Demand, Long> withinPower = new LinkedHashMap<>();
+
+    /// The nodes that had no power for a worker of a demand while the place was held.
+    private final Map<Demand, BitSet> withoutPower = new LinkedHashMap<>();
 
     public KeptPlace(GuardRoom room, ExpectedEnds ends) {
         this.free = room.free();
@@ -73,11 +80,13 @@ public final class KeptPlace implements Kept {
             // Nothing ends then, but the gang may take a larger domain.
             ends.add(relaxesAt, List.of());
         }
-        Optional<List<Allocation>> found =
-                view.isPlain() ? remembered(job, target) : betweenWindows(job, target);
+        Optional<List<Allocation>> found = remembered(job, target);
         found.ifPresent(workers -> {
             place = workers;
             fitting.clear();
+            withinPower.clear();
+            withoutPower.clear();
+            filledNodes = null;
             head = Optional.of(job);
         });
         return found.isPresent();
@@ -89,6 +98,7 @@ public final class KeptPlace implements Kept {
         Optional<IndexedPlacement> placement = placer.indexed(gang.queue());
         boolean repeats =
                 placement.isPresent()
+                        && view.kept().isEmpty()
                         && gang.topology().preferredForMillis() == 0
                         && ends.has(0)
                         && ends.at(0) > now;
@@ -102,10 +112,14 @@ public final class KeptPlace implements Kept {
                         room.running().version(),
                         free.version(gang.realm()),
                         free.allocatedSum(),
-                        free.risky());
+                        free.risky(),
+                        view.isPlain() ? Optional.empty() : Optional.of(job.job()),
+                        view.isPlain() ? 0 : room.rulesVersion());
         Memory memory = room.queue().memory();
         Optional<Memory.Reservation> known = memory.reservation(basis);
-        if (known.isPresent()) {
+        if (known.isPresent()
+                && known.get().startAt() > now
+                && room.mayReserve(job, known.get().startAt(), known.get().place())) {
             startAt = known.get().startAt();
             return Optional.of(known.get().place());
         }
@@ -117,6 +131,12 @@ public final class KeptPlace implements Kept {
     }
 
     private Optional<List<Allocation>> search(QueuedJob job, Target target) {
+        if (!view.isPlain()) {
+            Optional<Promises.Promise> first =
+                    new StartSweep(room, ends, job, List.of()).firstBefore(Long.MAX_VALUE);
+            first.ifPresent(found -> startAt = found.startAt());
+            return first.map(Promises.Promise::place);
+        }
         UsefulEnds useful = new UsefulEnds(free, ends, job.shape());
         return job.shape().key().together()
                 ? together(job, target, useful)
@@ -141,17 +161,53 @@ public final class KeptPlace implements Kept {
     /// wait for that, and leave more of the rest open.
     @Override
     public TimeGuard.Room hold(QueuedJob other) {
-        return holdsFor(other.shape()) ? TimeGuard.Room.GUARDED : TimeGuard.Room.TOO_LITTLE;
+        renew();
+        return mayHavePower(other.shape()) && mayFitOnAllowedNodes(other) && holdsFor(other.shape())
+                ? TimeGuard.Room.GUARDED
+                : TimeGuard.Room.TOO_LITTLE;
     }
 
-    /// {@return whether enough GPUs may be free outside the place; only then is it held}
-    private boolean holdsFor(Shape shape) {
+    private void renew() {
         if (stale) {
             stale = false;
             head.ifPresent(this::keep);
         }
-        Shape.Key gang = shape.key();
-        int least = !gang.roles().isEmpty() ? 0 : gang.elastic().active() ? 1 : gang.workers();
+    }
+
+    /// What is free outside the place is often free because few jobs may use it. A count under a
+    /// mask tells that without holding the place.
+    private boolean mayFitOnAllowedNodes(QueuedJob job) {
+        if (view.isPlain()) {
+            return true;
+        }
+        if (filledNodes == null) {
+            filledNodes = SetAside.filledNodes(free, place);
+        }
+        BitSet excluded = view.rules().excludedNodes(Run.start(job.job(), now));
+        excluded.or(filledNodes);
+        Target target = job.shape().demand().target(free);
+        if (free.power().active() && job.shape().key().worker().powerWatts() == 0) {
+            excluded.or(
+                    withoutPower.computeIfAbsent(
+                            job.shape().demand(), _ -> target.nodesWithoutPower()));
+        }
+        return free.listing().<Long>without(excluded, target::fitting)
+                >= leastWorkers(job.shape().key());
+    }
+
+    private boolean mayHavePower(Shape shape) {
+        return shape.key().worker().powerWatts() != 0
+                || withinPower.getOrDefault(shape.demand(), Long.MAX_VALUE)
+                        >= leastWorkers(shape.key());
+    }
+
+    private static int leastWorkers(Shape.Key gang) {
+        return !gang.roles().isEmpty() ? 0 : gang.elastic().active() ? 1 : gang.workers();
+    }
+
+    /// {@return whether enough GPUs may be free outside the place; only then is it held}
+    private boolean holdsFor(Shape shape) {
+        int least = leastWorkers(shape.key());
         Target target = shape.demand().target(free);
         if (fitting.getOrDefault(shape.demand(), Long.MAX_VALUE) < least
                 || target.fitting() < least) {
@@ -159,6 +215,12 @@ public final class KeptPlace implements Kept {
         }
         place.forEach(kept -> SetAside.of(free, kept, holding));
         fitting.put(shape.demand(), target.fitting());
+        if (free.power().active()) {
+            for (Demand each : room.queue().demands(room.realm())) {
+                withinPower.put(each, each.target(free).fittingWithinPower());
+                withoutPower.put(each, each.target(free).nodesWithoutPower());
+            }
+        }
         if (fitting.size() == 1) {
             // One hold answers for all demands.
             room.queue()
@@ -172,8 +234,24 @@ public final class KeptPlace implements Kept {
         return true;
     }
 
+    /// {@return false only if no job of the shape's lane has room outside the place} One hold
+    /// answers for all lanes.
+    boolean mayHaveRoomOutside(Shape shape) {
+        renew();
+        if (!fitting.containsKey(shape.demand())) {
+            if (!holdsFor(shape)) {
+                return false;
+            }
+            release();
+        }
+        return mayHavePower(shape)
+                && fitting.getOrDefault(shape.demand(), Long.MAX_VALUE)
+                        >= leastWorkers(shape.key());
+    }
+
     @Override
     public Optional<Openings> outside(Shape shape) {
+        renew();
         Openings openings = new Openings();
         if (holdsFor(shape)) {
             Target target = shape.demand().target(free);
@@ -198,7 +276,8 @@ public final class KeptPlace implements Kept {
 
     @Override
     public void took(List<Allocation> workers, boolean inTime) {
-        stale |= inTime;
+        // The place stays valid without a renewal, which would cost each start the whole search.
+        stale |= inTime && !room.cutOffs().exceeds(CutOff.EASY_RENEWAL_ENDS, ends.read());
     }
 
     private Optional<List<Allocation>> anywhere(QueuedJob job, Target target, UsefulEnds useful) {
@@ -232,48 +311,21 @@ public final class KeptPlace implements Kept {
         return Optional.of(later);
     }
 
-    /// Reservations come and go, so more time does not mean more room: each time at which something
-    /// ends is tried, of the first [#MOST_TRIES].
-    private Optional<List<Allocation>> betweenWindows(QueuedJob job, Target target) {
-        TreeSet<Long> times = new TreeSet<>();
-        for (int i = 0; ends.has(i) && times.size() < MOST_TRIES; i++) {
-            times.add(ends.at(i));
-        }
-        for (long turn : view.rules().exclusionEndsAfter(now)) {
-            times.add(turn);
-        }
-        Optional<List<Allocation>> found = Optional.empty();
-        int start = free.mark();
-        int next = 0;
-        for (long at : times) {
-            next = ends.vacateUntil(free, next, at);
-            Shape.Key gang = job.shape().key().at(job.job(), at);
-            List<Allocation> workers =
-                    view.search(
-                            Run.start(job.job(), at),
-                            () -> placer.look(job.job().jobId(), gang, target));
-            if (!workers.isEmpty()) {
-                startAt = at;
-                found = Optional.of(workers);
-                break;
-            }
-        }
-        free.rollback(start);
-        return found;
-    }
-
     /// More ended gangs leave no less room, so the first time with room is found by doubling, then
     /// by halving. Roles and power budgets are placed by heuristics that may miss room: their
-    /// search halves all ends from the start.
+    /// search halves all ends from the start, unless they are many.
     private Optional<List<Allocation>> together(QueuedJob job, Target target, UsefulEnds useful) {
         Optional<List<Allocation>> best = Optional.empty();
-        boolean doubles = job.shape().key().roles().isEmpty() && !free.power().active();
+        boolean alike = job.shape().key().roles().isEmpty();
+        boolean doubles =
+                alike && !free.power().active() || room.running().size() > ExpectedEnds.MANY;
         int low = 0;
         int high = doubles ? Integer.MAX_VALUE : ends.size() - 1;
         int vacated = 0;
         int start = free.mark();
         // No place is sought before there are enough GPUs.
         while (doubles
+                && alike
                 && ends.has(vacated)
                 && (vacated == 0 || target.fitting() < job.shape().key().workers())) {
             low = vacated;

@@ -26,11 +26,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A start found here is a bound, not the best there is: a promise keeps its GPUs although others
 /// might do as well, and a GPU that two promises share one after the other is kept whole for both
-/// times together. Only the [StartTimes] are tried.
+/// times together. Only the [StartTimes] are tried, except for the first job in line.
 ///
 /// For workers of whole GPUs, [Gaps] tells at which of them and on which nodes there may be room,
 /// and only those nodes are tried out. For others the whole cluster is, at each time.
 final class PlaceTimetable implements Timetable {
+    private final GuardRoom guardRoom;
     private final FreeIndex free;
     private final ExpectedEnds ends;
     private final Placer placer;
@@ -43,6 +44,7 @@ final class PlaceTimetable implements Timetable {
     private final Map<Demand, Gaps> gaps = new LinkedHashMap<>();
 
     PlaceTimetable(GuardRoom room, ExpectedEnds ends) {
+        this.guardRoom = room;
         this.free = room.free();
         this.ends = ends;
         this.placer = room.placer();
@@ -140,7 +142,7 @@ final class PlaceTimetable implements Timetable {
         boolean local =
                 UsefulEnds.isLocal(free, shape)
                         && shape.key().topology().preferredForMillis() == 0
-                        && view.isPlain();
+                        && view.kept().isEmpty();
         return local
                 ? Optional.of(
                         gaps.computeIfAbsent(
@@ -163,19 +165,43 @@ final class PlaceTimetable implements Timetable {
             return Optional.empty();
         }
         Optional<Gaps> index = gaps(job.shape());
-        return index.isPresent()
-                ? inGaps(
-                        job,
-                        own.orElse(null),
-                        index.get(),
-                        all[0],
-                        Math.min(all[all.length - 1], until - 1))
-                : atEachTime(job, all, until);
+        if (index.isEmpty()) {
+            return atEachTime(job, all, until);
+        }
+        long last = Math.min(all[all.length - 1], until - 1);
+        long[] open = index.get().times(job, all[0], last, own.orElse(null));
+        // Rules only take room away, but they give it back at times at which no gap begins.
+        long[] tried =
+                view.isPlain() || open.length == 0
+                        ? open
+                        : LongStream.of(all).filter(at -> at >= open[0] && at <= last).toArray();
+        return inGaps(job, own.orElse(null), index.get(), tried);
+    }
+
+    /// {@return whether [#soonest] has left out times before this one}
+    boolean leftOutTimes(QueuedJob job, long until) {
+        long[] all = times.of(job.shape());
+        return all.length == StartTimes.MAX_TRIES && all[all.length - 1] < until;
+    }
+
+    /// {@return the first start before a time, however many ends come before it}
+    Optional<Promise> sweep(QueuedJob job, long until) {
+        List<Promise> others =
+                promises.values().stream()
+                        .filter(promise -> promise.jobId() != job.job().jobId())
+                        .sorted(Promise.BY_START)
+                        .toList();
+        return new StartSweep(guardRoom, ends, job, others).firstBefore(until);
     }
 
     private Optional<Promise> inGaps(
-            QueuedJob job, @Nullable Promise own, Gaps index, long first, long last) {
-        for (long at : index.times(job, first, last, own)) {
+            QueuedJob job, @Nullable Promise own, Gaps index, long[] tried) {
+        for (long at : tried) {
+            if (!view.isPlain()
+                    && !index.mayHold(
+                            job, at, () -> view.rules().exclusions(Run.start(job.job(), at)))) {
+                continue;
+            }
             List<NodeTimeline> nodes = index.nodes(job, at, own);
             if (!nodes.isEmpty()) {
                 long end = ConservativeBackfill.endOf(job, at);
@@ -248,6 +274,8 @@ final class PlaceTimetable implements Timetable {
         promises.values().stream()
                 .filter(promise ->
                         promise.overlaps(from, until) && promise.jobId() != job.job().jobId())
+                .filter(promise ->
+                        from > now || !guardRoom.mayPass(job, promise.jobId(), promise.startAt()))
                 .sorted(Promise.BY_START)
                 .forEach(promise ->
                         promise.place().forEach(worker -> SetAside.of(free, worker, parts)));
@@ -257,7 +285,7 @@ final class PlaceTimetable implements Timetable {
     public TimeGuard.Room hold(QueuedJob job, Optional<Promise> own) {
         // An elastic gang may start with fewer workers.
         Optional<Gaps> index =
-                promises.isEmpty() || job.shape().key().elastic().active()
+                promises.isEmpty() || job.shape().key().elastic().active() || !view.isPlain()
                         ? Optional.empty()
                         : gaps(job.shape());
         if (index.isPresent()) {
@@ -305,7 +333,9 @@ final class PlaceTimetable implements Timetable {
 
     @Override
     public Optional<Openings> openings(Shape shape) {
-        return gaps(shape).map(index -> index.openings(shape.key().workers()));
+        return gaps(shape)
+                .filter(_ -> view.isPlain())
+                .map(index -> index.openings(shape.key().workers()));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.stoker.scheduler.backfill;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.job.CutOff;
 import io.stoker.scheduler.queue.Demand;
 import io.stoker.scheduler.queue.Shape;
 import java.util.Arrays;
@@ -14,7 +15,7 @@ import java.util.Map;
 /// leave enough GPUs.
 final class StartTimes {
     /// Bounds the work for one job.
-    static final int MAX_TRIES = 128;
+    static final int MAX_TRIES = CutOff.CONSERVATIVE_TIMES.limit();
 
     private static final long NEVER = Long.MAX_VALUE;
 

@@ -3,11 +3,14 @@ package io.stoker.scheduler.capacity;
 import io.stoker.model.Level;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
+import io.stoker.model.feature.NodeHardware;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Which nodes stand in which rack, block and row. A domain is known by its path, so two blocks may
 /// both have a rack `r1`; a node that names no rack (block, row) stands in none. Realms share no
@@ -84,6 +87,8 @@ public final class Domains {
     private final Map<String, Domain> byPath = new LinkedHashMap<>();
     private final int[][] numberOf = new int[LEVELS][0];
     private long[][] islands = new long[0][];
+    private final Map<String, Domain> nvlinkByName = new LinkedHashMap<>();
+    private final Map<Integer, Domain> nvlinkByNode = new LinkedHashMap<>();
     private long version;
 
     Domains() {
@@ -108,6 +113,27 @@ public final class Domains {
             }
         }
         version++;
+    }
+
+    /// NVLink domains are outside the tree of levels, and are numbered apart.
+    void joinNvlink(int node, NodeSpec spec) {
+        if (spec.labels().get(NodeHardware.NVLINK_DOMAIN) instanceof String name) {
+            Domain domain =
+                    nvlinkByName.computeIfAbsent(
+                            spec.realm() + "/" + name,
+                            _ -> new Domain(Level.CLUSTER, nvlinkByName.size()));
+            domain.add(node);
+            nvlinkByNode.put(node, domain);
+        }
+    }
+
+    /// {@return every NVLink domain that there ever was; read only}
+    public Collection<Domain> nvlinkDomains() {
+        return nvlinkByName.values();
+    }
+
+    public @Nullable Domain nvlinkOf(int node) {
+        return nvlinkByNode.isEmpty() ? null : nvlinkByNode.get(node);
     }
 
     private void join(int node, Domain domain) {
@@ -137,6 +163,9 @@ public final class Domains {
     void remove(int node) {
         if (node >= islands.length) {
             return;
+        }
+        if (nvlinkByNode.remove(node) instanceof Domain nvlink) {
+            nvlink.remove(node);
         }
         for (int level = 0; level < LEVELS; level++) {
             int number = numberOf[level][node];
@@ -178,7 +207,13 @@ public final class Domains {
     /// whole node}
     public int numberOf(Level level, int node) {
         int[] numbers = numberOf[level.ordinal()];
-        return node < numbers.length ? numbers[node] : NONE;
+        return node >= 0 && node < numbers.length ? numbers[node] : NONE;
+    }
+
+    /// {@return the nodes of a node's domain of a level; itself where it has none; read only}
+    public int[] around(Level level, int node) {
+        int number = numberOf(level, node);
+        return number == NONE ? new int[] {node} : at(level, number).nodes();
     }
 
     /// {@return the domain of this number}

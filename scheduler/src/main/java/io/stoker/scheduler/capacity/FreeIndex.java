@@ -35,7 +35,7 @@ public final class FreeIndex {
     private final NodeTable nodes = new NodeTable();
     private final NodeClasses classes = new NodeClasses(nodes);
     private final UndoLog undo = new UndoLog();
-    private final PowerTree power = new PowerTree(nodes.specials);
+    private final PowerTree power = new PowerTree(nodes, classes);
     private final Roster roster = new Roster(nodes, classes, power, undo);
     private final Neighbours neighbours = roster.neighbours();
     private final Listing listing = roster.listing();
@@ -359,6 +359,10 @@ public final class FreeIndex {
         return classAt(node).mostWorkersOn(request, nodes.sizes[node]);
     }
 
+    public HardwareIndex hardware() {
+        return roster.hardware;
+    }
+
     public IdleIndex idle() {
         return roster.idle;
     }
@@ -479,7 +483,7 @@ public final class FreeIndex {
 
     /// {@return how many changes were made, tried out or taken back so far}
     public long steps() {
-        return steps;
+        return steps + power.steps();
     }
 
     public NodeClasses classes() {

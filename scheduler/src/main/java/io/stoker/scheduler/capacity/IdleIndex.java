@@ -23,6 +23,7 @@ public final class IdleIndex {
     private final TreeMap<Integer, Allocation> withheld = new TreeMap<>();
     private final TreeMap<Integer, Allocation> withheldInCopy = new TreeMap<>();
     private final Map<Group, BitSet> groups = new LinkedHashMap<>();
+    private final Map<Integer, Group> groupOf = new TreeMap<>();
     private @Nullable FreeIndex copy;
     private long version;
 
@@ -57,6 +58,9 @@ public final class IdleIndex {
         if (copy == null) {
             copy = new FreeIndex();
         }
+        if (roster.hardware.isEnabled()) {
+            copy.hardware().enable();
+        }
         for (int node = changed.nextSetBit(0); node >= 0; node = changed.nextSetBit(node + 1)) {
             update(copy, node);
         }
@@ -66,9 +70,9 @@ public final class IdleIndex {
     }
 
     private void update(FreeIndex idle, int node) {
-        if (idle.isOpen(node)) {
+        if (groupOf.remove(node) instanceof Group former) {
             groups.computeIfPresent(
-                    group(idle, node),
+                    former,
                     (_, members) -> {
                         members.clear(node);
                         return members.isEmpty() ? null : members;
@@ -96,7 +100,9 @@ public final class IdleIndex {
             withheldInCopy.put(node, part);
         }
         if (idle.isOpen(node)) {
-            groups.computeIfAbsent(group(idle, node), _ -> new BitSet()).set(node);
+            Group group = group(idle, node);
+            groupOf.put(node, group);
+            groups.computeIfAbsent(group, _ -> new BitSet()).set(node);
         }
     }
 

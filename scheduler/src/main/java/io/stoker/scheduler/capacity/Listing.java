@@ -1,9 +1,11 @@
 package io.stoker.scheduler.capacity;
 
+import io.stoker.scheduler.job.CutOffCounts;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /// Which nodes searches may find: a node is in its class's pools while it is open and nothing
 /// leaves it out for a time. Beside [FreeIndex], which changes what is free, the only one that
@@ -12,6 +14,7 @@ public final class Listing {
 
     private final NodeTable nodes;
     private final NodeClasses classes;
+    private final CutOffCounts cutOffs = new CutOffCounts();
     private Map<String, BitSet> shutByRole = new TreeMap<>();
 
     Listing(NodeTable nodes, NodeClasses classes) {
@@ -35,7 +38,7 @@ public final class Listing {
 
     /// Puts a node back after a change, unless it takes no work now.
     void list(int node, NodeClass own) {
-        if (nodes.indexed(node)) {
+        if (nodes.listed(node)) {
             List<NodePool> pools = own.pools();
             for (int i = 0; i < pools.size(); i++) {
                 pools.get(i).add(node);
@@ -45,7 +48,7 @@ public final class Listing {
 
     /// Takes a node out before a change.
     void unlist(int node, NodeClass own) {
-        if (nodes.indexed(node)) {
+        if (nodes.listed(node)) {
             List<NodePool> pools = own.pools();
             for (int i = 0; i < pools.size(); i++) {
                 pools.get(i).remove(node);
@@ -80,6 +83,23 @@ public final class Listing {
             list(node, own);
             nodes.reprint(node);
         }
+    }
+
+    /// {@return the result of a search that does not see these nodes} It costs a word for 64 nodes.
+    /// Calls do not nest.
+    public <T> T without(BitSet excluded, Supplier<T> search) {
+        long[] before = nodes.masked;
+        nodes.masked = excluded.toLongArray();
+        try {
+            return search.get();
+        } finally {
+            nodes.masked = before;
+        }
+    }
+
+    /// {@return how often searches among these nodes stopped at a limit}
+    public CutOffCounts cutOffs() {
+        return cutOffs;
     }
 
     /// Leaves GPUs of a node out of all searches in place of those that were, as if they were

@@ -10,12 +10,14 @@ import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerRequest;
+import io.stoker.scheduler.hardware.GpuLayout;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Nodes with the same GPUs in the same realm. CPU and memory may differ from node to node: they
@@ -24,10 +26,10 @@ public final class NodeClass {
 
     /// What makes nodes one class.
     record Key(Realm realm, List<Gpu> gpus) {
-        static Key of(NodeSpec spec, boolean exactMig) {
+        static Key of(NodeSpec spec, boolean exactMig, boolean virtualByName) {
             List<Gpu> gpus = new ArrayList<>(spec.gpus().size());
             for (GpuSpec gpu : spec.gpus()) {
-                gpus.add(Gpu.of(gpu, exactMig));
+                gpus.add(Gpu.of(gpu, exactMig, virtualByName && gpu.isVirtualSlot()));
             }
             return new Key(spec.realm(), List.copyOf(gpus));
         }
@@ -41,17 +43,19 @@ public final class NodeClass {
             String type,
             String exactType,
             String resource,
+            boolean byNameOnly,
             long memoryMib,
             Isolation sharing,
             boolean atWill,
             List<Integer> cut,
             List<MigProfile> profiles) {
-        static Gpu of(GpuSpec gpu, boolean exactMig) {
+        static Gpu of(GpuSpec gpu, boolean exactMig, boolean byNameOnly) {
             List<MigProfile> profiles = gpu.mig() ? gpu.migProfiles() : List.of();
             return new Gpu(
                     gpu.type(),
                     gpu.exactType(),
                     gpu.resource(),
+                    byNameOnly,
                     gpu.memoryMib(),
                     gpu.sharing(),
                     gpu.virtual() && gpu.slices().isEmpty(),
@@ -66,7 +70,7 @@ public final class NodeClass {
         /// As [GpuSpec#isOneOf].
         boolean is(Optional<String> wanted) {
             return wanted.isEmpty()
-                    ? resource.isEmpty()
+                    ? resource.isEmpty() && !byNameOnly
                     : wanted.get().equals(exactType)
                             || wanted.get().equals(type) && !NamedResources.isForPodsOnly(resource);
         }
@@ -178,6 +182,11 @@ public final class NodeClass {
         this.alike = same;
     }
 
+    /// {@return whether all its GPUs draw the same}
+    boolean drawsAlike() {
+        return alike;
+    }
+
     /// {@return the GPUs in MIG mode}
     long migGpus() {
         return migGpus;
@@ -261,6 +270,19 @@ public final class NodeClass {
 
     Stream<String> gpuTypes() {
         return key.gpus().stream().flatMap(gpu -> Stream.of(gpu.type(), gpu.exactType()));
+    }
+
+    Stream<GpuRequest> byCard(GpuRequest gpus) {
+        long allowed = mask(gpus);
+        return IntStream.range(0, gpuCount())
+                .filter(gpu -> (allowed >>> gpu & 1) != 0)
+                .mapToObj(key.gpus()::get)
+                .map(gpu ->
+                        gpus.withTypes(List.of(gpu.exactType()))
+                                .withMemoryMib(
+                                        Math.max(
+                                                gpus.memoryMib(),
+                                                GpuLayout.minMemoryMib(gpu.memoryMib()))));
     }
 
     Stream<String> baseGpuTypes() {

@@ -5,6 +5,8 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerRequest;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,8 +53,8 @@ public final class NodeClasses {
     }
 
     /// {@return the class such a node belongs to, made if it is new}
-    NodeClass of(NodeSpec spec) {
-        NodeClass.Key key = NodeClass.Key.of(spec, matchesMigProfiles);
+    NodeClass of(NodeSpec spec, boolean virtualByName) {
+        NodeClass.Key key = NodeClass.Key.of(spec, matchesMigProfiles, virtualByName);
         return byKey.computeIfAbsent(
                 key,
                 _ -> {
@@ -60,6 +62,20 @@ public final class NodeClasses {
                     all.add(made);
                     return made;
                 });
+    }
+
+    /// {@return all nodes, in groups of one class and size; costs a step a node}
+    public List<BitSet> equalNodes() {
+        record Kind(int nodeClass, NodeClass.HostSize size) {}
+        Map<Kind, BitSet> kinds = new LinkedHashMap<>();
+        for (int node = 0; node < nodes.limit(); node++) {
+            if (nodes.knows(node)) {
+                kinds.computeIfAbsent(
+                                new Kind(nodes.classOf[node], nodes.sizes[node]), _ -> new BitSet())
+                        .set(node);
+            }
+        }
+        return List.copyOf(kinds.values());
     }
 
     long freeGpuMilli(Realm realm) {
@@ -125,6 +141,18 @@ public final class NodeClasses {
                 .flatMap(NodeClass::gpuTypes)
                 .distinct()
                 .sorted()
+                .toList();
+    }
+
+    /// {@return the request narrowed to each card that it may use, the largest first}
+    public List<GpuRequest> byCard(Realm realm, GpuRequest gpus) {
+        return all.stream()
+                .filter(each -> each.realm() == realm && each.openCount > 0)
+                .flatMap(each -> each.byCard(gpus))
+                .distinct()
+                .sorted(
+                        Comparator.comparingLong((GpuRequest one) -> -one.memoryMib())
+                                .thenComparing(one -> one.types().getFirst()))
                 .toList();
     }
 
@@ -206,7 +234,7 @@ public final class NodeClasses {
                 .orElseGet(() -> {
                     NodePool made = new NodePool(nodes, mask);
                     for (int node = 0; node < nodes.limit(); node++) {
-                        if (nodes.classOf[node] == own.number() && nodes.indexed(node)) {
+                        if (nodes.classOf[node] == own.number() && nodes.listed(node)) {
                             made.add(node);
                         }
                     }

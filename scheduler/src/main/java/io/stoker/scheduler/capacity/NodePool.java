@@ -24,7 +24,7 @@ public final class NodePool {
     NodePool(NodeTable nodes, long mask) {
         this.nodes = nodes;
         this.mask = mask;
-        this.shared = new SharedLevels(nodes);
+        this.shared = new SharedLevels(nodes, mask);
         this.byFree = new NodeSet[Long.bitCount(mask) + 1];
         for (int i = 0; i < byFree.length; i++) {
             byFree[i] = new NodeSet(nodes);
@@ -61,11 +61,18 @@ public final class NodePool {
     }
 
     long freeGpus() {
-        return freeGpus;
+        if (!nodes.anyMasked()) {
+            return freeGpus;
+        }
+        long count = 0;
+        for (int free = 1; free < byFree.length; free++) {
+            count += (long) byFree[free].size() * free;
+        }
+        return count;
     }
 
     long freeMilli() {
-        return freeGpus * GpuRequest.WHOLE_MILLI + shared.freeMilli();
+        return freeGpus() * GpuRequest.WHOLE_MILLI + shared.freeMilli();
     }
 
     /// {@return the most wholly free GPUs on one node, 0 for none}
@@ -80,7 +87,7 @@ public final class NodePool {
     /// {@return how many workers the free GPUs have room for, whatever CPU and memory say}
     long fitting(GpuRequest gpus) {
         if (gpus.fractional()) {
-            return freeGpus * (GpuRequest.WHOLE_MILLI / gpus.milliEach())
+            return freeGpus() * (GpuRequest.WHOLE_MILLI / gpus.milliEach())
                     + shared.fitting(gpus.milliEach());
         }
         long count = 0;

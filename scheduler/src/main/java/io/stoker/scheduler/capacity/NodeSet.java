@@ -43,8 +43,21 @@ final class NodeSet {
         this.nodes = nodes;
     }
 
+    /// {@return the number of members that are not masked}
     int size() {
-        return size;
+        return size == 0 || !nodes.anyMasked() ? size : unmaskedSize();
+    }
+
+    private int unmaskedSize() {
+        int count = 0;
+        for (int word = 0; word < low.length; word++) {
+            count += Long.bitCount(unmasked(word));
+        }
+        return count;
+    }
+
+    private long unmasked(int word) {
+        return low[word] & ~nodes.maskedIn(word);
     }
 
     /// Adds a node with what is free on it now; does nothing but raise bounds when it is a member.
@@ -123,7 +136,7 @@ final class NodeSet {
         for (int block = 0; block < mid.length; block++) {
             for (long words = mid[block]; words != 0; words &= words - 1) {
                 int word = (block << 6) + Long.numberOfTrailingZeros(words);
-                for (long members = low[word]; members != 0; members &= members - 1) {
+                for (long members = unmasked(word); members != 0; members &= members - 1) {
                     action.accept((word << 6) + Long.numberOfTrailingZeros(members));
                 }
             }
@@ -135,7 +148,7 @@ final class NodeSet {
         long mostMemory = 0;
         for (long words = mid[block]; words != 0; words &= words - 1) {
             int word = (block << 6) + Long.numberOfTrailingZeros(words);
-            if (lowCpu[word] >= cpu && lowMemory[word] >= memory) {
+            if (lowCpu[word] >= cpu && lowMemory[word] >= memory && unmasked(word) != 0) {
                 int found = firstInWord(word, cpu, memory);
                 if (found != NONE) {
                     return found;
@@ -156,7 +169,8 @@ final class NodeSet {
             int node = (word << 6) + Long.numberOfTrailingZeros(members);
             int freeCpu = nodes.freeCpuMilli[node];
             long freeMemory = nodes.freeMemoryMib[node];
-            if (freeCpu >= cpu && freeMemory >= memory) {
+            // Masked members still count for the bounds, which outlive the mask.
+            if (freeCpu >= cpu && freeMemory >= memory && (unmasked(word) & 1L << node) != 0) {
                 return node;
             }
             mostCpu = Math.max(mostCpu, freeCpu);
@@ -190,7 +204,9 @@ final class NodeSet {
 
     private int firstSpecialInWord(int word, Misses known, long mask) {
         WorkerRequest request = known.request;
-        for (long members = low[word] & ~known.in(word); members != 0; members &= members - 1) {
+        for (long members = unmasked(word) & ~known.in(word);
+                members != 0;
+                members &= members - 1) {
             int node = (word << 6) + Long.numberOfTrailingZeros(members);
             if (nodes.freeCpuMilli[node] >= request.cpuMilli()
                     && nodes.freeMemoryMib[node] >= request.memoryMib()
@@ -199,7 +215,9 @@ final class NodeSet {
             }
             known.add(node);
         }
-        known.addWord(word);
+        if (unmasked(word) == low[word]) {
+            known.addWord(word);
+        }
         return NONE;
     }
 
@@ -263,6 +281,7 @@ final class NodeSet {
             int freeCpu = nodes.freeCpuMilli[node];
             mostCpu = Math.max(mostCpu, freeCpu);
             if (freeCpu > bestCpu
+                    && (unmasked(word) & 1L << node) != 0
                     && nodes.freeMemoryMib[node] >= request.memoryMib()
                     && (!special || nodes.specials.hasRoom(node, request, mask))) {
                 best = node;

@@ -51,6 +51,13 @@ public final class NodeTable {
     /// The nodes whose room may have changed. Kept once [#follow] was called.
     final ChangeLog moved = new ChangeLog(16_384);
 
+    /// The nodes that the present search may not use, a bit each. They stay in their pools. The
+    /// array is replaced, never changed.
+    long[] masked = {};
+
+    /// The mask that digests and logs reflect.
+    private long[] loggedMask = masked;
+
     private boolean watched;
     private boolean followed;
 
@@ -75,8 +82,43 @@ public final class NodeTable {
     }
 
     /// {@return whether the pools list the node}
-    public boolean indexed(int node) {
+    boolean listed(int node) {
         return open[node] && !hidden[node] && !shut[node] && fences[node] == 0;
+    }
+
+    /// {@return whether searches may find the node}
+    public boolean indexed(int node) {
+        return listed(node) && (maskedIn(node >>> 6) & 1L << node) == 0;
+    }
+
+    boolean anyMasked() {
+        return masked.length > 0;
+    }
+
+    long maskedIn(int word) {
+        return wordOf(masked, word);
+    }
+
+    private static long wordOf(long[] bits, int word) {
+        return word < bits.length ? bits[word] : 0;
+    }
+
+    /// Brings digests and logs up to date with the mask. Only a search that reads them pays for
+    /// this, and only for the nodes in which its mask differs from the last such one.
+    void logMask() {
+        long[] before = loggedMask;
+        if (before == masked) {
+            return;
+        }
+        loggedMask = masked;
+        for (int word = 0; word < Math.max(before.length, masked.length); word++) {
+            for (long left = wordOf(before, word) ^ maskedIn(word); left != 0; left &= left - 1) {
+                int node = (word << 6) + Long.numberOfTrailingZeros(left);
+                if (knows(node)) {
+                    reprint(node);
+                }
+            }
+        }
     }
 
     /// Makes room for a node with this many GPUs, nothing held on any of them beyond what was.
@@ -162,8 +204,9 @@ public final class NodeTable {
         }
         long sum = 0;
         if (knows(node)) {
+            boolean shown = listed(node) && (wordOf(loggedMask, node >>> 6) & 1L << node) == 0;
             sum =
-                    StatePrint.ofClass(classOf[node], indexed(node), faulty[node])
+                    StatePrint.ofClass(classOf[node], shown, faulty[node])
                             - StatePrint.ofHost(freeCpuMilli[node], freeMemoryMib[node])
                             + StatePrint.ofKinds(kinds[node])
                             + specials.print(node);
@@ -258,7 +301,7 @@ public final class NodeTable {
     }
 
     /// {@return GPUs of the node that are partly held and take work}
-    long sharable(int node) {
+    public long sharable(int node) {
         return sharedMask[node] & ~faulty[node];
     }
 
@@ -335,10 +378,12 @@ public final class NodeTable {
     }
 
     public long[] print() {
+        logMask();
         return print;
     }
 
     public ChangeLog changes() {
+        logMask();
         return changes;
     }
 

@@ -1,17 +1,23 @@
 package io.stoker.scheduler.capacity;
 
+import io.stoker.model.GpuRequest;
 import io.stoker.model.Level;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.Realm;
+import io.stoker.model.WorkerRequest;
+import io.stoker.scheduler.job.ChangeLog;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
 
 /// What domains with a budget draw, kept by every allocate and release. Without budgets it costs
 /// one comparison. Mutable, one writer.
@@ -22,11 +28,15 @@ public final class PowerTree {
 
     private static final int[] NONE = {};
 
+    /// Sizes of workers whose masks are kept.
+    private static final int MAX_MASKS = 32;
+
     /// One budget in one realm.
     public static final class Account {
         final PowerBudget budget;
         final long limitMilliwatts;
         private final List<Integer> members = new ArrayList<>();
+        private final BitSet memberBits = new BitSet();
         private long drawn;
         private long reserved;
         private long kept;
@@ -41,7 +51,7 @@ public final class PowerTree {
         }
 
         private boolean counts(BitSet nodes) {
-            return members.stream().anyMatch(nodes::get);
+            return memberBits.intersects(nodes);
         }
 
         long room() {
@@ -76,19 +86,95 @@ public final class PowerTree {
         }
     }
 
+    /// The nodes under budgets that have no room for a worker of one size.
+    private final class Mask {
+        private final long milliwatts;
+        private final BitSet fullAccounts = new BitSet();
+
+        /// The domains of one level share no node.
+        private final BitSet[] byLevel = new BitSet[Level.values().length];
+
+        private long[] words = {};
+        private long readUpTo = -1;
+
+        Mask(long milliwatts) {
+            this.milliwatts = milliwatts;
+            Arrays.setAll(byLevel, _ -> new BitSet());
+        }
+
+        long[] words() {
+            boolean differs = false;
+            if (readUpTo < 0
+                    || !changes.holds(readUpTo)
+                    || changes.written() - readUpTo > accounts.size()) {
+                for (int number = 0; number < accounts.size(); number++) {
+                    differs |= read(number);
+                }
+            } else {
+                for (long at = readUpTo; at < changes.written(); at++) {
+                    differs |= read(changes.at(at));
+                }
+            }
+            readUpTo = changes.written();
+            if (differs) {
+                var all = new BitSet(ofNode.length);
+                for (BitSet level : byLevel) {
+                    all.or(level);
+                }
+                words = all.toLongArray();
+            }
+            return words;
+        }
+
+        private boolean read(int number) {
+            Account account = accounts.get(number);
+            boolean full = account.room() < milliwatts;
+            if (full == fullAccounts.get(number)) {
+                return false;
+            }
+            fullAccounts.flip(number);
+            byLevel[account.budget.level().ordinal()].xor(account.memberBits);
+            return true;
+        }
+    }
+
+    /// The accounts whose room changed.
+    private final ChangeLog changes = new ChangeLog(1_024);
+
+    private final Map<Long, Mask> masks = new LinkedHashMap<>();
+    private boolean anyReserved;
     private final TreeMap<Integer, NodeSpec> specs = new TreeMap<>();
+    private final NodeTable table;
+    private final NodeClasses classes;
+    private long steps;
     private final Specials specials;
     private final Map<Key, PowerBudget> budgets = new TreeMap<>();
     private final List<Account> accounts = new ArrayList<>();
     private int[][] ofNode = new int[0][];
     private boolean stale;
 
-    PowerTree(Specials specials) {
-        this.specials = specials;
+    PowerTree(NodeTable table, NodeClasses classes) {
+        this.classes = classes;
+        this.table = table;
+        this.specials = table.specials;
     }
 
     public boolean active() {
         return !budgets.isEmpty();
+    }
+
+    /// {@return whether all GPUs of the node draw the same}
+    public boolean drawsAlike(int node) {
+        return classes.ofNode(node).drawsAlike();
+    }
+
+    /// Counts nodes that a search left out one by one against the cycle's budget of work.
+    public void count(int nodes) {
+        steps += nodes;
+    }
+
+    long steps() {
+        return steps;
     }
 
     void put(PowerBudget budget) {
@@ -112,22 +198,33 @@ public final class PowerTree {
     /// {@return what each account draws, in thousandths of a watt}
     public long[] drawnByAccount() {
         make();
-        return accounts.stream().mapToLong(account -> account.drawn).toArray();
+        long[] drawn = new long[accounts.size()];
+        Arrays.setAll(drawn, number -> accounts.get(number).drawn);
+        return drawn;
     }
 
     /// Keeps power from new work during one cycle, in the order of [#drawnByAccount]; an empty
     /// array keeps none.
     public void reserve(long[] milliwatts) {
+        if (!anyReserved && milliwatts.length == 0) {
+            return;
+        }
+        anyReserved = milliwatts.length > 0;
         for (int i = 0; i < accounts.size(); i++) {
-            accounts.get(i).reserved = i < milliwatts.length ? milliwatts[i] : 0;
+            long reserved = i < milliwatts.length ? milliwatts[i] : 0;
+            if (accounts.get(i).reserved != reserved) {
+                accounts.get(i).reserved = reserved;
+                changes.add(i);
+            }
         }
     }
 
     /// Keeps power for a protected job in each budget of these nodes, and in no other.
     public void keep(BitSet nodes, long milliwatts) {
         make();
-        for (Account account : accounts) {
-            account.kept = account.counts(nodes) ? milliwatts : 0;
+        for (int i = 0; i < accounts.size(); i++) {
+            accounts.get(i).kept = accounts.get(i).counts(nodes) ? milliwatts : 0;
+            changes.add(i);
         }
     }
 
@@ -137,7 +234,7 @@ public final class PowerTree {
         BitSet sharing = new BitSet();
         for (Account account : accounts) {
             if (account.counts(nodes)) {
-                account.members.forEach(sharing::set);
+                sharing.or(account.memberBits);
             }
         }
         return sharing;
@@ -158,6 +255,7 @@ public final class PowerTree {
         if (!stale && node < ofNode.length) {
             for (int account : ofNode[node]) {
                 accounts.get(account).drawn += milliwatts;
+                changes.add(account);
             }
         }
     }
@@ -180,6 +278,82 @@ public final class PowerTree {
             }
         }
         return least;
+    }
+
+    /// {@return what [NodePool#find] answers among the nodes whose budgets have room for so much}
+    public long find(NodePool pool, Fit fit, WorkerRequest request, long milliwatts) {
+        long[] before = mask(milliwatts);
+        long found = pool.find(fit, request);
+        table.masked = before;
+        return found;
+    }
+
+    /// {@return the same for [NodePool#fitting]}
+    long fitting(NodePool pool, GpuRequest gpus, long milliwatts) {
+        long[] before = mask(milliwatts);
+        long count = pool.fitting(gpus);
+        table.masked = before;
+        return count;
+    }
+
+    /// {@return the mask to put back}
+    private long[] mask(long milliwatts) {
+        long[] before = table.masked;
+        if (milliwatts > 0) {
+            table.masked =
+                    before.length == 0 ? blocked(milliwatts) : union(before, blocked(milliwatts));
+        }
+        return before;
+    }
+
+    private static long[] union(long[] one, long[] other) {
+        long[] both = Arrays.copyOf(one, Math.max(one.length, other.length));
+        for (int word = 0; word < other.length; word++) {
+            both[word] |= other[word];
+        }
+        return both;
+    }
+
+    long[] blocked(long milliwatts) {
+        make();
+        Mask mask = masks.get(milliwatts);
+        if (mask == null) {
+            if (masks.size() == MAX_MASKS) {
+                masks.clear();
+            }
+            mask = new Mask(milliwatts);
+            masks.put(milliwatts, mask);
+        }
+        return mask.words();
+    }
+
+    /// {@return an upper bound on the workers of this draw that the budgets admit on these nodes}
+    long maxWorkers(BitSet nodes, IntUnaryOperator workersOn, long milliwatts) {
+        make();
+        long[] counted = new long[accounts.size()];
+        long sum = 0;
+        for (int node = nodes.nextSetBit(0); node >= 0; node = nodes.nextSetBit(node + 1)) {
+            long workers = workersOn.applyAsInt(node);
+            // Each node counts against its tightest budget alone, so the order of nodes does not
+            // matter.
+            int tightest = -1;
+            for (int number : node < ofNode.length ? ofNode[node] : NONE) {
+                if (tightest < 0 || accounts.get(number).room() < accounts.get(tightest).room()) {
+                    tightest = number;
+                }
+            }
+            if (tightest >= 0) {
+                workers =
+                        Math.clamp(
+                                accounts.get(tightest).room() / milliwatts - counted[tightest],
+                                0,
+                                workers);
+                counted[tightest] += workers;
+            }
+            sum += workers;
+        }
+        steps += nodes.cardinality();
+        return sum;
     }
 
     /// {@return a budget of the node that is broken now}
@@ -208,27 +382,38 @@ public final class PowerTree {
         }
         stale = false;
         accounts.clear();
+        masks.clear();
         ofNode = new int[specs.isEmpty() ? 0 : specs.lastKey() + 1][];
         Arrays.fill(ofNode, NONE);
-        for (PowerBudget budget : budgets.values()) {
-            for (Realm realm : Realm.values()) {
-                addAccount(budget, realm);
-            }
+        Map<Key, List<Integer>> members = new TreeMap<>();
+        for (Level level : budgets.keySet().stream().map(Key::level).distinct().toList()) {
+            specs.forEach((node, spec) ->
+                    members.computeIfAbsent(
+                                    new Key(level, PowerBudget.domainOf(level, spec)),
+                                    _ -> new ArrayList<>())
+                            .add(node));
         }
+        budgets.forEach((key, budget) -> {
+            for (Realm realm : Realm.values()) {
+                addAccount(budget, realm, members.getOrDefault(key, List.of()));
+            }
+        });
     }
 
-    private void addAccount(PowerBudget budget, Realm realm) {
+    private void addAccount(PowerBudget budget, Realm realm, List<Integer> nodes) {
         Account account = new Account(budget);
         int number = accounts.size();
-        for (Map.Entry<Integer, NodeSpec> node : specs.entrySet()) {
-            if (node.getValue().realm() == realm && budget.covers(node.getValue())) {
-                int id = node.getKey();
+        for (int id : nodes) {
+            if (Objects.requireNonNull(specs.get(id)).realm() == realm) {
                 account.members.add(id);
+                account.memberBits.set(id);
                 account.drawn += specials.milliwatts(id);
                 ofNode[id] = Arrays.copyOf(ofNode[id], ofNode[id].length + 1);
                 ofNode[id][ofNode[id].length - 1] = number;
             }
         }
-        accounts.add(account);
+        if (!account.members.isEmpty()) {
+            accounts.add(account);
+        }
     }
 }

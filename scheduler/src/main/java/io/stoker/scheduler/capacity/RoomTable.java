@@ -36,6 +36,7 @@ public final class RoomTable {
     private int[] @Nullable [] fits = new int[0][];
 
     private final long[][] sums = new long[Domains.LEVELS][0];
+    private long[] nvlinkSums = {};
     private long readUpTo;
     private long madeFor = -1;
 
@@ -81,6 +82,7 @@ public final class RoomTable {
         for (int level = 0; level < Domains.LEVELS; level++) {
             copy.sums[level] = sums[level].clone();
         }
+        copy.nvlinkSums = nvlinkSums.clone();
         copy.readUpTo = readUpTo;
         copy.madeFor = madeFor;
         for (int word = 0; word < hiddenNodes.length; word++) {
@@ -129,8 +131,13 @@ public final class RoomTable {
         return level == Level.NODE ? on(number) : sums[level.ordinal()][number];
     }
 
+    public long inNvlink(Domains.Domain domain) {
+        return nvlinkSums[domain.number];
+    }
+
     /// Reads what changed since it was last read.
     public void refresh() {
+        nodes.logMask();
         ChangeLog log = nodes.moved;
         long end = log.written();
         if (madeFor != domains.version() || fits.length != Math.ceilDiv(nodes.limit(), PAGE)) {
@@ -166,6 +173,7 @@ public final class RoomTable {
     }
 
     private void recount() {
+        nvlinkSums = new long[domains.nvlinkDomains().size()];
         fits = new int[Math.ceilDiv(nodes.limit(), PAGE)][];
         for (int level = Level.RACK.ordinal(); level < Domains.LEVELS; level++) {
             sums[level] = new long[domains.count(Domains.level(level))];
@@ -198,6 +206,9 @@ public final class RoomTable {
             fits[node / PAGE] = page;
         }
         page[node % PAGE] = room;
+        if (domains.nvlinkOf(node) instanceof Domains.Domain nvlink) {
+            nvlinkSums[nvlink.number] += change;
+        }
         for (int level = Level.RACK.ordinal(); level < Domains.LEVELS; level++) {
             int number = domains.numberOf(Domains.level(level), node);
             if (number != Domains.NONE) {

@@ -26,6 +26,7 @@ final class Roster {
     private int fencedNodes;
     final BitSet suspended = new BitSet();
     final IdleIndex idle;
+    final HardwareIndex hardware;
 
     /// Nodes by the mask of the capabilities that they lack; none for the mask 0.
     final TreeMap<Integer, BitSet> lacking = new TreeMap<>();
@@ -36,6 +37,7 @@ final class Roster {
         this.nodes = nodes;
         this.classes = classes;
         this.power = power;
+        this.hardware = new HardwareIndex(this, nodes);
         this.idle = new IdleIndex(nodes, this, power);
         this.listing = new Listing(nodes, classes);
         this.neighbours = new Neighbours(domains, nodes, undo, new Gates());
@@ -82,7 +84,7 @@ final class Roster {
         FreeIndex.require(nodeId >= 0, "node numbers are 0 or more, found ", nodeId);
         boolean known = nodes.knows(nodeId);
         int gpus = spec.gpus().size();
-        NodeClass next = classes.of(spec);
+        NodeClass next = classOf(spec);
         int heldCpu = known ? nodes.heldCpuMilli(nodeId) : 0;
         long heldMemory = known ? nodes.heldMemoryMib(nodeId) : 0;
         boolean open = !known || nodes.open[nodeId];
@@ -107,10 +109,13 @@ final class Roster {
         nodes.freeMask[nodeId] = 0;
         nodes.sharedMask[nodeId] = 0;
         nodes.hold(nodeId, next.allGpus(), 0);
-        nodes.faulty[nodeId] &= known ? next.allGpus() : 0;
+        nodes.faulty[nodeId] =
+                hardware.quarantine(nodeId, hardware.quarantined(nodeId) & next.allGpus());
         nodes.kinds[nodeId] = known ? nodes.kinds[nodeId] : 0;
         nodes.specials.describe(nodeId, spec, next);
-        power.joined(nodeId, spec);
+        if (!hardware.isEnabled() || !suspended.get(nodeId)) {
+            power.joined(nodeId, spec);
+        }
         nodes.sizes[nodeId] = NodeClass.HostSize.of(spec);
         next.count(nodes.sizes[nodeId], 1);
         nodes.roster++;
@@ -119,10 +124,16 @@ final class Roster {
         }
         nodes.reprint(nodeId);
         grew(spec.realm());
+        hardware.reclassify();
+    }
+
+    private NodeClass classOf(NodeSpec spec) {
+        return classes.of(spec, hardware.virtualByName(spec.realm()));
     }
 
     private void describe(int nodeId, @Nullable NodeSpec spec) {
         specs.set(nodeId, spec);
+        hardware.describe(nodeId, spec);
         idle.changed(nodeId);
         lacking.values().forEach(members -> members.clear(nodeId));
         lacking.values().removeIf(BitSet::isEmpty);
@@ -137,6 +148,9 @@ final class Roster {
             neighbours.busy(nodeId, -1);
         }
         domains.add(nodeId, spec);
+        if (hardware.isEnabled()) {
+            domains.joinNvlink(nodeId, spec);
+        }
         setFences(nodeId, neighbours.fencesAround(nodeId));
         if (busy) {
             neighbours.busy(nodeId, 1);
@@ -160,6 +174,7 @@ final class Roster {
         nodes.faulty[nodeId] = 0;
         nodes.reprint(nodeId);
         grew(own.realm());
+        hardware.reclassify();
     }
 
     private void forget(int nodeId, NodeClass own) {
@@ -187,7 +202,7 @@ final class Roster {
         classes.matchesMigProfiles = true;
         nodes.roster++;
         for (int id = 0; id < specs.size(); id++) {
-            if (specs.get(id) instanceof NodeSpec spec && classes.of(spec) != classes.ofNode(id)) {
+            if (specs.get(id) instanceof NodeSpec spec && classOf(spec) != classes.ofNode(id)) {
                 addNode(id, spec);
             }
         }
@@ -207,7 +222,7 @@ final class Roster {
     /// See [FreeIndex#setFaulty].
     void setFaulty(int nodeId, long gpuMask) {
         NodeClass own = classes.ofNode(nodeId);
-        long mask = gpuMask & own.allGpus();
+        long mask = hardware.quarantine(nodeId, gpuMask & own.allGpus());
         if (mask != nodes.faulty[nodeId]) {
             listing.unlist(nodeId, own);
             nodes.faulty[nodeId] = mask;

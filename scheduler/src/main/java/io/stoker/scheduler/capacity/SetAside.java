@@ -1,7 +1,9 @@
 package io.stoker.scheduler.capacity;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.GpuRequest;
 import io.stoker.model.MigProfile;
+import java.util.BitSet;
 import java.util.List;
 
 /// Tries out what would be if nobody else could use any part of a place, whoever holds some of it
@@ -24,6 +26,18 @@ public final class SetAside {
         return Math.min(wanted.cpuMilli(), table.freeCpuMilli()[node]) > 0
                 || Math.min(wanted.memoryMib(), table.freeMemoryMib()[node]) > 0
                 || wanted.special() && free.freePart(wanted).holdsAnything();
+    }
+
+    /// {@return the nodes of which one worker of a place has all GPUs}
+    public static BitSet filledNodes(FreeIndex free, List<Allocation> place) {
+        var nodes = new BitSet();
+        for (Allocation worker : place) {
+            if (worker.milliEach() == GpuRequest.WHOLE_MILLI
+                    && worker.gpuMask() == free.gpusOf(worker.nodeId())) {
+                nodes.set(worker.nodeId());
+            }
+        }
+        return nodes;
     }
 
     /// Holds all that is free of it. Of a GPU with less left than is wanted it holds the rest.

@@ -12,18 +12,20 @@ final class SharedLevels {
     private static final int LEVELS = GpuRequest.WHOLE_MILLI;
 
     private final NodeTable nodes;
+    private final long gpuMask;
     private final List<NodeSet> sets = new ArrayList<>();
     private short[] setAt = new short[0];
     private int[] gpusAt = new int[0];
     private final long[] occupied = new long[(LEVELS + 63) / 64];
     private long freeMilli;
 
-    SharedLevels(NodeTable nodes) {
+    SharedLevels(NodeTable nodes, long gpuMask) {
+        this.gpuMask = gpuMask;
         this.nodes = nodes;
     }
 
     long freeMilli() {
-        return freeMilli;
+        return nodes.anyMasked() ? fitting(1) : freeMilli;
     }
 
     void add(int node, int level) {
@@ -89,8 +91,22 @@ final class SharedLevels {
     long fitting(int milli) {
         long count = 0;
         for (int level = atOrAbove(milli); level != NodeSet.NONE; level = atOrAbove(level + 1)) {
-            count += (long) gpusAt[level] * (level / milli);
+            count += (nodes.anyMasked() ? unmaskedGpusAt(level) : gpusAt[level]) * (level / milli);
         }
         return count;
+    }
+
+    private long unmaskedGpusAt(int level) {
+        long[] count = {0};
+        at(level)
+                .forEach(node -> {
+                    for (long left = nodes.sharable(node) & gpuMask; left != 0; left &= left - 1) {
+                        count[0] +=
+                                nodes.freeMilli(node, Long.numberOfTrailingZeros(left)) == level
+                                        ? 1
+                                        : 0;
+                    }
+                });
+        return count[0];
     }
 }

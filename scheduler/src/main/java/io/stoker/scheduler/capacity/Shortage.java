@@ -28,7 +28,8 @@ public record Shortage(
         long freeMilli,
         long freeGpus,
         int largestFree,
-        long fenced) {
+        long fenced,
+        HardwareIndex.Unready unready) {
 
     /// {@return why a gang does not start}
     ///
@@ -57,6 +58,9 @@ public record Shortage(
                             request.networkMbps(),
                             request.scratchMib(),
                             request.named());
+        }
+        if (fitting + unready.workers() >= workers) {
+            return unready.example().orElseThrow();
         }
         int fit = (int) fitting;
         if (fitting + fenced >= workers) {

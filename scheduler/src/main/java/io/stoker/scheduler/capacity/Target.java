@@ -2,6 +2,7 @@ package io.stoker.scheduler.capacity;
 
 import io.stoker.model.GpuRequest;
 import io.stoker.model.Realm;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntConsumer;
 
@@ -16,6 +17,8 @@ public final class Target {
     private final FreeIndex owner;
     private final int madeAt;
     private long[] masks = {};
+    private HardwareIndex.Unready unready = HardwareIndex.Unready.NONE;
+    private long unreadyStamp;
 
     Target(
             FreeIndex owner,
@@ -59,6 +62,67 @@ public final class Target {
             count += pool.fitting(gpus);
         }
         return count;
+    }
+
+    /// {@return [#fitting] without the nodes whose power budgets admit not one worker} For workers
+    /// that state no power of their own.
+    public long fittingWithinPower() {
+        if (gpus.count() == 0) {
+            return fitting();
+        }
+        long count = 0;
+        for (NodeClass each : classes) {
+            long adds =
+                    each.drawsAlike()
+                            ? gpus.count() * each.loadMilliwatts(1, gpus.milliEach(), 0)
+                            : 0;
+            for (List<NodePool> tier : tiers) {
+                for (NodePool pool : tier) {
+                    count +=
+                            each.pools().contains(pool)
+                                    ? owner.power().fitting(pool, gpus, adds)
+                                    : 0;
+                }
+            }
+        }
+        return count;
+    }
+
+    /// {@return nodes whose budgets admit not one such worker}
+    public BitSet nodesWithoutPower() {
+        long adds = minMilliwatts();
+        return adds == 0 ? new BitSet(0) : BitSet.valueOf(owner.power().blocked(adds));
+    }
+
+    /// {@return false only if the budgets admit fewer such workers outside these nodes} Costs a
+    /// step for each node with room.
+    public boolean mayPower(int workers, BitSet excluded) {
+        long adds = wholeGpus() ? minMilliwatts() : 0;
+        if (adds == 0) {
+            return true;
+        }
+        var nodes = new BitSet();
+        forEachNode(nodes::set);
+        nodes.andNot(excluded);
+        return owner.power()
+                        .maxWorkers(
+                                nodes,
+                                node -> Long.bitCount(owner.table().usable(node)) / gpus.count(),
+                                adds)
+                >= workers;
+    }
+
+    private long minMilliwatts() {
+        long min = classes.isEmpty() || gpus.count() == 0 ? 0 : Long.MAX_VALUE;
+        for (NodeClass each : classes) {
+            min =
+                    Math.min(
+                            min,
+                            min > 0 && each.drawsAlike()
+                                    ? gpus.count() * each.loadMilliwatts(1, gpus.milliEach(), 0)
+                                    : 0);
+        }
+        return min;
     }
 
     /// {@return the GPUs of a node that such workers may use, free or not}
@@ -143,6 +207,30 @@ public final class Target {
                 freeMilli,
                 freeGpus,
                 largest,
-                owner.workersBehindFences(realm, gpus));
+                owner.workersBehindFences(realm, gpus),
+                unready());
+    }
+
+    /// All shapes that a cycle refuses one after the other share one count.
+    private HardwareIndex.Unready unready() {
+        long stamp = owner.version(realm) + owner.allocatedSum();
+        if (stamp != unreadyStamp) {
+            unreadyStamp = stamp;
+            unready = owner.hardware().unready(this, gpus);
+        }
+        return unready;
+    }
+
+    /// {@return the GPUs of a node that a worker with these could have in their place, free or not}
+    public long alternatives(int node, long held) {
+        List<NodePool> own = owner.classes().ofNode(node).pools();
+        for (List<NodePool> tier : tiers) {
+            for (NodePool pool : tier) {
+                if ((held & ~pool.mask()) == 0 && own.contains(pool)) {
+                    return pool.mask();
+                }
+            }
+        }
+        return held;
     }
 }

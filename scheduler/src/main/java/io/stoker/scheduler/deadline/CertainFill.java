@@ -6,9 +6,12 @@ import io.stoker.model.Level;
 import io.stoker.model.OnePerNode;
 import io.stoker.model.Role;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.feature.NvlinkGang;
 import io.stoker.scheduler.capacity.Domains;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.RoomTable;
+import io.stoker.scheduler.placement.GpuChoice;
+import io.stoker.scheduler.queue.Shape;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -17,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// Where a promised gang would stand. So that replicas agree, it reads what a snapshot holds and
 /// nothing else: domains are tried by their lowest node, nodes are taken by room and number,
@@ -57,6 +61,40 @@ final class CertainFill {
                 Arrays.stream(free.nodesOf(spec.realm()))
                         .filter(node -> !excluded.get(node))
                         .toArray();
+        for (int[] nodes : nodeSets(all)) {
+            List<Allocation> place = among(nodes);
+            if (!place.isEmpty()) {
+                return GpuChoice.arrange(
+                        free, Shape.Key.of(spec, List.of(), false), place, List.of());
+            }
+        }
+        return List.of();
+    }
+
+    /// {@return each NVLink domain, then all nodes, then each that has lost ports alone}
+    private List<int[]> nodeSets(int[] all) {
+        boolean linked = free.hardware().isEnabled() && NvlinkGang.is(spec);
+        BitSet down = workers > 1 ? free.hardware().portsDown() : new BitSet();
+        int[] sound = Arrays.stream(all).filter(node -> !down.get(node)).toArray();
+        Map<Domains.Domain, IntStream.Builder> byDomain = new LinkedHashMap<>();
+        for (int node : linked || workers > 1 ? sound : new int[0]) {
+            if (free.domains().nvlinkOf(node) instanceof Domains.Domain domain) {
+                byDomain.computeIfAbsent(domain, _ -> IntStream.builder()).add(node);
+            }
+        }
+        var sets = new ArrayList<int[]>();
+        byDomain.values().forEach(nodes -> sets.add(nodes.build().toArray()));
+        if (!linked) {
+            sets.add(sound);
+        }
+        Arrays.stream(all)
+                .filter(node ->
+                        down.get(node) && (!linked || free.domains().nvlinkOf(node) != null))
+                .forEach(node -> sets.add(new int[] {node}));
+        return sets;
+    }
+
+    private List<Allocation> among(int[] all) {
         Optional<Level> required = spec.topology().required();
         Optional<Level> preferred = spec.topology().preferred();
         List<Allocation> place = preferred.isEmpty() ? List.of() : inOne(preferred.get(), all);

@@ -83,10 +83,10 @@ final class PromiseRules {
 
     /// {@return when a rule may next allow more; `Long.MAX_VALUE` for never}
     long nextChangeAfter(long at) {
-        long[] ends = all ? rules.exclusionEndsAfter(at) : new long[0];
+
         long retryAt =
                 obstacle.map(rules::retryAt).filter(time -> time > at).orElse(Long.MAX_VALUE);
-        return ends.length == 0 ? retryAt : Math.min(retryAt, ends[0]);
+        return all ? Math.min(retryAt, rules.nextExclusionEnd(at)) : retryAt;
     }
 
     Optional<PendingReason> obstacle() {

@@ -8,6 +8,8 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.Promise;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.CutOff;
+import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.reservation.PromisedPlace;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// Finds the earliest time and place at which a job could certainly run to its time limit: free
 /// capacity over time, by real room on real nodes, less what other promised jobs have coming.
@@ -36,8 +39,9 @@ import java.util.TreeMap;
 /// Backfilling", IEEE TPDS 2001 (conservative backfilling), with limits in place of estimates.
 public final class PromiseSearch {
 
-    /// Times at which nodes are looked at one by one; bounds the work of one search.
-    static final int MOST_LOOKS = 64;
+    /// Consecutive times at which nodes are looked at one by one. As many follow at growing
+    /// distances.
+    private static final int MOST_LOOKS = CutOff.DEADLINE_TIMES.limit();
 
     /// What came of a search.
     ///
@@ -55,6 +59,7 @@ public final class PromiseSearch {
     private final int featureLevel;
 
     private final Map<Realm, List<CertainEnds.End>> ends = new TreeMap<>();
+    private Optional<PromisedPlace> overdue = Optional.empty();
 
     /// Searches from one moment on, for as many jobs as are asked for while the state stays as it
     /// is.
@@ -67,6 +72,27 @@ public final class PromiseSearch {
         this.free = state.free();
         this.now = now;
         this.elastic = policy.elastic();
+    }
+
+    /// Keeps further searches off the [OverduePlace] that a new job must leave.
+    ///
+    /// @param inLine whether a queue's jobs may start, and follow the cluster's order
+    /// @return the job whose place that is
+    public Optional<Long> leaveOverduePlace(long jobId, JobSpec spec, Predicate<String> inLine) {
+        if (featureLevel >= FeatureLevel.RELEASE_0_3) {
+            var ahead =
+                    OverduePlace.ahead(
+                            state,
+                            policy,
+                            new PendingJob(jobId, spec, spec.priority(), now, List.of()),
+                            inLine);
+            if (!ahead.isEmpty()) {
+                overdue =
+                        new OverduePlace(state, newRules(), ends(spec.realm()), elastic, now)
+                                .ofFirst(ahead);
+            }
+        }
+        return overdue.map(PromisedPlace::jobId);
     }
 
     private int workers(JobSpec spec) {
@@ -94,12 +120,7 @@ public final class PromiseSearch {
             PromisedPlaces slots, long jobId, JobSpec spec, long notBefore, boolean inTime) {
         long from = Math.max(Math.max(now, notBefore), spec.time().beginAt());
         var rules = rules(jobId, spec);
-        long latestStart =
-                inTime
-                        ? spec.time().deadlineAt()
-                                - PromisedPlace.RUN_UP_MILLIS
-                                - spec.time().limitMillis()
-                        : FreeOverTime.NEVER - 1;
+        long latestStart = inTime ? latestStart(spec) : FreeOverTime.NEVER - 1;
         long holdMillis = PromisedPlace.holdMillis(spec);
         long wanted = gpuMilli(spec);
         PromisedPlaces all = withClaims(slots);
@@ -127,7 +148,7 @@ public final class PromiseSearch {
                     rules.ended(given.get(next).gang());
                     given.get(next++).gang().held().forEach(free::vacate);
                 }
-                if (++looks > MOST_LOOKS) {
+                if (++looks > mostLooks()) {
                     return new Found(Optional.empty(), true, rules.obstacle());
                 }
                 List<Allocation> place = look(slots, all, rules, jobId, spec, at);
@@ -135,12 +156,41 @@ public final class PromiseSearch {
                     return new Found(
                             Optional.of(promise(spec, at, place)), false, rules.obstacle());
                 }
-                at = nextAfter(count, rules, at, spec);
+                long following = nextAfter(count, rules, at, spec);
+                at =
+                        skipsTimes(looks, following, latestStart)
+                                ? Math.max(
+                                        following,
+                                        count.next(
+                                                Math.min(latestStart, at + (at - from) / 4),
+                                                holdMillis,
+                                                wanted))
+                                : following;
             }
             return new Found(Optional.empty(), false, rules.obstacle());
         } finally {
             free.rollback(mark);
         }
+    }
+
+    private static long latestStart(JobSpec spec) {
+        return spec.time().deadlineAt() - PromisedPlace.RUN_UP_MILLIS - spec.time().limitMillis();
+    }
+
+    private int mostLooks() {
+        return featureLevel >= FeatureLevel.RELEASE_0_3 ? 2 * MOST_LOOKS : MOST_LOOKS;
+    }
+
+    /// A gang of whole nodes may need thousands of ends after enough GPUs are free. Each further
+    /// time is a quarter later, and the latest start is among them.
+    private boolean skipsTimes(int looks, long following, long latestStart) {
+        if (looks < MOST_LOOKS || following > latestStart) {
+            return false;
+        }
+        if (looks == MOST_LOOKS) {
+            free.listing().cutOffs().reached(CutOff.DEADLINE_TIMES);
+        }
+        return looks < mostLooks();
     }
 
     private long nextAfter(FreeOverTime count, PromiseRules rules, long at, JobSpec spec) {
@@ -217,7 +267,7 @@ public final class PromiseSearch {
     /// {@return the slots, and as slots too the places that are kept for gangs until others have
     /// left them: those start within the grace of the slowest that leaves}
     private PromisedPlaces withClaims(PromisedPlaces slots) {
-        if (state.claims().isEmpty()) {
+        if (state.claims().isEmpty() && overdue.isEmpty()) {
             return slots;
         }
         long startAt = now;
@@ -225,6 +275,7 @@ public final class PromiseSearch {
             startAt = Math.max(startAt, PromisedPlace.certainEnd(gang, now));
         }
         PromisedPlaces all = slots.copy();
+        overdue.ifPresent(all::put);
         for (Claims.Claim claim : state.claims().all()) {
             JobSpec spec = claim.job().spec();
             long until = startAt + PromisedPlace.holdMillis(spec);

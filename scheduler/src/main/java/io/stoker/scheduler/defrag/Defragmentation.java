@@ -10,6 +10,7 @@ import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.backfill.ExpectedEnds;
 import io.stoker.scheduler.backfill.GuardRoom;
 import io.stoker.scheduler.backfill.KeptPlace;
+import io.stoker.scheduler.job.CutOff;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.placement.ClaimedPlaces;
@@ -54,10 +55,7 @@ import java.util.function.Predicate;
 public final class Defragmentation {
 
     /// Nodes and workers looked at, and places tried, in one cycle at most.
-    static final int MOST_STEPS = 200_000;
-
-    /// Jobs that it looks for room for in one cycle at most.
-    static final int MOST_JOBS = 8;
+    static final int MOST_STEPS = CutOff.DEFRAGMENTATION_STEPS.limit();
 
     /// Pause before it looks for room for the same job again.
     static final long PAUSE_MILLIS = 10_000;
@@ -127,7 +125,9 @@ public final class Defragmentation {
             }
         }
         heads.sort((a, b) -> a == b ? 0 : a.before(b) ? -1 : 1);
-        return heads.subList(0, Math.min(MOST_JOBS, heads.size()));
+        return state.free().listing().cutOffs().exceeds(CutOff.DEFRAGMENTATION_JOBS, heads.size())
+                ? heads.subList(0, CutOff.DEFRAGMENTATION_JOBS.limit())
+                : heads;
     }
 
     /// Enough is free in all, and nobody has looked just now.
@@ -157,6 +157,9 @@ public final class Defragmentation {
         Optional<MoveSearch.Moves> moves = search.find(job.job(), gang);
 
         steps += search.steps();
+        if (steps > MOST_STEPS) {
+            state.free().listing().cutOffs().reached(CutOff.DEFRAGMENTATION_STEPS);
+        }
         if (moves.isEmpty() || gainGpuMillis(job, moves.get()) <= moves.get().lostGpuMillis()) {
             return false;
         }

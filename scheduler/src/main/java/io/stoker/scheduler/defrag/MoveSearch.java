@@ -3,6 +3,7 @@ package io.stoker.scheduler.defrag;
 import io.stoker.model.Allocation;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.job.CutOff;
 import io.stoker.scheduler.job.LostWork;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
@@ -28,10 +29,9 @@ import java.util.Optional;
 /// ```
 ///
 /// Every gang of a plan lands whole, or there is no plan. All is tried in a transaction that is
-/// rolled back. The search ends after [#MOST_TRIES] rounds, so it is no proof that there is no way.
+/// rolled back. The search ends after [CutOff#DEFRAGMENTATION_ROUNDS] rounds, so it is no proof
+/// that there is no way.
 final class MoveSearch {
-
-    static final int MOST_TRIES = 16;
 
     /// A gang and the place it goes on at.
     record Moved(RunningGang gang, List<Allocation> place) {}
@@ -84,7 +84,9 @@ final class MoveSearch {
         Run wanted = Run.claim(job, now, running.longestGraceMillis());
         MoveOffers offers =
                 view.search(wanted, () -> new MoveOffers(free, running, movable, gang, now));
-        for (int tries = 0; tries < MOST_TRIES; tries++) {
+        for (int tries = 1;
+                !free.listing().cutOffs().exceeds(CutOff.DEFRAGMENTATION_ROUNDS, tries);
+                tries++) {
             steps += offers.takeSteps();
             Optional<MoveOffers.Choice> choice = offers.cheapest();
             if (choice.isEmpty() || steps > mostSteps) {

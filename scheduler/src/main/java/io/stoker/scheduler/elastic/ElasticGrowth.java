@@ -7,7 +7,10 @@ import io.stoker.model.Realm;
 import io.stoker.model.Resize;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.job.CutOff;
+import io.stoker.scheduler.job.CutOffCounts;
 import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.placement.GpuChoice;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.queue.Shape;
@@ -31,15 +34,12 @@ import java.util.function.Supplier;
 /// never      against a rule, such as onto a reserved or promised place
 /// ```
 ///
-/// It looks at [#MOST_GANGS] gangs and tries [#MOST_TRIES] steps a cycle at most, so its cost has a
-/// bound whatever runs.
+/// It looks at [CutOff#GROWTH_GANGS] gangs and tries [CutOff#GROWTH_TRIES] steps a cycle at most,
+/// so its cost has a bound whatever runs.
 ///
 /// Worked example: six GPUs are idle and nobody waits. Gang 1 has 2 of at most 8 workers and grows
 /// by 2, gang 2 has 4 of at most 6: both take two, then gang 1 two more.
 public final class ElasticGrowth {
-
-    static final int MOST_GANGS = 256;
-    static final int MOST_TRIES = 1_024;
 
     private final FreeIndex free;
     private final ElasticGangs gangs;
@@ -103,8 +103,9 @@ public final class ElasticGrowth {
             Realm realm, boolean all, Supplier<BitSet> waiting, Set<RunningGang> resized) {
         ArrayDeque<Growing> line = new ArrayDeque<>();
         int looked = 0;
+        CutOffCounts limits = free.listing().cutOffs();
         for (RunningGang gang : all ? gangs.growable(realm) : gangs.asked(realm)) {
-            if (gang.mayResizeAt() > now || ++looked > MOST_GANGS) {
+            if (gang.mayResizeAt() > now || limits.exceeds(CutOff.GROWTH_GANGS, ++looked)) {
                 break;
             }
             Target target = free.target(realm, gang.job().spec().worker().gpus());
@@ -117,7 +118,9 @@ public final class ElasticGrowth {
             line.removeIf(one -> couldUse(one, wanted));
         }
         List<Growing> grown = new ArrayList<>(line);
-        for (int tries = 0; tries < MOST_TRIES && !line.isEmpty(); tries++) {
+        for (int tries = 1;
+                !line.isEmpty() && !limits.exceeds(CutOff.GROWTH_TRIES, tries);
+                tries++) {
             Growing next = line.removeFirst();
 
             if (takesStep(next)) {
@@ -168,7 +171,17 @@ public final class ElasticGrowth {
             Placer placer, RunningGang gang, int step, List<Integer> avoided, Target target) {
         JobSpec spec = gang.job().spec();
         Shape.Key key = Shape.Key.of(spec, avoided, false).withoutSpares(step);
-        Allocation beside = gang.members().getFirst();
+        List<Allocation> members = gang.members();
+        return GpuChoice.arrange(
+                placer.free(),
+                key,
+                placeBeside(placer, gang, members.getFirst(), key, target),
+                members);
+    }
+
+    private static List<Allocation> placeBeside(
+            Placer placer, RunningGang gang, Allocation beside, Shape.Key key, Target target) {
+        JobSpec spec = gang.job().spec();
         Optional<Level> required = spec.topology().required();
         if (required.isPresent()) {
             return placer.placeBeside(beside, required.get(), key).workers();
@@ -180,6 +193,10 @@ public final class ElasticGrowth {
                 return near;
             }
         }
-        return placer.place(gang.jobId(), key, target).workers();
+        List<Allocation> linked =
+                placer.free().domains().nvlinkOf(beside.nodeId()) == null
+                        ? List.of()
+                        : placer.placeBeside(beside, Level.CLUSTER, key.inNvlinkDomain()).workers();
+        return linked.isEmpty() ? placer.place(gang.jobId(), key, target).workers() : linked;
     }
 }

@@ -5,6 +5,8 @@ import io.stoker.model.Realm;
 import io.stoker.model.Resize;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.job.CutOff;
+import io.stoker.scheduler.job.CutOffCounts;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.placement.ClaimedPlaces;
 import io.stoker.scheduler.placement.Placer;
@@ -34,9 +36,6 @@ import java.util.Set;
 /// Worked example: gangs 1 and 2 hold four GPUs each of eight and may shrink to two. A job of two
 /// comes: gang 2, the younger, gives two.
 public final class ElasticShrink {
-
-    static final int MOST_GANGS = 256;
-    static final int MOST_TRIES = 256;
 
     private final FreeIndex free;
     private final ElasticGangs gangs;
@@ -127,9 +126,12 @@ public final class ElasticShrink {
     private List<Allocation> afterShrinking(
             QueuedJob head, Shape.Key gang, Target target, List<Giving> given) {
         int looked = 0;
+        CutOffCounts limits = free.listing().cutOffs();
         for (RunningGang each : gangs.shrinkable(gang.realm())) {
             boolean over = each.job().priority() > head.job().priority();
-            if (over || ++looked > MOST_GANGS || tries > MOST_TRIES) {
+            if (over
+                    || limits.exceeds(CutOff.SHRINK_GANGS, ++looked)
+                    || limits.exceeds(CutOff.SHRINK_TRIES, tries)) {
                 break;
             }
             if (each.mayResizeAt() > now) {

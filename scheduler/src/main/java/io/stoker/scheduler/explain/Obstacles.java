@@ -2,6 +2,7 @@ package io.stoker.scheduler.explain;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.GpuRequest;
+import io.stoker.model.GpuSpec;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
@@ -11,6 +12,7 @@ import io.stoker.model.feature.RefusedNodes;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.RoomTable;
 import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.hardware.VirtualGpusNotNamed;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.placement.ClaimedPlaces;
@@ -78,14 +80,29 @@ public final class Obstacles {
                     .or(() -> excluded.reason(job.spec(), look(placer, run, least)))
                     .or(excluded::reason)
                     .ifPresent(found::add);
-            rules.refusesTaken(
-                            run,
-                            withoutQuarantines(
-                                    () -> view.search(excluded, () -> look(placer, run, least))))
-                    .ifPresent(found::add);
+            List<Allocation> ifSound =
+                    withoutQuarantines(() -> view.search(excluded, () -> look(placer, run, least)));
+            rules.refusesTaken(run, ifSound).ifPresent(found::add);
+            rules.excludesGang(run, ifSound).ifPresent(found::add);
+            if (view.search(excluded, () -> fitsOnVirtual(placer, run, least))) {
+                found.add(new VirtualGpusNotNamed());
+            }
         }
         free.rollback(mark);
         return List.copyOf(found);
+    }
+
+    private boolean fitsOnVirtual(Placer placer, Run run, Shape.Key gang) {
+        GpuRequest gpus = gang.worker().gpus();
+        return free.hardware().withholdsVirtual(gang.realm(), gpus)
+                && !look(
+                                placer,
+                                run,
+                                gang.withWorker(
+                                        gang.worker()
+                                                .withGpus(
+                                                        gpus.withTypes(List.of(GpuSpec.VIRTUAL)))))
+                        .isEmpty();
     }
 
     private List<Allocation> look(Placer placer, Run run, Shape.Key gang) {
@@ -111,8 +128,8 @@ public final class Obstacles {
                 : Optional.empty();
     }
 
-    /// {@return the running gangs that hold GPUs which workers of the job could use; for workers
-    /// without GPUs, those that run where they may}
+    /// {@return the running gangs that hold or close GPUs which workers of the job could use; for
+    /// workers without GPUs, those that run where they may}
     public Predicate<RunningGang> inTheWayOf(PendingJob job) {
         JobSpec spec = job.spec();
         boolean wantsGpus = spec.worker().gpus().count() > 0;
@@ -128,8 +145,25 @@ public final class Obstacles {
                                                         .contains(held.nodeId()))
                                 .anyMatch(held ->
                                         !wantsGpus
+                                                || closes(gang, held, spec.worker())
+                                                        && target.gpusOn(held.nodeId()) != 0
                                                 || (held.gpuMask() & target.gpusOn(held.nodeId()))
                                                         != 0);
+    }
+
+    /// {@return whether a gang keeps a worker off a node by something other than its GPUs}
+    private boolean closes(RunningGang gang, Allocation held, WorkerRequest worker) {
+        int node = held.nodeId();
+        return gang.job().spec().topology().exclusive().isPresent()
+                || free.spec(node)
+                        .filter(spec ->
+                                held.cpuMilli() > 0
+                                                && free.heldCpuMilli(node) + worker.cpuMilli()
+                                                        > spec.cpuMilli()
+                                        || held.memoryMib() > 0
+                                                && free.heldMemoryMib(node) + worker.memoryMib()
+                                                        > spec.memoryMib())
+                        .isPresent();
     }
 
     /// {@return the nodes that none of these roles may use}
@@ -189,6 +223,10 @@ public final class Obstacles {
         }
         if (rooms.on(node) > 0) {
             return "";
+        }
+        if ((free.hardware().awaited(node) & target.gpusOn(node) & free.table().freeMask()[node])
+                != 0) {
+            return "GpuNotReady";
         }
         boolean enough = !gpus.fractional() && target.holdsWorker(node, free.table().usable(node));
         return enough ? "HostResources" : "Resources";

@@ -2,6 +2,7 @@ package io.stoker.scheduler.job;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.Roster;
+import io.stoker.model.StopRules;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -236,6 +237,17 @@ public final class RunningGang {
     /// ms; [#UNKNOWN_END] also for a gang that has run longer than expected}
     public long goneBy(long now) {
         return expectedEndAt > now ? expectedEndAt : UNKNOWN_END;
+    }
+
+    /// {@return the same by its time limit instead of its expected run time}
+    public long goneAtLatest(long now) {
+        long millis = StopRules.maxHeldMillis(job.spec());
+        if (!live()) {
+            return goneBy(now);
+        }
+        return millis == 0
+                ? UNKNOWN_END
+                : Math.max(now + 1, (startedAt == 0 ? placedAt : startedAt) + millis);
     }
 
     /// Takes note of the end that is foreseen now.

@@ -3,6 +3,7 @@ package io.stoker.scheduler.placement;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.capacity.HardwareIndex;
 import io.stoker.scheduler.queue.Shape;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +29,7 @@ public final class EmptyCluster {
 
     /// Adds a node; each once, in ascending order.
     public void add(int nodeId, NodeSpec spec) {
-        free.addNode(nodeId, spec);
+        free.addNode(nodeId, free.hardware().isEnabled() ? HardwareIndex.whenReady(spec) : spec);
     }
 
     /// {@return its nodes; for reading}

@@ -35,6 +35,7 @@ public final class IdleFit {
         boolean oneOnEach =
                 nodes.cardinality() >= gang.workers()
                         && !gang.together()
+                        && !nodes.intersects(free.hardware().portsDown())
                         && excluded.onlyWholeNodes()
                         && !free.power().active();
         if (!oneOnEach
@@ -76,6 +77,16 @@ public final class IdleFit {
 
     /// Also takes the domains out of `nodes` that are too small for a gang which requires one.
     private static boolean fits(FreeIndex free, Shape.Key gang, BitSet nodes) {
+        if (gang.nvlink()) {
+            RoomTable rooms = free.rooms(gang.realm(), gang.worker(), gang.onePerNode());
+            int wanted = gang.roles().isEmpty() ? gang.workers() : 1;
+            for (int node : nodes.stream().toArray()) {
+                nodes.set(
+                        node,
+                        free.domains().nvlinkOf(node) instanceof Domains.Domain domain
+                                && rooms.inNvlink(domain) >= wanted);
+            }
+        }
         Level level = gang.topology().required().orElse(Level.CLUSTER);
         if (gang.roles().isEmpty() && level != Level.CLUSTER && level != Level.ISLAND) {
             RoomTable rooms = free.rooms(gang.realm(), gang.worker(), gang.onePerNode());

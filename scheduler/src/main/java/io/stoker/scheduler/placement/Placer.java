@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Places one gang, worker by worker and all or nothing.
 ///
@@ -108,6 +109,12 @@ public final class Placer {
     ///
     /// @param jobId for placements that draw: a job's draws are its own
     public Outcome place(long jobId, Shape.Key gang, Target target) {
+        return free.hardware().isUniform()
+                ? placeByPolicy(jobId, gang, target)
+                : new HardwarePlacer(free, this, jobId, gang, target).place();
+    }
+
+    Outcome placeByPolicy(long jobId, Shape.Key gang, Target target) {
         power.begin();
         Outcome outcome = placeWithin(jobId, gang, target);
         Optional<PendingReason> budget = power.end();
@@ -125,7 +132,8 @@ public final class Placer {
                         && !gang.together()
                         && gang.avoidNodes().isEmpty()
                         && !free.power().active()
-                        && target.tiers().size() == 1;
+                        && target.tiers().size() == 1
+                        && free.hardware().isUniform();
         if (plain
                 && ofQueue.apply(gang.queue()).orElse(placement)
                         instanceof IndexedPlacement indexed) {
@@ -179,10 +187,21 @@ public final class Placer {
 
     /// Tries to place a gang in the domain of one level that another worker stands in.
     public Outcome placeBeside(Allocation other, Level level, Shape.Key gang) {
-        int mark = free.mark();
         hide(gang.avoidNodes(), true);
-        Outcome outcome = new TogetherPlacer(free).placeBeside(other, level, gang);
+        Outcome outcome =
+                withinPower(() -> new TogetherPlacer(free).placeBeside(other, level, gang));
         hide(gang.avoidNodes(), false);
+        return outcome;
+    }
+
+    public FreeIndex free() {
+        return free;
+    }
+
+    /// Takes back what a search took if it breaks a power budget.
+    Outcome withinPower(Supplier<Outcome> search) {
+        int mark = free.mark();
+        Outcome outcome = search.get();
         power.begin();
         boolean breaks = power.breaks(outcome.workers());
         Optional<PendingReason> budget = power.end();
@@ -305,32 +324,35 @@ public final class Placer {
                 if (found.isEmpty()) {
                     break;
                 }
-                Allocation place = found.get();
-                if (!power.blocks(place.nodeId(), place.gpuMask(), request)) {
-                    free.occupy(place);
-                    workers.add(place);
-                }
+                free.occupy(found.get());
+                workers.add(found.get());
             }
         }
     }
 
     private Optional<Allocation> best(
             IndexedPlacement indexed, List<NodePool> tier, WorkerRequest request, int rank) {
-        long best = NodePool.NOTHING;
-        int bestPool = -1;
-        for (int i = 0; i < tier.size(); i++) {
-            long found = tier.get(i).find(indexed.fit(), request);
-            if (found < best) {
-                best = found;
-                bestPool = i;
+        while (true) {
+            long best = NodePool.NOTHING;
+            int bestPool = -1;
+            for (int i = 0; i < tier.size(); i++) {
+                long found = power.find(tier.get(i), indexed.fit(), request);
+                if (found < best) {
+                    best = found;
+                    bestPool = i;
+                }
+            }
+            if (bestPool < 0) {
+                return Optional.empty();
+            }
+            int node = (int) best;
+            GpuRequest gpus = request.gpus();
+            long mask =
+                    gpus.count() == 0 ? 0 : tier.get(bestPool).gpusFor(indexed.fit(), gpus, node);
+            Allocation place = free.asTaken(rank, node, mask, request);
+            if (!power.blocks(tier.get(bestPool), place, request)) {
+                return Optional.of(place);
             }
         }
-        if (bestPool < 0) {
-            return Optional.empty();
-        }
-        int node = (int) best;
-        GpuRequest gpus = request.gpus();
-        long mask = gpus.count() == 0 ? 0 : tier.get(bestPool).gpusFor(indexed.fit(), gpus, node);
-        return Optional.of(free.asTaken(rank, node, mask, request));
     }
 }

@@ -3,13 +3,15 @@ package io.stoker.scheduler.placement;
 import io.stoker.model.Allocation;
 import io.stoker.model.PendingReason;
 import io.stoker.model.WorkerRequest;
+import io.stoker.scheduler.capacity.Fit;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.capacity.NodePool;
 import io.stoker.scheduler.capacity.PowerTree;
-import java.util.Collections;
-import java.util.LinkedHashSet;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /// Keeps one gang off nodes where a worker of it would break a power budget: such nodes are left
 /// out of the search until the gang has its place or is refused.
@@ -17,8 +19,10 @@ final class PowerGate {
 
     private final FreeIndex free;
 
-    /// Nodes that are left out; made when a budget is first in the way.
-    private Set<Integer> hidden = Collections.emptySet();
+    private final BitSet hidden = new BitSet(0);
+
+    /// The pools in which a budget was in the way, with what a worker adds there.
+    private final Map<NodePool, Long> limited = new LinkedHashMap<>();
 
     private Optional<PendingReason> why = Optional.empty();
 
@@ -44,6 +48,29 @@ final class PowerGate {
         return account.isPresent();
     }
 
+    /// {@return the same for a place from [#find]} Where a worker adds the same on each node of the
+    /// pool, one mask leaves out all full domains.
+    boolean blocks(NodePool pool, Allocation place, WorkerRequest request) {
+        int node = place.nodeId();
+        if (!free.power().active() || limited.containsKey(pool) || !free.power().drawsAlike(node)) {
+            return blocks(node, place.gpuMask(), request);
+        }
+        long adds = free.milliwattsOf(node, place.gpuMask(), request);
+        Optional<PowerTree.Account> account =
+                adds == 0 ? Optional.empty() : free.power().blocking(node, adds);
+        if (account.isPresent()) {
+            why = why.isPresent() ? why : Optional.of(account.get().reason(adds));
+            limited.put(pool, adds);
+        }
+        return account.isPresent();
+    }
+
+    /// {@return what [NodePool#find] answers among the nodes that are not left out}
+    long find(NodePool pool, Fit fit, WorkerRequest request) {
+        Long adds = limited.isEmpty() ? null : limited.get(pool);
+        return adds == null ? pool.find(fit, request) : free.power().find(pool, fit, request, adds);
+    }
+
     /// {@return whether places that were taken break a budget; its nodes are left out then}
     boolean breaks(List<Allocation> workers) {
         if (!free.power().active()) {
@@ -65,26 +92,28 @@ final class PowerGate {
         if (why.isEmpty()) {
             why = Optional.of(account.reason(adds));
         }
-        Set<Integer> all = new LinkedHashSet<>(hidden);
+        free.power().count(account.members().size());
         for (int member : account.members()) {
             if (free.sameClass(member, node) && free.listing().hideIfShown(member)) {
-                all.add(member);
+                hidden.set(member);
             }
         }
-        hidden = all;
     }
 
     /// {@return whether the node is left out}
     boolean leavesOut(int node) {
-        return hidden.contains(node);
+        return hidden.get(node);
     }
 
     /// What was taken was taken back: shows what was left out.
     void again() {
-        for (int node : hidden) {
+        for (int node = hidden.nextSetBit(0); node >= 0; node = hidden.nextSetBit(node + 1)) {
             free.listing().hide(node, false);
         }
-        hidden = Collections.emptySet();
+        hidden.clear();
+        if (!limited.isEmpty()) {
+            limited.clear();
+        }
     }
 
     /// The gang has its place, or has none.

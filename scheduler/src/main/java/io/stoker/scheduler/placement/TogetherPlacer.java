@@ -7,10 +7,14 @@ import io.stoker.model.TopologyRules;
 import io.stoker.scheduler.capacity.Domains;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.RoomTable;
+import io.stoker.scheduler.hardware.NvlinkDomainUnavailable;
 import io.stoker.scheduler.queue.Shape;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /// Places a gang whose workers must or should be near each other, that keeps others away, or whose
 /// workers want different things.
@@ -47,8 +51,60 @@ final class TogetherPlacer {
     /// @return the places in rank order; when there is none, an empty list and how many workers
     ///   would have fit together at most
     Placer.Outcome place(Shape.Key gang) {
+        return gang.nvlink()
+                ? placeInNvlinkDomain(gang)
+                : place(gang, free.neighbours().barred(gang.topology()));
+    }
+
+    /// Tries the NVLink domains with room, the tightest first.
+    private Placer.Outcome placeInNvlinkDomain(Shape.Key gang) {
+        RoomTable rooms = free.rooms(gang.realm(), gang.worker(), gang.onePerNode());
+        int wanted = gang.roles().isEmpty() ? gang.workers() : 1;
+        long roomiest = domains.nvlinkDomains().stream().mapToLong(rooms::inNvlink).max().orElse(0);
+        List<Domains.Domain> candidates =
+                domains.nvlinkDomains().stream()
+                        .filter(one -> rooms.inNvlink(one) >= wanted)
+                        .sorted(
+                                Comparator.comparingLong(rooms::inNvlink)
+                                        .thenComparingInt(one -> one.nodes()[0]))
+                        .toList();
+        for (Domains.Domain domain : candidates) {
+            Placer.Outcome outcome = placeIn(domain, gang);
+            if (!outcome.workers().isEmpty()) {
+                return outcome;
+            }
+        }
+        return new Placer.Outcome(
+                (int) Math.min(roomiest, gang.workers() - 1),
+                List.of(),
+                Optional.of(new NvlinkDomainUnavailable()));
+    }
+
+    /// Takes places for all workers on one node or in one NVLink domain, or none.
+    Placer.Outcome placeIn(Domains.Domain domain, Shape.Key gang) {
         TopologyRules rules = gang.topology();
-        long[] barred = free.neighbours().barred(rules);
+        boolean anywhere =
+                rules.required().orElse(Level.CLUSTER) == Level.CLUSTER
+                        && rules.preferred().isEmpty()
+                        && rules.segmentWorkers() == 0
+                        && gang.roles().isEmpty();
+        if (!anywhere) {
+            return place(gang, barredOutside(domain, rules));
+        }
+        var fill = new DomainFill(free, gang, rules, free.neighbours().barred(rules));
+        return allOrNothing(gang, fill, () -> fill.fill(domain));
+    }
+
+    private long[] barredOutside(Domains.Domain domain, TopologyRules rules) {
+        var barred = new BitSet();
+        barred.set(0, free.nodeLimit());
+        Arrays.stream(domain.nodes()).forEach(barred::clear);
+        barred.or(BitSet.valueOf(free.neighbours().barred(rules)));
+        return barred.toLongArray();
+    }
+
+    private Placer.Outcome place(Shape.Key gang, long[] barred) {
+        TopologyRules rules = gang.topology();
         if (rules.required().isEmpty() && rules.preferred().isPresent()) {
             Level level = rules.preferred().get();
             if (rules.segmentWorkers() == 0 || rules.segmentLevel().compareTo(level) <= 0) {
@@ -70,15 +126,32 @@ final class TogetherPlacer {
     /// Takes places for all workers in the domain of one level that another worker stands in, or
     /// none.
     Placer.Outcome placeBeside(Allocation other, Level level, Shape.Key gang) {
+        var outcome = new Placer.Outcome(0, List.of());
+        if (domains.nvlinkOf(other.nodeId()) instanceof Domains.Domain own) {
+            outcome =
+                    level == Level.CLUSTER
+                            ? placeIn(own, gang)
+                            : placeBeside(other, level, gang, barredOutside(own, gang.topology()));
+        }
+        return gang.nvlink() || !outcome.workers().isEmpty()
+                ? outcome
+                : placeBeside(other, level, gang, free.neighbours().barred(gang.topology()));
+    }
+
+    private Placer.Outcome placeBeside(
+            Allocation other, Level level, Shape.Key gang, long[] barred) {
         TopologyRules rules =
                 gang.topology().toBuilder()
                         .required(Optional.empty())
                         .preferredForMillis(0)
                         .build();
-        DomainFill fill =
-                new DomainFill(free, gang, rules, free.neighbours().barred(gang.topology()));
+        DomainFill fill = new DomainFill(free, gang, rules, barred);
+        return allOrNothing(gang, fill, () -> fillsBeside(other, level, fill));
+    }
+
+    private Placer.Outcome allOrNothing(Shape.Key gang, DomainFill fill, BooleanSupplier fills) {
         int mark = free.mark();
-        if (fillsBeside(other, level, fill)) {
+        if (fills.getAsBoolean()) {
             free.commit(mark);
             return new Placer.Outcome(gang.workers(), fill.places());
         }

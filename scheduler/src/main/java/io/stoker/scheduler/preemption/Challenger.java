@@ -6,7 +6,14 @@ import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.preemption.Rivalry.Rival;
 import io.stoker.scheduler.running.HolderTable;
 import io.stoker.scheduler.running.OfferBounds;
+import io.stoker.scheduler.running.RunningJobs;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /// The waiting job that room is searched for, in numbers: a look at an entry of [HolderTable] tells
 /// whether that gang may be stopped for it. Made by [Rivalry], which knows the rule.
@@ -54,6 +61,46 @@ final class Challenger {
     /// {@return who might be stopped on each node}
     HolderTable holders() {
         return holders;
+    }
+
+    /// {@return at least the nodes of all gangs that it [#takes]; empty if more than `maxGangs`
+    /// would have to be read}
+    Optional<BitSet> nodes(RunningJobs running, int maxGangs) {
+        List<Collection<RunningGang>> yielding = new ArrayList<>();
+        int count = reclaimable.size();
+        int number = 0;
+        for (String queue : holders.queues()) {
+            if (queues[number++]) {
+                yielding.add(running.ofQueue(queue));
+                count += yielding.getLast().size();
+            }
+        }
+        if (count > maxGangs) {
+            return Optional.empty();
+        }
+        var nodes = new BitSet(holders.nodeLimit());
+        Consumer<RunningGang> add =
+                gang -> gang.held().forEach(worker -> nodes.set(worker.nodeId()));
+        reclaimable.forEach(epoch -> running.find(epoch).ifPresent(add));
+        for (Collection<RunningGang> gangs : yielding) {
+            for (RunningGang gang : gangs) {
+                if (gang.job().priority() > mostPriority) {
+                    break;
+                }
+                add.accept(gang);
+            }
+        }
+        return Optional.of(nodes);
+    }
+
+    /// {@return whether some queue's gangs are stopped only by reclaim}
+    boolean sparesQueues() {
+        for (boolean yields : queues) {
+            if (!yields) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// {@return whether a gang on a node may be stopped for the job now}

@@ -3,6 +3,7 @@ package io.stoker.scheduler.preemption;
 import io.stoker.model.Allocation;
 import io.stoker.model.Level;
 import io.stoker.model.TopologyRules;
+import io.stoker.scheduler.capacity.Domains;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.RoomTable;
 import io.stoker.scheduler.capacity.Target;
@@ -14,10 +15,13 @@ import io.stoker.scheduler.preemption.Rivalry.Rival;
 import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.running.RunningJobs;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// Finds gangs to stop so that one waiting gang fits whole: those furthest behind it, and among
 /// equals those with little lost work.
@@ -65,6 +69,7 @@ final class EvictionSearch {
     private final Shape.Key gang;
     private final RoomTable rooms;
     private final int mostSteps;
+    private final VacatedGangs vacated;
     private Optional<SpareOffers> left = Optional.empty();
     private int steps;
 
@@ -86,11 +91,13 @@ final class EvictionSearch {
         this.rivalry = rivalry;
         this.anybody = rivalry.mayYield(running, wanted);
         this.challenger = rivalry.challenger(running, wanted);
+        this.steps = rivalry.reclaimableCount();
         this.now = now;
         this.wanted = wanted;
         this.gang = gang;
         this.rooms = free.rooms(gang.realm(), gang.worker(), gang.onePerNode());
         this.mostSteps = mostSteps;
+        this.vacated = new VacatedGangs(free);
     }
 
     /// {@return steps it took}
@@ -174,6 +181,7 @@ final class EvictionSearch {
     private boolean countable() {
         TopologyRules rules = gang.topology();
         return gang.roles().isEmpty()
+                && !gang.nvlink()
                 && !free.anyFences()
                 && rules.required().filter(level -> level == Level.ISLAND).isEmpty()
                 && rules.toBuilder()
@@ -250,27 +258,42 @@ final class EvictionSearch {
             }
         }
         everybody.forEach(each -> inOrder.putIfAbsent(each.gang().epoch(), each));
-        return List.copyOf(inOrder.values());
+        return gang.nvlink() ? byNvlinkDomain(inOrder.values()) : List.copyOf(inOrder.values());
+    }
+
+    /// Victims from all over the cluster would make room in no one domain.
+    private List<Rival> byNvlinkDomain(Collection<Rival> rivals) {
+        Map<Optional<Domains.Domain>, List<Rival>> groups = new LinkedHashMap<>();
+        for (Rival rival : rivals) {
+            int node = rival.gang().held().getFirst().nodeId();
+            groups.computeIfAbsent(
+                            Optional.ofNullable(free.domains().nvlinkOf(node)),
+                            _ -> new ArrayList<>())
+                    .add(rival);
+        }
+        return groups.values().stream().flatMap(List::stream).toList();
     }
 
     /// The same for gangs that arithmetic does not do for: rivals go in their order, twice as many
     /// each time, until the gang has a place; then as few of them as do, by halves; then whoever
     /// need not go is left out.
     private Optional<Result.Found> tryOut(List<Rival> rivals) {
+        List<RunningGang> all = gangs(rivals, rivals.size());
         int tooFew = 0;
         int enough = Math.min(1, rivals.size());
-        List<Allocation> place = place(gangs(rivals, enough));
+        List<Allocation> place = placeWithout(all, enough);
         while (place.isEmpty() && enough < rivals.size() && steps <= mostSteps) {
             tooFew = enough;
             enough = Math.min(rivals.size(), 2 * enough + 1);
-            place = place(gangs(rivals, enough));
+            place = placeWithout(all, enough);
         }
         if (place.isEmpty()) {
+            restore();
             return Optional.empty();
         }
         while (enough - tooFew > 1) {
             int middle = (tooFew + enough) >>> 1;
-            List<Allocation> fewer = place(gangs(rivals, middle));
+            List<Allocation> fewer = placeWithout(all, middle);
             if (fewer.isEmpty()) {
                 tooFew = middle;
             } else {
@@ -278,6 +301,7 @@ final class EvictionSearch {
                 place = fewer;
             }
         }
+        vacated.truncate(0);
         List<Rival> lastFirst = new ArrayList<>(rivals.subList(0, enough));
         lastFirst.sort(Rival.FIRST.reversed());
         return Optional.of(
@@ -286,21 +310,23 @@ final class EvictionSearch {
 
     /// {@return the result without each victim, tried in this order, that the gang does not need}
     private Result.Found thinned(Result.Found found, List<RunningGang> inOrder) {
-        List<RunningGang> victims = found.victims();
+        Set<RunningGang> victims = new LinkedHashSet<>(found.victims());
+        List<RunningGang> lastTriedFirst = inOrder.reversed();
+        List<RunningGang> needed = new ArrayList<>();
         List<Allocation> place = found.place();
-        for (RunningGang each : inOrder) {
-            if (steps > mostSteps) {
-                break;
-            }
-            List<RunningGang> others = new ArrayList<>(victims);
-            others.remove(each);
-            List<Allocation> without = place(others);
-            if (!without.isEmpty()) {
-                victims = others;
+        for (int untried = inOrder.size() - 1; untried >= 0 && steps <= mostSteps; untried--) {
+            vacated.prefix(lastTriedFirst, untried);
+            needed.forEach(vacated::push);
+            List<Allocation> without = look();
+            if (without.isEmpty()) {
+                needed.add(lastTriedFirst.get(untried));
+            } else {
+                victims.remove(lastTriedFirst.get(untried));
                 place = without;
             }
         }
-        return new Result.Found(victims, place);
+        restore();
+        return new Result.Found(List.copyOf(victims), place);
     }
 
     private static List<RunningGang> gangs(List<Rival> rivals, int first) {
@@ -309,14 +335,29 @@ final class EvictionSearch {
 
     /// {@return where the gang would land without the victims; empty when it does not fit}
     List<Allocation> place(List<RunningGang> victims) {
-        steps += 1 + gang.workers() + victims.size();
+        List<Allocation> place = placeWithout(victims, victims.size());
+        restore();
+        return place;
+    }
+
+    /// {@return the same for the first of these gangs, which stay gone until [#restore]}
+    private List<Allocation> placeWithout(List<RunningGang> gangs, int count) {
+        vacated.prefix(gangs, count);
+        return look();
+    }
+
+    private List<Allocation> look() {
+        steps += 1 + gang.workers() + vacated.size();
         int mark = free.mark();
-        victims.forEach(free::vacate);
         Target target = free.target(gang.realm(), gang.worker().gpus());
         List<Allocation> place = placer.place(wanted.jobId(), gang, target).workers();
         free.rollback(mark);
+        return place;
+    }
+
+    private void restore() {
+        vacated.truncate(0);
         // The placer may have counted while places were taken.
         rooms.refresh();
-        return place;
     }
 }

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// What each node could offer one kind of worker if rivals there were stopped: for the first worker
 /// more, for the second, and so on, the rivals that make room for it.
@@ -54,6 +55,11 @@ final class Offers {
     private static final int MIN_MISSES = 8;
 
     private static final int NODES_PER_MISS = 128;
+
+    /// If at most one in so many gangs is of a queue that yields, only their nodes are read.
+    private static final int GANGS_PER_RIVAL = 5;
+
+    private static final int BOUNDS_PER_STEP = 8;
 
     private final FreeIndex free;
     private final RunningJobs running;
@@ -151,6 +157,14 @@ final class Offers {
     }
 
     private void gatherCheapestFirst(DomainOffers domain, OfferBounds bounds, int mostSteps) {
+        Optional<BitSet> few =
+                challenger.sparesQueues()
+                        ? challenger.nodes(running, running.size() / GANGS_PER_RIVAL)
+                        : Optional.empty();
+        if (few.isPresent()) {
+            gatherOn(few.get(), domain, bounds, mostSteps);
+            return;
+        }
         OfferBounds.Cursor cursor = bounds.new Cursor(challenger.reach());
         var visited = new BitSet();
         int missesLeft = MIN_MISSES + holders.nodeLimit() / NODES_PER_MISS;
@@ -172,6 +186,18 @@ final class Offers {
                     && bounds.mayOffer(node, reach)
                     && !visited.get(node)
                     && !isBeaten(node, bounds, domain)) {
+                visit(node, domain);
+            }
+        }
+    }
+
+    private void gatherOn(BitSet nodes, DomainOffers domain, OfferBounds bounds, int mostSteps) {
+        OfferBounds.Reach reach = challenger.reach();
+        steps += nodes.cardinality() / BOUNDS_PER_STEP;
+        for (int node = nodes.nextSetBit(0);
+                node >= 0 && steps <= mostSteps;
+                node = nodes.nextSetBit(node + 1)) {
+            if (bounds.mayOffer(node, reach) && !isBeaten(node, bounds, domain)) {
                 visit(node, domain);
             }
         }
@@ -249,7 +275,10 @@ final class Offers {
                 node >= 0;
                 node = holders.nextProtected(node + 1)) {
             int domain = free.domains().numberOf(level, node);
-            if (domain != Domains.NONE && domains[domain].wanted() > 0 && rooms.takesWork(node)) {
+            // A node that a gang keeps to itself takes no work until that gang is stopped.
+            if (domain != Domains.NONE
+                    && domains[domain].wanted() > 0
+                    && (rooms.takesWork(node) || free.anyFences())) {
                 steps++;
                 for (int entry = 0; entry < holders.size(node); entry++) {
                     first = Math.min(first, challenger.takesFrom(holders.row(node), node, entry));
@@ -265,15 +294,17 @@ final class Offers {
         for (int node = 0; node < holders.nodeLimit(); node++) {
             long[] row = holders.row(node);
             for (int entry = 0; entry < holders.size(node); entry++) {
+
                 RunningGang gang = holders.gang(node, entry);
-                if (gang.job().spec().realm() == rooms.realm()
-                        && challenger.takes(row, node, entry)) {
+                if (challenger.takes(row, node, entry)
+                        && gang.job().spec().realm() == rooms.realm()) {
                     each.putIfAbsent(gang.epoch(), challenger.rival(row, node, entry));
                 }
             }
         }
         List<Rival> sorted = new ArrayList<>(each.values());
         sorted.sort(Rival.FIRST);
+        steps += sorted.size();
         return sorted;
     }
 

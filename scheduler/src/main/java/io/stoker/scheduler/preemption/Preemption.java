@@ -8,6 +8,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.CutOff;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.order.Order;
@@ -50,7 +51,7 @@ import java.util.TreeMap;
 public final class Preemption {
 
     /// Nodes and workers looked at in one cycle at most: half a second's work.
-    static final int MOST_STEPS = 1_000_000;
+    static final int MOST_STEPS = CutOff.PREEMPTION_STEPS.limit();
 
     /// Pause before a cycle goes on that had no steps left for some jobs.
     private static final long GO_ON_MILLIS = 50;
@@ -156,6 +157,11 @@ public final class Preemption {
         }
     }
 
+    /// {@return whether the job would stay within its queue's quota}
+    public boolean mayReclaim(PendingJob job) {
+        return rivalry.mayReclaim(job);
+    }
+
     /// {@return places to keep}
     public List<GangPlacement> claims() {
         return claims;
@@ -169,6 +175,11 @@ public final class Preemption {
     /// {@return nodes and workers looked at so far}
     public int steps() {
         return steps;
+    }
+
+    /// {@return the same, with the gangs that were read to see what quotas allow}
+    public long work() {
+        return steps + rivalry.gangsRead();
     }
 
     /// {@return when to plan again although nothing changes, epoch ms; 0 for never}
@@ -232,7 +243,7 @@ public final class Preemption {
         }
         boolean roomToCome = !evictions.isEmpty() || !running.stopping().isEmpty();
         if (!roomToCome && !rivalry.mayYield(running, wanted)) {
-            if (!rivalry.lapsed(wanted)) {
+            if (!rivalry.lapsed(wanted) && !rivalry.smallerMayReclaim(wanted)) {
                 miss = Optional.of(new Miss(wanted.priority(), 0, 0));
             }
             return Optional.empty();

@@ -53,7 +53,7 @@ public final class QuotaScreen {
                 && (known.job() == job || !rivalry.isAhead(job, known.job()))
                 && known.update(running, gang -> rivalry.mayEverYield(gang, known.job()))) {
             Result result = test(lane, job, run, known);
-            if (result != Result.UNKNOWN) {
+            if (result != Result.UNKNOWN || known.job() == job && known.isCurrent(running)) {
                 return result;
             }
         }
@@ -79,7 +79,8 @@ public final class QuotaScreen {
             return Result.FAILS_WITH_LATER;
         }
         return job.progress().endedAt() != 0
-                        && rivalry.quotas().borrowedWith(job.spec()) > victims.gpuMilli()
+                        && rivalry.quotas().borrowedWith(job.spec())
+                                > victims.gpuMilli() + rivalry.quotas().extra(job.spec().queue())
                 ? Result.FAILS
                 : Result.UNKNOWN;
     }

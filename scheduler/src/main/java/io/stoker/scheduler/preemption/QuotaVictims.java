@@ -5,6 +5,7 @@ import io.stoker.model.Eviction;
 import io.stoker.scheduler.job.GangOrder;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.rule.QuotaRule;
 import io.stoker.scheduler.rule.Rules;
 import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.running.RunningJobs;
@@ -40,11 +41,15 @@ record QuotaVictims(RunningJobs running, Rules rules, Rivalry rivalry) {
                 || rules.quota().flatMap(quota -> quota.refuses(Run.start(job, now))).isEmpty()) {
             return OptionalLong.empty();
         }
-        return running.ofQueue(job.spec().queue()).stream()
-                .takeWhile(gang -> gang.job().priority() <= rivalry.mostPriority(job))
-                .mapToLong(RunningGang::mayStopAt)
-                .filter(at -> at > now && at != Long.MAX_VALUE)
-                .min();
+        long first = Long.MAX_VALUE;
+        for (RunningGang gang : running.ofQueue(job.spec().queue())) {
+            if (gang.job().priority() > rivalry.mostPriority(job)) {
+                break;
+            }
+            rivalry.countRead();
+            first = gang.mayStopAt() > now ? Math.min(first, gang.mayStopAt()) : first;
+        }
+        return first == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(first);
     }
 
     /// {@return gangs without which all rules admit the run; empty when there are none, or the
@@ -55,20 +60,44 @@ record QuotaVictims(RunningJobs running, Rules rules, Rivalry rivalry) {
                 || !rivalry.preemptsInQueue(running, job)) {
             return List.of();
         }
+        QuotaRule quota = rules.quota().orElseThrow();
+        Iterator<RunningGang> gangs = running.ofQueue(job.spec().queue()).iterator();
         var victims = new ArrayList<RunningGang>();
-        boolean admitted = false;
-        for (RunningGang gang : running.ofQueue(job.spec().queue())) {
-            if (admitted || gang.job().priority() > rivalry.mostPriority(job)) {
-                break;
+        long missing = quota.missingGpuMilli(run);
+        long freed = 0;
+        while (freed < missing || !quota.admitsWithout(freed, run)) {
+            if (!addNext(job, gangs, victims)) {
+                return List.of();
             }
-            if (rivalry.yieldsInQueue(gang, job)) {
-                victims.add(gang);
-                rules.release(gang, 1);
-                admitted = rules.refuses(run).isEmpty();
-            }
+            freed += victims.getLast().heldGpuMilli();
+        }
+        if (rules.admitsSimilarButForQuota(run)) {
+            return victims;
+        }
+        victims.forEach(gang -> rules.release(gang, 1));
+        boolean admitted = rules.refuses(run).isEmpty();
+        while (!admitted && addNext(job, gangs, victims)) {
+            rules.release(victims.getLast(), 1);
+            admitted = rules.refuses(run).isEmpty();
         }
         victims.forEach(gang -> rules.release(gang, -1));
         return admitted ? victims : List.of();
+    }
+
+    /// {@return whether another of the gangs yields to the job}
+    private boolean addNext(
+            PendingJob job, Iterator<RunningGang> gangs, List<RunningGang> victims) {
+        while (gangs.hasNext()) {
+            RunningGang gang = gangs.next();
+            if (gang.job().priority() > rivalry.mostPriority(job)) {
+                return false;
+            }
+            if (rivalry.yieldsInQueue(gang, job)) {
+                victims.add(gang);
+                return true;
+            }
+        }
+        return false;
     }
 
     /// {@return these gangs, and those that must also stop for the job's place}

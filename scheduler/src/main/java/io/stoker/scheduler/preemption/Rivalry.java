@@ -51,10 +51,12 @@ final class Rivalry {
 
         /// Who is stopped first: the furthest behind, then the cheapest, then the newest.
         static final Comparator<Rival> FIRST =
-                Comparator.comparingLong(Rival::major)
-                        .thenComparingLong(Rival::minor)
-                        .thenComparingLong(Rival::price)
-                        .thenComparing(rival -> rival.gang().epoch(), Comparator.reverseOrder());
+                (one, other) -> {
+                    int order = Long.compare(one.major, other.major);
+                    order = order != 0 ? order : Long.compare(one.minor, other.minor);
+                    order = order != 0 ? order : Long.compare(one.price, other.price);
+                    return order != 0 ? order : Long.compare(other.gang.epoch(), one.gang.epoch());
+                };
     }
 
     private final boolean byOrder;
@@ -67,6 +69,7 @@ final class Rivalry {
     private final Optional<ReclaimRule> quotas;
     private Set<Long> reclaimable = Collections.emptySet();
     private boolean read;
+    private long gangsRead;
     private boolean sparesProtected;
     private final Map<Long, PendingJob> rankedAs = new TreeMap<>();
 
@@ -135,6 +138,7 @@ final class Rivalry {
             read = true;
         }
         boolean mayReclaim = mayReclaim(wanted);
+        borrowing.clear();
         reclaimable = mayReclaim ? reclaimable(running, wanted) : Collections.emptySet();
         return new Challenger(
                 holders,
@@ -166,7 +170,7 @@ final class Rivalry {
     ///
     /// @return whether there are any
     boolean reclaimByNode(FreeIndex free, PendingJob wanted, Shape.Key gang) {
-        if (reclaimable.isEmpty()) {
+        if (borrowing.isEmpty()) {
             return false;
         }
         List<RunningGang> borrowers =
@@ -189,14 +193,18 @@ final class Rivalry {
         return true;
     }
 
+    /// Gangs that take long to stop are left to [#reclaimByNode].
     private Set<Long> reclaimable(RunningJobs running, PendingJob wanted) {
-        borrowing.clear();
         for (String queue : running.tenants().queues()) {
-            if (quotas().yields(queue, wanted.spec())) {
-                borrowing.add(running.ofQueue(queue));
+            Collection<RunningGang> gangs = running.ofQueue(queue);
+            if (!gangs.isEmpty() && quotas().yields(queue, wanted.spec())) {
+                borrowing.add(gangs);
             }
         }
-        return quotas().reclaimable(borrowing, this::mayStop, wanted.spec());
+        return quotas().reclaimable(
+                        borrowing,
+                        gang -> mayStop(gang) && !Tenants.takesLongToStop(gang.job().spec()),
+                        wanted.spec());
     }
 
     private boolean[] queues(RunningJobs running, PendingJob wanted) {
@@ -214,8 +222,19 @@ final class Rivalry {
         return yielding;
     }
 
+    /// {@return how many gangs the last [#challenger] may reclaim from}
+    int reclaimableCount() {
+        return reclaimable.size();
+    }
+
     boolean mayReclaim(PendingJob wanted) {
         return quotas.filter(rule -> rule.mayReclaim(wanted.spec())).isPresent();
+    }
+
+    /// {@return whether a job with the same GPUs and fewer cores might reclaim, although this one
+    /// may not}
+    boolean smallerMayReclaim(PendingJob wanted) {
+        return quotas.filter(rule -> rule.countsMore(wanted.spec())).isPresent();
     }
 
     /// {@return what a gang is stopped for}
@@ -284,7 +303,7 @@ final class Rivalry {
             if (borrowed <= 0 || gang.job().priority() > mostPriority(wanted)) {
                 break;
             }
-            borrowed -= yieldsInQueue(gang, wanted) ? gang.heldGpuMilli() : 0;
+            borrowed -= yieldsInQueue(gang, wanted) ? quotas.get().counted(gang) : 0;
         }
         if (borrowed > 0) {
             inQueueRefused.add(wanted.jobId());
@@ -301,6 +320,7 @@ final class Rivalry {
 
     /// {@return false if [#yieldsInQueue] is false now and at all later times}
     boolean mayEverYield(RunningGang gang, PendingJob wanted) {
+        gangsRead++;
         return gang.live()
                 && gang.job().priority() <= mostPriority(wanted)
                 && gang.job().spec().preemption().preemptible()
@@ -328,6 +348,14 @@ final class Rivalry {
         return staysInQueue;
     }
 
+    long gangsRead() {
+        return gangsRead;
+    }
+
+    void countRead() {
+        gangsRead++;
+    }
+
     ReclaimRule quotas() {
         return quotas.orElseThrow();
     }
@@ -349,6 +377,7 @@ final class Rivalry {
 
     /// A gang that is giving workers up gives those first.
     private boolean mayStop(RunningGang holder) {
+        gangsRead++;
         return holder.live()
                 && holder.leaving().isEmpty()
                 && !stopped.contains(holder.epoch())

@@ -76,6 +76,7 @@ final class VainSearches {
     private static boolean wantsNoMore(Shape.Key one, Shape.Key other) {
         if (one.realm() != other.realm()
                 || one.onePerNode() && !other.onePerNode()
+                || one.nvlink() && !other.nvlink()
                 || !one.topology().isNone() && !one.topology().equals(other.topology())) {
             return false;
         }

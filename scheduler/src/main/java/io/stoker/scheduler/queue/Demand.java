@@ -35,6 +35,7 @@ public final class Demand extends IndexedHeap.Item<Demand> {
 
     private Optional<Reasons.OfDemand> reasons = Optional.empty();
     private long refusedAtVersion = NEVER;
+    private final OwnReasons own = new OwnReasons();
 
     private final ParkedShapes parked = new ParkedShapes();
     private final Map<Reasons.LaneName, Reasons.Own> limitedLanes = new LinkedHashMap<>();
@@ -111,6 +112,9 @@ public final class Demand extends IndexedHeap.Item<Demand> {
     /// Adds a shape that has a job.
     public void add(Shape shape) {
         heap(shape.rest).add(shape);
+        if (shape.rest != Shape.Rest.READY) {
+            own.changed(shape);
+        }
     }
 
     public void remove(Shape shape) {
@@ -118,6 +122,7 @@ public final class Demand extends IndexedHeap.Item<Demand> {
         heap(shape.rest).remove(shape);
         if (shape.rest != Shape.Rest.READY) {
             // Another shape of the same key must not inherit its reason.
+            own.changed(shape);
             reasons = Optional.empty();
         }
     }
@@ -200,6 +205,7 @@ public final class Demand extends IndexedHeap.Item<Demand> {
             for (Shape shape : resting.drain()) {
                 shape.rest = Shape.Rest.READY;
                 ready.add(shape);
+                own.changed(shape);
             }
         }
     }
@@ -265,26 +271,15 @@ public final class Demand extends IndexedHeap.Item<Demand> {
             return reasons.get();
         }
         Optional<Shortage> shortage = exhausted.isPresent() ? exhausted : untried;
-        if (refused.isEmpty()
-                && paused.isEmpty()
-                && limited.isEmpty()
-                && shortage.isEmpty()
-                && parked.isEmpty()
-                && limitedLanes.isEmpty()) {
+        OwnReasons.Snapshot resting = own.snapshot();
+        if (resting.size() == 0 && shortage.isEmpty() && limitedLanes.isEmpty()) {
             Reasons.OfDemand none = Reasons.OfDemand.none(key);
             reasons = Optional.of(none);
             return none;
         }
-        List<Shape> resting = new ArrayList<>(refused.items());
-        resting.addAll(paused.items());
-        resting.addAll(limited.items());
+
         Reasons.OfDemand made =
-                new Reasons.OfDemand(
-                        key,
-                        Reasons.own(resting),
-                        shortage,
-                        parked.reasons(),
-                        new LinkedHashMap<>(limitedLanes));
+                new Reasons.OfDemand(key, resting, shortage, new LinkedHashMap<>(limitedLanes));
         reasons = Optional.of(made);
         return made;
     }

@@ -4,11 +4,11 @@ import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.quota.FairTree;
 import io.stoker.scheduler.running.Tenants;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Turns under the order `fair`: the queue that [FairTree] names, and in it the first job by
@@ -28,18 +28,26 @@ public final class FairLine implements OrderedLine {
     }
 
     private final FairTree tree;
-    private final Map<String, Queue> byQueue = new TreeMap<>();
+    private long steps;
+    private final Map<String, Queue> byQueue = new LinkedHashMap<>();
 
     public FairLine(Realm realm, FreeIndex free, Tenants tenants, long now) {
         tree =
                 new FairTree(
+                        tenants.quotaLayout(),
+                        tenants::weight,
+                        queue -> {
+                            steps++;
+                            return tenants.weighed(queue, realm, now);
+                        },
                         Math.min(MOST, free.capacityGpuMilli(realm)),
                         Math.min(MOST, free.capacityCpuMilli(realm)),
                         Math.min(MOST, free.capacityMemoryMib(realm)));
-        for (String queue : tenants.queues()) {
-            tree.weigh(queue, tenants.spec(queue).weight());
-            tree.hold(queue, tenants.weighed(queue, realm, now));
-        }
+    }
+
+    @Override
+    public long steps() {
+        return steps;
     }
 
     @Override

@@ -26,6 +26,7 @@ public final class JobCursor {
     private int passed;
     private int aheadOf = NOT_AHEAD;
     private long tooLongMillis = Long.MAX_VALUE;
+    private long tooLongLimitMillis = Long.MAX_VALUE;
 
     JobCursor(SortedBlocks<QueuedJob> jobs) {
         this.jobs = jobs;
@@ -100,6 +101,21 @@ public final class JobCursor {
         tooLongMillis = millis;
     }
 
+    /// A job found no room beside reservations, which go by its time limit.
+    ///
+    /// @param onlyByLimit whether its expected run time played no part
+    public void setTooLongByLimit(QueuedJob job, boolean onlyByLimit) {
+        tooLongMillis = Math.min(tooLongMillis, job.maxMillis());
+        if (onlyByLimit) {
+            tooLongLimitMillis = job.maxMillis();
+        }
+    }
+
+    public boolean isTooLong(QueuedJob job) {
+        return job.runMillis() >= tooLongMillis
+                || tooLongLimitMillis != Long.MAX_VALUE && job.maxMillis() >= tooLongLimitMillis;
+    }
+
     /// Passes jobs up to the next one that is not too long, before their turns have come.
     public void skipTooLong() {
         if (unfinished.isEmpty() && !atEnd() && item().runMillis() >= tooLongMillis) {
@@ -146,6 +162,7 @@ public final class JobCursor {
         current = null;
         aheadOf = NOT_AHEAD;
         tooLongMillis = Long.MAX_VALUE;
+        tooLongLimitMillis = Long.MAX_VALUE;
         if (!begun.isEmpty()) {
             begun.forEach(QueuedJob::rewind);
             begun.clear();

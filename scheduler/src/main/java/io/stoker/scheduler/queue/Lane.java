@@ -78,6 +78,7 @@ public final class Lane {
     private int special;
 
     private int withSpares;
+    private int withStatedPower;
 
     // Each cycle reads these of every lane, and few lanes change between two cycles.
     private @Nullable QueuedJob first;
@@ -113,6 +114,11 @@ public final class Lane {
         return withSpares == 0;
     }
 
+    /// {@return whether some of its jobs state what their GPUs draw}
+    public boolean statesPower() {
+        return withStatedPower > 0;
+    }
+
     /// {@return a cache for preemption, which is dropped when the order or policy changes}
     public Map<Long, VictimBound> victimBounds() {
         return victimBounds;
@@ -125,6 +131,7 @@ public final class Lane {
         minRunMillis = -1;
         boolean spares = shape.topology().spares() > 0;
         withSpares += spares ? change : 0;
+        withStatedPower += shape.worker().powerWatts() != 0 ? change : 0;
         special +=
                 spares || !shape.scope().isEmpty() || shape.topology().preferredForMillis() > 0
                         ? change
@@ -203,6 +210,13 @@ public final class Lane {
         return !hadTurn.test(first())
                 ? 0
                 : entries.firstAfter(entry -> hadTurn.test(entry.shape.jobs.first()));
+    }
+
+    /// {@return the same, but between two positions} It is usually the first of them.
+    public int firstAfter(Predicate<QueuedJob> hadTurn, int from, int until) {
+        return from == until || from > 0 && !hadTurn.test(at(from).jobs.first())
+                ? from
+                : Math.clamp(firstAfter(hadTurn), from, until);
     }
 
     /// {@return whether the job's turn came earlier in the current round}

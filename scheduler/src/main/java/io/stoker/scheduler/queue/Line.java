@@ -26,6 +26,11 @@ public interface Line {
     /// It is not looked at again in this cycle.
     void leaves(Shape shape);
 
+    /// {@return how often the share of a queue was read so far}
+    default long steps() {
+        return 0;
+    }
+
     /// Its queue took these places.
     default void holds(Shape shape, List<Allocation> workers) {
         long gpu = 0;

@@ -2,6 +2,7 @@ package io.stoker.scheduler.queue;
 
 import io.stoker.model.Allocation;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.score.IndexedPlacement;
 import java.util.List;
 import java.util.Optional;
@@ -18,13 +19,17 @@ public final class Memory {
     /// @param running version of what runs
     /// @param free version of the nodes
     /// @param allocatedSum what is held, with what the cycle has taken
+    /// @param job the job, while rules restrict places
+    /// @param rules version of those rules
     public record Basis(
             Shape.Key gang,
             IndexedPlacement placement,
             long running,
             long free,
             long allocatedSum,
-            List<Integer> risky) {}
+            List<Integer> risky,
+            Optional<PendingJob> job,
+            long rules) {}
 
     /// When and where the first job that does not fit can start.
     public record Reservation(Basis basis, long startAt, List<Allocation> place) {}

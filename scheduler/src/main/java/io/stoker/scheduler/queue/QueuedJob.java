@@ -1,5 +1,6 @@
 package io.stoker.scheduler.queue;
 
+import io.stoker.model.StopRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.WaitingTasks;
@@ -171,6 +172,14 @@ public final class QueuedJob extends SortedBlocks.Item<QueuedJob> {
     public long runMillis() {
         long remaining = job.remainingMillis();
         return remaining == 0 ? FOR_EVER : remaining;
+    }
+
+    /// {@return how long it may hold its place, ms; never less than [#runMillis]}
+    long maxMillis() {
+        long max = StopRules.maxHeldMillis(job.spec());
+        return max == 0 && runMillis() < FOR_EVER
+                ? runMillis() + StopRules.longStopMillis(job.spec())
+                : Math.max(max, runMillis());
     }
 
     @Override

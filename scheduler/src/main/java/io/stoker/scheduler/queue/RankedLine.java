@@ -65,6 +65,16 @@ public final class RankedLine implements OrderedLine {
     }
 
     @Override
+    public long steps() {
+        return points.isPresent() ? points.get().steps() : 0;
+    }
+
+    /// {@return the queue whose turn is next}
+    public Optional<String> nextQueue() {
+        return inLine.isEmpty() ? Optional.empty() : Optional.of(inLine.first().name);
+    }
+
+    @Override
     public void add(Shape shape) {
         again(shape);
     }
@@ -144,6 +154,10 @@ public final class RankedLine implements OrderedLine {
     @Override
     public void again(Shape shape) {
         Queue queue = queue(shape);
+        if (!queue.shapes.isEmpty() && queue.shapes.element().before(shape)) {
+            queue.shapes.add(shape);
+            return;
+        }
         leave(queue);
         queue.shapes.add(shape);
         enter(queue);

@@ -4,9 +4,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.Shortage;
-import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,34 +31,26 @@ public final class Reasons {
     /// @param key the demand
     /// @param own reasons of shapes that have one of their own
     /// @param shortage the reason of all others, if they were refused together
-    /// @param parked more reasons of single shapes, by queue
     /// @param lanes reasons of shapes that a quota refused together
     record OfDemand(
             Demand.Key key,
-            Map<Shape.Key, Own> own,
+            OwnReasons.Snapshot own,
             Optional<Shortage> shortage,
-            Map<String, Map<Shape.Key, Own>> parked,
             Map<LaneName, Own> lanes) {
 
         /// {@return that all its shapes may start, or were not looked at}
         static OfDemand none(Demand.Key key) {
             return new OfDemand(
-                    key,
-                    Collections.emptyMap(),
-                    Optional.empty(),
-                    Collections.emptyMap(),
-                    Collections.emptyMap());
+                    key, OwnReasons.Snapshot.EMPTY, Optional.empty(), Collections.emptyMap());
         }
 
         boolean isNone() {
-            return own.isEmpty() && shortage.isEmpty() && parked.isEmpty() && lanes.isEmpty();
+            return own.size() == 0 && shortage.isEmpty() && lanes.isEmpty();
         }
 
         private @Nullable Own find(Shape.Key shape) {
             Own found = own.get(shape);
-            if (found == null) {
-                found = parked.getOrDefault(shape.queue(), Collections.emptyMap()).get(shape);
-            }
+
             return found != null || shape.elastic().active() || !shape.roles().isEmpty()
                     ? found
                     : lanes.get(new LaneName(shape.queue(), shape.workers()));
@@ -81,14 +71,6 @@ public final class Reasons {
     record Own(PendingReason reason, boolean byRule) {}
 
     record LaneName(String queue, int workers) {}
-
-    static Map<Shape.Key, Own> own(Collection<Shape> shapes) {
-        Map<Shape.Key, Own> own = new LinkedHashMap<>();
-        for (Shape shape : shapes) {
-            own.put(shape.key, new Own(shape.reason, shape.rest != Shape.Rest.REFUSED));
-        }
-        return own;
-    }
 
     /// A job that others may not pass.
     ///

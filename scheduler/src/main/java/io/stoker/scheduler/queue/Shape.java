@@ -1,14 +1,17 @@
 package io.stoker.scheduler.queue;
 
 import io.stoker.model.ArrayTask;
+import io.stoker.model.CheckpointRules;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.OnePerNode;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Realm;
 import io.stoker.model.Role;
+import io.stoker.model.StopRules;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.feature.NvlinkGang;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.rule.Exclusions;
 import io.stoker.scheduler.rule.Rules;
@@ -38,7 +41,8 @@ public final class Shape extends IndexedHeap.Item<Shape> {
             long array,
             ElasticRules elastic,
             String scope,
-            boolean onePerNode) {
+            boolean onePerNode,
+            boolean nvlink) {
 
         /// @param perUser whether the queue tells its users apart; where it does not, `user` is ""
         public static Key of(JobSpec spec, List<Integer> avoidNodes, boolean perUser) {
@@ -54,14 +58,25 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                             spec.roles(),
                             throttled(spec),
                             spec.elastic(),
-                            // A budget admits a job without a run time while anything is left.
-                            perUser && spec.time().estimateMillis() == 0
-                                    ? Rules.scope(spec) + "untimed"
-                                    : Rules.scope(spec),
-                            OnePerNode.of(spec));
+                            perUser ? Rules.scope(spec) + budgetScope(spec) : Rules.scope(spec),
+                            OnePerNode.of(spec),
+                            NvlinkGang.is(spec));
             // No search may find more places than a person has scaled the job to.
             int wanted = spec.elastic().wantedWorkers();
             return wanted > 0 && wanted < spec.workers() ? whole.withoutSpares(wanted) : whole;
+        }
+
+        /// A budget admits a job without a run time while anything is left. It goes by time limits,
+        /// which the order of remaining run times within a shape does not always follow.
+        private static String budgetScope(JobSpec spec) {
+            long estimate = spec.time().estimateMillis();
+            long max = StopRules.maxHeldMillis(spec);
+            if (estimate == 0) {
+                return "untimed";
+            }
+            return max == 0 || max == estimate && spec.checkpoint().equals(CheckpointRules.NONE)
+                    ? ""
+                    : "limit " + max;
         }
 
         /// {@return the array whose throttle may keep the job, 0 for none}
@@ -103,6 +118,7 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     0,
                     ElasticRules.NONE,
                     "",
+                    false,
                     false);
         }
 
@@ -121,7 +137,25 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     && worker.equals(new WorkerRequest(worker.gpus(), 0, 0));
         }
 
-        Key withTopology(TopologyRules rules) {
+        /// {@return the same gang, which requires one NVLink domain}
+        public Key inNvlinkDomain() {
+            return new Key(
+                    realm,
+                    workers,
+                    worker,
+                    queue,
+                    user,
+                    avoidNodes,
+                    topology,
+                    roles,
+                    array,
+                    elastic,
+                    scope,
+                    onePerNode,
+                    true);
+        }
+
+        public Key withTopology(TopologyRules rules) {
             return new Key(
                     realm,
                     workers,
@@ -134,7 +168,8 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     array,
                     elastic,
                     scope,
-                    onePerNode);
+                    onePerNode,
+                    nvlink);
         }
 
         /// {@return until when the job waits for its preferred domain and takes no larger one,
@@ -171,6 +206,10 @@ public final class Shape extends IndexedHeap.Item<Shape> {
         }
 
         public Key withWorker(WorkerRequest request) {
+            return withWorker(request, roles);
+        }
+
+        public Key withWorker(WorkerRequest request, List<Role> newRoles) {
             return new Key(
                     realm,
                     workers,
@@ -179,11 +218,12 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     user,
                     avoidNodes,
                     topology,
-                    roles,
+                    newRoles,
                     array,
                     elastic,
                     scope,
-                    onePerNode);
+                    onePerNode,
+                    nvlink);
         }
 
         public Key withWorkers(int size) {
@@ -209,7 +249,8 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     array,
                     elastic,
                     scope,
-                    onePerNode);
+                    onePerNode,
+                    nvlink);
         }
 
         /// {@return whether where its workers stand depends on more than room for each: on each
@@ -220,7 +261,7 @@ public final class Shape extends IndexedHeap.Item<Shape> {
 
         /// {@return whether it is placed domain by domain, whatever the placement policy}
         public boolean needsDomains() {
-            return !topology.isNone() || !roles.isEmpty();
+            return !topology.isNone() || !roles.isEmpty() || nvlink;
         }
     }
 
@@ -274,6 +315,9 @@ public final class Shape extends IndexedHeap.Item<Shape> {
     long limitedAt;
 
     PendingReason reason = NOT_EVALUATED;
+
+    /// Whether [OwnReasons] has yet to read it.
+    boolean reasonChanged;
 
     /// The last search for gangs to stop for its head, if it found none.
     Optional<FailedEviction> searched = Optional.empty();

@@ -1,12 +1,15 @@
 package io.stoker.scheduler.quota;
 
+import io.stoker.scheduler.running.QuotaLayout;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Who is next under hierarchical dominant resource fairness with weights: at each level of the
 /// queue tree the child with the least dominant share per weight, by path where shares are equal.
@@ -17,21 +20,37 @@ import java.util.TreeSet;
 /// begins with B: B A A B A) ends with 3 tasks of A and 2 of B: both hold a dominant share of 2/3.
 ///
 /// Shares are compared as exact fractions. A change costs O(depth x log children); parents of a
-/// path exist implicitly with weight 1. Mutable, one writer.
+/// path exist implicitly with weight 1. The paths are those of a [QuotaLayout], and what a queue
+/// held at first is read only once its share is compared. Mutable, one writer.
 public final class FairTree {
 
     /// The largest weight of a queue; the smallest is 1.
     static final int MAX_WEIGHT = 1_000_000;
 
     private static final Comparator<Branch> LEAST_FIRST =
-            ((Comparator<Branch>) Branch::against).thenComparing(branch -> branch.path);
+            (one, other) -> one == other ? 0 : one.against(other);
 
     private final long[] capacity;
     private final Branch root;
-    private final Map<String, Branch> byPath = new TreeMap<>();
+    private final QuotaLayout layout;
+    private final ToIntFunction<String> weights;
+    private final Function<String, long[]> usage;
+
+    // By the index of a node.
+    private @Nullable Branch[] branches = {};
+    private long[] @Nullable [] heldAtFirst = {};
 
     /// @param capacity what the cluster has of each resource, in any unit, each at most 2^42
     public FairTree(long... capacity) {
+        this(new QuotaLayout(List.of()), _ -> 1, _ -> new long[capacity.length], capacity);
+    }
+
+    /// @param usage what a queue's own jobs hold at first, as a new array
+    public FairTree(
+            QuotaLayout layout,
+            ToIntFunction<String> weights,
+            Function<String, long[]> usage,
+            long... capacity) {
         for (long amount : capacity) {
             if (amount < 0 || amount > 1L << 42) {
                 throw new IllegalArgumentException(
@@ -39,7 +58,10 @@ public final class FairTree {
             }
         }
         this.capacity = capacity.clone();
-        this.root = new Branch("", List.of());
+        this.layout = layout;
+        this.weights = weights;
+        this.usage = usage;
+        this.root = new Branch(layout.root(), List.of());
     }
 
     /// Sets the weight of a queue, which then exists.
@@ -49,13 +71,26 @@ public final class FairTree {
                     "queue.weight: expected 1 to " + MAX_WEIGHT + ", found " + weight);
         }
         Branch branch = branch(path);
+        branch.read();
         change(branch, () -> branch.weight = weight);
     }
 
     /// Jobs joined (or, below zero, left) those that wait in a queue.
     public void queued(String path, int jobs) {
-        Branch branch = branch(path);
-        change(branch, () -> branch.line.forEach(each -> each.waiting += jobs));
+        List<Branch> line = branch(path).line;
+        root.waiting += jobs;
+        for (int i = 1; i < line.size(); i++) {
+            Branch parent = line.get(i - 1);
+            Branch branch = line.get(i);
+            if (branch.waiting == 0) {
+                parent.eager.add(branch);
+            }
+            branch.waiting += jobs;
+            parent.eagerJobs += jobs;
+            if (branch.waiting == 0) {
+                parent.eager.remove(branch);
+            }
+        }
     }
 
     /// A queue took (or, below zero, gave back) resources, in the order of the capacity.
@@ -74,19 +109,42 @@ public final class FairTree {
         while (!at.eager.isEmpty() && at.eagerJobs == at.waiting) {
             at = at.eager.first();
         }
-        return Optional.of(at.path);
+        return Optional.of(at.node.path());
     }
 
     private Branch branch(String path) {
-        Branch known = byPath.get(path);
-        if (known != null) {
-            return known;
+        QuotaLayout.Node node = layout.leaf(path).parent();
+        if (branches.length < layout.size()) {
+            branches = Arrays.copyOf(branches, layout.size());
+            heldAtFirst = Arrays.copyOf(heldAtFirst, layout.size());
         }
-        int cut = path.lastIndexOf('/');
-        Branch parent = cut < 0 ? root : branch(path.substring(0, cut));
-        Branch made = new Branch(path, parent.line);
-        byPath.put(path, made);
-        return made;
+        return branch(node);
+    }
+
+    private Branch branch(QuotaLayout.Node node) {
+        Branch branch = node == root.node ? root : branches[node.index()];
+        if (branch == null) {
+            branch = new Branch(node, branch(node.parent()).line);
+            branches[node.index()] = branch;
+        }
+        return branch;
+    }
+
+    private long[] heldAtFirst(QuotaLayout.Node node) {
+        List<QuotaLayout.Node> children = node.children();
+        long[] sum = heldAtFirst[node.index()];
+        if (sum == null) {
+            sum = usage.apply(node.path());
+            // The first child is the queue's own leaf.
+            for (int child = 1; child < children.size(); child++) {
+                long[] below = heldAtFirst(children.get(child));
+                for (int i = 0; i < sum.length; i++) {
+                    sum[i] += below[i];
+                }
+            }
+            heldAtFirst[node.index()] = sum;
+        }
+        return sum;
     }
 
     /// Takes the path of a branch out of its parents' orders, changes it and puts it back.
@@ -108,24 +166,25 @@ public final class FairTree {
     }
 
     private final class Branch {
-        final String path;
+        final QuotaLayout.Node node;
 
         /// From the root to this branch.
         final List<Branch> line;
 
         final TreeSet<Branch> eager = new TreeSet<>(LEAST_FIRST);
         final long[] held = new long[capacity.length];
-        int weight = 1;
+        boolean read;
+        int weight;
         long waiting;
         long eagerJobs;
         long dominantHeld;
         long dominantCapacity = 1;
 
-        Branch(String path, List<Branch> above) {
-            this.path = path;
-            List<Branch> all = new ArrayList<>(above);
-            all.add(this);
-            this.line = List.copyOf(all);
+        Branch(QuotaLayout.Node node, List<Branch> above) {
+            this.node = node;
+            this.line = new ArrayList<>(above.size() + 1);
+            line.addAll(above);
+            line.add(this);
         }
 
         void add(long... amounts) {
@@ -141,12 +200,24 @@ public final class FairTree {
             }
         }
 
+        private void read() {
+            if (!read) {
+                read = true;
+                weight = weights.applyAsInt(node.path());
+                add(heldAtFirst(node));
+            }
+        }
+
         int against(Branch other) {
-            return products(
-                    dominantHeld,
-                    other.dominantCapacity * other.weight,
-                    other.dominantHeld,
-                    dominantCapacity * weight);
+            read();
+            other.read();
+            int shares =
+                    products(
+                            dominantHeld,
+                            other.dominantCapacity * other.weight,
+                            other.dominantHeld,
+                            dominantCapacity * weight);
+            return shares != 0 ? shares : node.path().compareTo(other.node.path());
         }
     }
 

@@ -53,11 +53,7 @@ public final class QuotaTree {
 
     /// A tree of these queues, with what they hold.
     public static QuotaTree of(Tenants tenants) {
-        QuotaTree tree = new QuotaTree(tenants.quotaLayout());
-        for (String queue : tenants.queues()) {
-            tree.take(queue, tenants.held(queue).gpuMilli());
-        }
-        return tree;
+        return new QuotaTree(tenants.quotaLayout(), tenants.quotaLayout().used());
     }
 
     public QuotaTree copy() {
@@ -87,13 +83,7 @@ public final class QuotaTree {
     /// no part.
     public void take(String queue, long gpuMilli) {
         Node leaf = leaf(queue);
-        long change = leaf.takesPart() ? gpuMilli : 0;
-        for (int i = leaf.line().size() - 1; i >= 0 && change != 0; i--) {
-            Node node = leaf.line().get(i);
-            long before = taken(node);
-            used[node.index()] += change;
-            change = taken(node) - before;
-        }
+        QuotaLayout.take(used, leaf, gpuMilli);
     }
 
     /// {@return whether quotas say anything about this queue}

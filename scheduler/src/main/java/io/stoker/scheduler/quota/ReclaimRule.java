@@ -1,9 +1,12 @@
 package io.stoker.scheduler.quota;
 
 import io.stoker.model.JobSpec;
+import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.GangOrder;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.running.QuotaLayout;
+import io.stoker.scheduler.running.RunningJobs;
+import io.stoker.scheduler.running.UnusableGpus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -20,6 +23,8 @@ import java.util.function.Predicate;
 /// 1. the wanted job's branch stays within its quota with that job, and
 /// 2. the holder's queue holds more than its quota, and so does each branch from it up to there; or
 ///    quotas say nothing about it, so that all it holds is borrowed.
+///
+/// A job counts as its GPUs and those that it makes unusable ([UnusableGpus]).
 ///
 /// Nobody can take back what was reclaimed: after the start the winner's branch is within its
 /// quota, which (2) protects. What is stopped counts as given back at once, so a queue is never
@@ -42,11 +47,14 @@ public final class ReclaimRule {
     /// counted, a gang within its quota would be reclaimed in its place.
     private final QuotaTree running;
 
+    private final UnusableGpus unusable;
+
     ReclaimRule(QuotaTree tree) {
-        this(tree, tree);
+        this(tree, tree, new RunningJobs().unusable(new FreeIndex()));
     }
 
-    public ReclaimRule(QuotaTree tree, QuotaTree running) {
+    public ReclaimRule(QuotaTree tree, QuotaTree running, UnusableGpus unusable) {
+        this.unusable = unusable;
         this.tree = tree;
         this.running = running;
     }
@@ -68,7 +76,7 @@ public final class ReclaimRule {
                 return false;
             }
         }
-        return at < here.size() && staysWithin(there.get(at), wanted);
+        return at < here.size() && staysWithin(there.get(at), wanted, counted(wanted));
     }
 
     /// {@return whether quotas allow that another rule stops a job of that queue for this one}
@@ -79,32 +87,56 @@ public final class ReclaimRule {
     /// {@return the GPUs, in thousandths, that its queue would borrow with this job; 0 or less for
     /// none}
     public long borrowedWith(JobSpec job) {
-        return job.totalGpuMilli() - tree.unused(job.queue());
+        return counted(job) - tree.unused(job.queue());
+    }
+
+    private long counted(JobSpec job) {
+        return job.totalGpuMilli() + unusable.most(job, job.places());
+    }
+
+    /// {@return the GPUs, in thousandths, that a gang counts as}
+    public long counted(RunningGang gang) {
+        return gang.heldGpuMilli() + unusable.of(gang).extra();
+    }
+
+    /// {@return what the queue's gangs count as beside their GPUs}
+    public long extra(String queue) {
+        return unusable.of(queue).extra();
+    }
+
+    /// {@return whether the job counts as more than its GPUs}
+    public boolean countsMore(JobSpec job) {
+        return counted(job) > job.totalGpuMilli();
     }
 
     /// {@return whether the job could reclaim from anybody at all}
     public boolean mayReclaim(JobSpec wanted) {
+        return mayReclaim(wanted, counted(wanted));
+    }
+
+    private boolean mayReclaim(JobSpec wanted, long gpuMilli) {
         List<QuotaLayout.Node> line = tree.leaf(wanted.queue()).line();
         for (int i = 1; i < line.size(); i++) {
-            if (staysWithin(line.get(i), wanted)) {
+            if (staysWithin(line.get(i), wanted, gpuMilli)) {
                 return true;
             }
         }
         return false;
     }
 
-    /// {@return the same once its queue has given back so much}
+    /// {@return false if no job with these GPUs could, once its queue has given back so many}
     public boolean mayReclaimWithout(JobSpec wanted, long gpuMilli) {
-        tree.take(wanted.queue(), -gpuMilli);
-        boolean may = mayReclaim(wanted);
-        tree.take(wanted.queue(), gpuMilli);
+        long freed = gpuMilli + extra(wanted.queue());
+        tree.take(wanted.queue(), -freed);
+        boolean may = mayReclaim(wanted, wanted.totalGpuMilli());
+        tree.take(wanted.queue(), freed);
         return may;
     }
 
-    private boolean staysWithin(QuotaLayout.Node branch, JobSpec wanted) {
+    private boolean staysWithin(QuotaLayout.Node branch, JobSpec wanted, long gpuMilli) {
         return wanted.totalGpuMilli() > 0
                 && tree.takesPart(wanted.queue())
-                && tree.staysWithin(branch, wanted.queue(), wanted.totalGpuMilli());
+                && tree.staysWithin(branch, wanted.queue(), gpuMilli);
     }
 
     /// {@return the gangs that may be stopped for the wanted job: any of them, and as many of them
@@ -151,7 +183,7 @@ public final class ReclaimRule {
                     }
                 };
         queues.forEach(gangs -> advance.accept(gangs.iterator()));
-        var trial = new ReclaimRule(tree.copy(), running.copy());
+        var trial = new ReclaimRule(tree.copy(), running.copy(), unusable);
         Set<Long> epochs = new LinkedHashSet<>();
         while (!heads.isEmpty()) {
             Head head = heads.remove();
@@ -178,9 +210,9 @@ public final class ReclaimRule {
     }
 
     private void take(RunningGang gang, int sign) {
-        tree.take(gang.job().spec().queue(), sign * gang.heldGpuMilli());
+        tree.take(gang.job().spec().queue(), sign * counted(gang));
         if (running != tree) {
-            running.take(gang.job().spec().queue(), sign * gang.heldGpuMilli());
+            running.take(gang.job().spec().queue(), sign * counted(gang));
         }
     }
 }

@@ -40,6 +40,7 @@ public final class SharePoints {
     private long totalUsage;
     private long countedUsage;
     private long totalWeight;
+    private long steps;
 
     public SharePoints(Realm realm, Tenants tenants, long now) {
         for (String queue : tenants.queues()) {
@@ -63,6 +64,7 @@ public final class SharePoints {
     private void weigh(String queue, int weight) {
         weights.put(queue, weight);
         totalWeight += weight;
+        steps++;
     }
 
     /// A queue took GPUs.
@@ -89,6 +91,12 @@ public final class SharePoints {
 
     /// {@return how far its points put its jobs forward, in the unit of [Orders.Priority]}
     public long lead(String queue) {
+        steps++;
         return milliPoints(queue) * (Orders.MILLIS_PER_HOUR / 1_000);
+    }
+
+    /// {@return how often the usage or the points of a queue were read}
+    public long steps() {
+        return steps;
     }
 }

@@ -12,10 +12,12 @@ import io.stoker.scheduler.capacity.Domains;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.RoomTable;
 import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.placement.GpuChoice;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.rule.Exclusions;
 import io.stoker.scheduler.rule.RuleView;
+import io.stoker.scheduler.rule.Run;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -117,6 +119,8 @@ final class Candidates {
             keep(gang, Strategy.SHRINK, smaller, 0).ifPresent(all::add);
         }
         restart(gang).ifPresent(all::add);
+        Run run = Run.claim(gang.from().job(), 0, 0);
+        all.removeIf(one -> view.rules().excludesGang(run, one.workers()).isPresent());
         return all;
     }
 
@@ -181,6 +185,7 @@ final class Candidates {
         }
         for (List<Integer> nodes :
                 List.of(
+                        nvlinkPeers(anchor),
                         room.byRack().getOrDefault(rack(lost), List.of()),
                         room.all(),
                         room.atRisk())) {
@@ -189,17 +194,36 @@ final class Candidates {
                 if (table.on(node) > 0
                         && domains.numberOf(level, node) == domain
                         && !(used.get(node) && OnePerNode.of(spec))
-                        && free.sameClass(node, anchor.nodeId())
+                        && isPeer(node, anchor)
                         && !gang.from().job().avoidNodes().contains(node)) {
                     Allocation place = free.asTaken(0, node, table.pick(node, -1), spec.worker());
                     if (free.fits(place)) {
                         free.occupy(place);
-                        return place;
+                        return GpuChoice.arrange(
+                                        free,
+                                        Shape.Key.of(spec, List.of(), false),
+                                        List.of(place),
+                                        List.of())
+                                .getFirst();
                     }
                 }
             }
         }
         return null;
+    }
+
+    private boolean isPeer(int node, Allocation anchor) {
+        return free.sameClass(node, anchor.nodeId())
+                && (node == anchor.nodeId() || !free.hardware().portsDown().get(node));
+    }
+
+    private List<Integer> nvlinkPeers(Allocation anchor) {
+        return free.domains().nvlinkOf(anchor.nodeId()) instanceof Domains.Domain domain
+                ? IntStream.of(domain.nodes())
+                        .filter(node -> !risky.contains(node))
+                        .boxed()
+                        .toList()
+                : List.of();
     }
 
     private Room room(Kind kind) {

@@ -4,6 +4,7 @@ import io.stoker.model.ReservationImage;
 import io.stoker.scheduler.capacity.FreeIndex;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -18,6 +19,8 @@ public final class Windows {
     private final FreeIndex free;
     private final Selections selections;
     private long version;
+    private final Map<Boolean, WindowIndex> indexes = new TreeMap<>();
+    private long indexedAt;
 
     public Windows(FreeIndex free) {
         this.free = free;
@@ -90,6 +93,16 @@ public final class Windows {
             }
         }
         return masks;
+    }
+
+    /// {@return the maintenance windows, or the other reservations, by time}
+    public WindowIndex index(boolean maintenance) {
+        // Single GPUs are found by the names of nodes.
+        if (indexedAt != version + free.roster()) {
+            indexedAt = version + free.roster();
+            indexes.clear();
+        }
+        return indexes.computeIfAbsent(maintenance, kind -> new WindowIndex(this, kind));
     }
 
     public boolean anyReserved() {

@@ -31,7 +31,7 @@ final class BorrowRule implements Rule {
     }
 
     static String scope(JobSpec job) {
-        return Tenants.isProtected(job) ? "protected" : "";
+        return Tenants.isProtected(job) ? "protected" : Tenants.isSlowToStop(job) ? "slow" : "";
     }
 
     @Override
@@ -39,16 +39,18 @@ final class BorrowRule implements Rule {
         if (!Tenants.isProtected(run.spec())) {
             return Optional.empty();
         }
-        if (left.isEmpty()) {
-            distribute();
-        }
-        long room =
-                sources(run.spec().queue()).stream()
-                        .mapToLong(source -> left.getOrDefault(source, 0L))
-                        .sum();
+        long room = room(run.spec().queue());
         return run.gpuMilli() <= room
                 ? Optional.empty()
                 : Optional.of(new CannotBorrow(run.spec().queue(), room, run.gpuMilli()));
+    }
+
+    /// {@return the GPUs that the queue has left for such jobs, in thousandths}
+    long room(String queue) {
+        if (left.isEmpty()) {
+            distribute();
+        }
+        return sources(queue).stream().mapToLong(source -> left.getOrDefault(source, 0L)).sum();
     }
 
     private void distribute() {

@@ -16,7 +16,7 @@ public record CannotBorrow(String queue, long leftGpuMilli, long wantedGpuMilli)
     public String message() {
         String left =
                 leftGpuMilli == 0 ? "no GPUs" : Plural.of(ReasonText.decimal(leftGpuMilli), "GPU");
-        return "a job that cannot be preempted does not borrow: queue %s has %s left for such jobs, and this job needs %s; raise the quota, or make the job preemptible with a minRun under 1h"
+        return "a job that cannot be preempted does not borrow: queue %s has %s left for such jobs, and this job needs %s; raise the quota, or make the job preemptible with minRun and grace together under 1h"
                 .formatted(queue, left, ReasonText.decimal(wantedGpuMilli));
     }
 }

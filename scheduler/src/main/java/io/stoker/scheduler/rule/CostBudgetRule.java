@@ -89,9 +89,9 @@ final class CostBudgetRule implements Rule {
     private long millis(Run run) {
         long window = context.queue(run).limits().windowEnd(now) - run.fromAt();
         if (run.kind() != Run.Kind.GROWTH) {
-            return Math.min(run.runMillis(), window);
+            return Math.min(context.budgetMillis(run), window);
         }
-        long estimate = run.spec().time().estimateMillis();
+        long estimate = context.budgetMillis(run.spec());
         return estimate == 0 ? window : Math.min(estimate, window);
     }
 
@@ -110,8 +110,8 @@ final class CostBudgetRule implements Rule {
         var account = new Account();
         account.spent = use.spentMicroDollars(now);
         for (RunningGang gang : context.running().ofQueue(queue)) {
-            if (gang.goneBy(now) != RunningGang.UNKNOWN_END) {
-                double all = use.microDollarsBetween(now, Math.min(gang.goneBy(now), end));
+            if (context.budgetEnd(gang) != RunningGang.UNKNOWN_END) {
+                double all = use.microDollarsBetween(now, Math.min(context.budgetEnd(gang), end));
                 account.committed += Math.round(all * gang.heldGpuMilli() / held);
             }
         }

@@ -4,6 +4,8 @@ import io.stoker.model.Allocation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Role;
+import io.stoker.scheduler.reservation.Excluded;
+import io.stoker.scheduler.reservation.WindowIndex;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -15,19 +17,18 @@ import org.jspecify.annotations.Nullable;
 
 /// The nodes and GPUs that one run may not use, each with its reason.
 public final class Exclusions {
-    /// @param role empty for all workers
-    private record Entry(String role, BitSet nodes, long gpuMask, PendingReason reason) {}
 
     /// Read only.
     public static final Exclusions NONE = new Exclusions();
 
-    private static final long WHOLE_NODE = -1;
+    /// Entries that are copied or passed in the time of one step of a cycle.
+    private static final int ENTRIES_PER_STEP = 8;
 
     final BitSet nodes = new BitSet(0);
     final TreeMap<Integer, Long> gpus = new TreeMap<>();
     final TreeMap<String, BitSet> byRole = new TreeMap<>();
     final List<Allocation> held = new ArrayList<>();
-    private final List<Entry> entries = new ArrayList<>();
+    private final List<Excluded> entries = new ArrayList<>();
     private Optional<PendingReason> first = Optional.empty();
 
     public void nodes(BitSet excluded, PendingReason reason) {
@@ -35,19 +36,35 @@ public final class Exclusions {
             return;
         }
         nodes.or(excluded);
-        add(new Entry("", excluded, WHOLE_NODE, reason));
+        add(new Excluded("", excluded, Excluded.WHOLE_NODE, reason));
     }
 
     void nodesOfRole(String role, BitSet excluded, PendingReason reason) {
         byRole.computeIfAbsent(role, _ -> new BitSet()).or(excluded);
-        add(new Entry(role, excluded, WHOLE_NODE, reason));
+        add(new Excluded(role, excluded, Excluded.WHOLE_NODE, reason));
     }
 
     public void gpus(int node, long mask, PendingReason reason) {
         gpus.merge(node, mask, (one, other) -> one | other);
-        var only = new BitSet();
-        only.set(node);
-        add(new Entry("", only, mask, reason));
+        add(Excluded.gpus(node, mask, reason));
+    }
+
+    void windows(WindowIndex.Overlap overlap) {
+        if (!overlap.parts().isEmpty()) {
+            nodes.or(overlap.nodes());
+            overlap.gpus()
+                    .forEach((node, mask) -> gpus.merge(node, mask, (one, other) -> one | other));
+            entries.addAll(overlap.parts());
+            first = first.or(() -> Optional.of(overlap.parts().getFirst().reason()));
+        }
+    }
+
+    /// {@return the counted work of collecting or applying them}
+    int steps() {
+        return gpus.size()
+                + Math.ceilDiv(
+                        entries.size() + held.size() + nodes.length() / Long.SIZE,
+                        ENTRIES_PER_STEP);
     }
 
     /// Keeps whatever is free of a place, while the rest of its node and of its shared GPUs stays
@@ -57,11 +74,16 @@ public final class Exclusions {
         first = first.or(() -> Optional.of(reason));
     }
 
-    private void add(Entry entry) {
+    private void add(Excluded entry) {
         if (!entry.nodes().isEmpty()) {
             entries.add(entry);
             first = first.or(() -> Optional.of(entry.reason()));
         }
+    }
+
+    /// {@return the GPUs of a node that no role may use}
+    public long gpusOn(int node) {
+        return nodes.get(node) ? -1L : gpus.isEmpty() ? 0 : gpus.getOrDefault(node, 0L);
     }
 
     public boolean onlyWholeNodes() {
@@ -83,11 +105,11 @@ public final class Exclusions {
                 byRole.isEmpty()
                         ? List.of()
                         : workers.stream().map(worker -> roleOf(job, worker.rank())).toList();
-        for (Entry entry : entries) {
+        for (Excluded entry : entries) {
             for (int i = 0; i < workers.size(); i++) {
                 Allocation worker = workers.get(i);
                 if (entry.nodes().get(worker.nodeId())
-                        && (entry.gpuMask() == WHOLE_NODE
+                        && (entry.gpuMask() == Excluded.WHOLE_NODE
                                 || (entry.gpuMask() & worker.gpuMask()) != 0)
                         && (entry.role().isEmpty() || entry.role().equals(roles.get(i)))) {
                     return Optional.of(entry.reason());

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The GPU time that a queue has spent in a window, that its running jobs are expected to use in
-/// it, and that of the new run together stay within its budget (Slurm's `GrpTRESRunMins`).
+/// The GPU time that a queue has spent in a window, that its running jobs may still use in it, and
+/// that of the new run together stay within its budget (Slurm's `GrpTRESRunMins`).
 final class GpuBudgetRule implements Rule {
     private final RuleContext context;
     private final long now;
@@ -69,7 +69,7 @@ final class GpuBudgetRule implements Rule {
         return inWindow(
                 context.queue(run),
                 run.gpuMilli(),
-                run.kind() == Run.Kind.GROWTH ? left : Math.min(left, run.runMillis()));
+                run.kind() == Run.Kind.GROWTH ? left : Math.min(left, context.budgetMillis(run)));
     }
 
     private long inWindow(QueueSpec queue, long gpuMilli, long millis) {
@@ -81,10 +81,12 @@ final class GpuBudgetRule implements Rule {
                 queue.name(),
                 name ->
                         context.running().ofQueue(name).stream()
-                                .filter(gang -> gang.goneBy(now) != RunningGang.UNKNOWN_END)
+                                .filter(gang -> context.budgetEnd(gang) != RunningGang.UNKNOWN_END)
                                 .mapToLong(gang ->
                                         inWindow(
-                                                queue, gang.heldGpuMilli(), gang.goneBy(now) - now))
+                                                queue,
+                                                gang.heldGpuMilli(),
+                                                context.budgetEnd(gang) - now))
                                 .sum());
     }
 }

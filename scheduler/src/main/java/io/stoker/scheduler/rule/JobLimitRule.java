@@ -79,6 +79,10 @@ final class JobLimitRule implements Rule {
                         left(queue.maxGpuMilliPerUser(), maxPlanned.gpuMilli + run.gpuMilli()));
     }
 
+    boolean isPerUser() {
+        return perUser;
+    }
+
     private static long left(long max, long taken) {
         return max == 0 ? Long.MAX_VALUE : max - taken;
     }

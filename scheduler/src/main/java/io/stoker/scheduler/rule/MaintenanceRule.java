@@ -1,6 +1,5 @@
 package io.stoker.scheduler.rule;
 
-import io.stoker.model.PendingReason;
 import io.stoker.model.ReservationImage;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -14,13 +13,10 @@ record MaintenanceRule(RuleContext context) implements Rule {
 
     @Override
     public void exclude(Run run, Exclusions out) {
-        windows(run.fromAt())
-                .forEach(window -> {
-                    var reason =
-                            new PendingReason.MaintenanceWindow(
-                                    window.spec().name(), window.startAt(), window.endAt());
-                    ReservationRule.excludeDuring(context, window, run, reason, out);
-                });
+        out.windows(
+                context.windows()
+                        .index(true)
+                        .during(run.fromAt(), context.untilAt(run), context.now()));
     }
 
     @Override

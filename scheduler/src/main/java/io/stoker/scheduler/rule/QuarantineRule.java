@@ -12,6 +12,9 @@ record QuarantineRule(RuleContext context) implements Rule {
         for (Allocation worker : workers) {
             long faulty = worker.gpuMask() & context.free().table().faulty()[worker.nodeId()];
             if (faulty != 0) {
+                faulty &= ~context.free().hardware().awaited(worker.nodeId());
+            }
+            if (faulty != 0) {
                 String node = context.free().spec(worker.nodeId()).orElseThrow().name();
                 return Optional.of(new GpuQuarantined(node, Long.numberOfTrailingZeros(faulty)));
             }

@@ -20,7 +20,8 @@ public final class QuotaRule implements Rule {
     /// The maximum use after the plan, whichever of its parts are refused.
     private @Nullable QuotaTree worstCase;
 
-    /// The use if no part is refused. It says who may be stopped, never who may start.
+    /// The use if no part is refused, with the GPUs that jobs make unusable. It says who may be
+    /// stopped, never who may start.
     private Optional<QuotaTree> asPlanned = Optional.empty();
 
     QuotaRule(RuleContext context) {
@@ -44,8 +45,10 @@ public final class QuotaRule implements Rule {
 
     /// {@return who gives back what; call it before anything is counted}
     public ReclaimRule reclaims() {
-        asPlanned = Optional.of(worstCase().copy());
-        return new ReclaimRule(asPlanned.get(), worstCase().copy());
+        QuotaTree tree = worstCase().copy();
+        context.unusable().forEachQueue((queue, use) -> tree.take(queue, use.extra()));
+        asPlanned = Optional.of(tree);
+        return new ReclaimRule(tree, tree.copy(), context.unusable());
     }
 
     @Override
@@ -71,15 +74,32 @@ public final class QuotaRule implements Rule {
         return run.gpuMilli() - worstCase().mayTake(run.spec().queue());
     }
 
+    /// {@return whether the run is admitted once its queue has given back so much}
+    public boolean admitsWithout(long gpuMilli, Run run) {
+        worstCase().take(run.spec().queue(), -gpuMilli);
+        boolean admits = missingGpuMilli(run) <= 0;
+        worstCase().take(run.spec().queue(), gpuMilli);
+        return admits;
+    }
+
     @Override
     public void count(Run run) {
-        take(run.spec(), run.gpuMilli());
+        worstCase().take(run.spec().queue(), run.gpuMilli());
+        asPlanned.ifPresent(tree ->
+                tree.take(
+                        run.spec().queue(),
+                        run.gpuMilli() + context.unusable().most(run.spec(), run.places())));
     }
 
     @Override
     public void release(RunningGang gang, int sign) {
         if (gang.live()) {
-            take(gang.job().spec(), -sign * gang.heldGpuMilli());
+            String queue = gang.job().spec().queue();
+            worstCase().take(queue, -sign * gang.heldGpuMilli());
+            asPlanned.ifPresent(tree ->
+                    tree.take(
+                            queue,
+                            -sign * (gang.heldGpuMilli() + context.unusable().of(gang).extra())));
         }
     }
 
@@ -88,10 +108,5 @@ public final class QuotaRule implements Rule {
     public void moved(RunningGang gang) {
         JobSpec job = gang.job().spec();
         worstCase().take(job.queue(), -Math.min(gang.heldGpuMilli(), job.totalGpuMilli()));
-    }
-
-    private void take(JobSpec job, long gpuMilli) {
-        worstCase().take(job.queue(), gpuMilli);
-        asPlanned.ifPresent(tree -> tree.take(job.queue(), gpuMilli));
     }
 }

@@ -1,11 +1,15 @@
 package io.stoker.scheduler.rule;
 
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
+import io.stoker.model.Level;
 import io.stoker.model.PendingReason;
 import io.stoker.model.ReservationImage;
+import io.stoker.scheduler.reservation.WindowIndex;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 
 /// A job that names a reservation starts only there, while it is open. Other jobs must be gone
 /// before it begins.
@@ -40,51 +44,64 @@ record ReservationRule(RuleContext context) implements Rule {
     @Override
     public void exclude(Run run, Exclusions out) {
         refuses(run).ifPresent(reason -> out.nodes(allNodes(), reason));
-        for (ReservationImage window : context.windowsAfter(run.fromAt())) {
-            String name = window.spec().name();
-            if (name.equals(scope(run.spec()))) {
-                var reason = new ReservedNodesBusy(name);
-                BitSet others = allNodes();
-                window.nodes().forEach(others::clear);
-                out.nodes(others, reason);
-                context.windows()
-                        .singleGpus(window)
-                        .forEach((node, mask) -> out.gpus(node, ~mask, reason));
-            } else if (!window.spec().maintenance()) {
-                excludeDuring(
-                        context,
-                        window,
-                        run,
-                        new PendingReason.ReservedForOthers(name, window.startAt(), window.endAt()),
-                        out);
-            }
+        if (!context.windows().anyReserved()) {
+            return;
         }
+        WindowIndex index = context.windows().index(false);
+        String name = scope(run.spec());
+        Optional<ReservationImage> own = context.windows().find(name);
+        if (own.isEmpty()) {
+            WindowIndex.Overlap overlap =
+                    index.during(run.fromAt(), context.untilAt(run), context.now());
+            out.windows(overlap);
+            run.spec()
+                    .topology()
+                    .exclusive()
+                    .ifPresent(level -> excludeDomains(level, overlap, out));
+            return;
+        }
+        // Reasons come in the order of names, and the journal stores the first.
+        out.windows(
+                index.during(
+                        run.fromAt(),
+                        context.untilAt(run),
+                        context.now(),
+                        other -> other.compareTo(name) < 0));
+        var reason = new ReservedNodesBusy(name);
+        BitSet others = allNodes();
+        own.get().nodes().forEach(others::clear);
+        out.nodes(others, reason);
+        context.windows()
+                .singleGpus(own.get())
+                .forEach((node, mask) -> out.gpus(node, ~mask, reason));
+        out.windows(
+                index.during(
+                        run.fromAt(),
+                        context.untilAt(run),
+                        context.now(),
+                        other -> other.compareTo(name) > 0));
+    }
+
+    /// An exclusive job would close the reserved GPUs from anywhere in their domain.
+    private void excludeDomains(Level level, WindowIndex.Overlap overlap, Exclusions out) {
+        if (overlap.parts().isEmpty() || context.featureLevel() < FeatureLevel.RELEASE_0_3) {
+            return;
+        }
+        var reserved = (BitSet) overlap.nodes().clone();
+        overlap.gpus().keySet().forEach(reserved::set);
+        var closed = new BitSet();
+        reserved.stream()
+                .filter(node -> !closed.get(node))
+                .forEach(node ->
+                        IntStream.of(context.free().domains().around(level, node))
+                                .forEach(closed::set));
+        out.nodes(closed, overlap.parts().getFirst().reason());
     }
 
     private BitSet allNodes() {
         var all = new BitSet();
         all.set(0, context.free().nodeLimit());
         return all;
-    }
-
-    /// Excludes a window's nodes and GPUs if the run overlaps it in time.
-    static void excludeDuring(
-            RuleContext context,
-            ReservationImage window,
-            Run run,
-            PendingReason reason,
-            Exclusions out) {
-        if (window.startAt() < run.untilAt() && window.endAt() > run.fromAt()) {
-            var whole = new BitSet();
-            window.nodes().forEach(whole::set);
-            context.windows()
-                    .singleGpus(window)
-                    .forEach((node, mask) -> {
-                        whole.clear(node);
-                        out.gpus(node, mask, reason);
-                    });
-            out.nodes(whole, reason);
-        }
     }
 
     @Override

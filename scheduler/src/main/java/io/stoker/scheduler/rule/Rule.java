@@ -52,6 +52,12 @@ interface Rule {
     /// Names the nodes and GPUs that the run may not use.
     default void exclude(Run run, Exclusions out) {}
 
+    /// {@return why the run may not use these places together, whoever holds them now} Searches
+    /// keep such a condition by themselves; this finds the places that have become wrong since.
+    default Optional<PendingReason> excludesGang(Run run, List<Allocation> workers) {
+        return Optional.empty();
+    }
+
     /// {@return whether its exclusions end only when a node or the job changes, so that admission
     /// counts them}
     default boolean isLasting() {

@@ -1,14 +1,22 @@
 package io.stoker.scheduler.rule;
 
+import io.stoker.model.Allocation;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationImage;
+import io.stoker.model.StopRules;
 import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.reservation.PromisedPlaces;
 import io.stoker.scheduler.reservation.Windows;
 import io.stoker.scheduler.running.RunningJobs;
 import io.stoker.scheduler.running.Tenants;
+import io.stoker.scheduler.running.UnusableGpus;
+import java.util.BitSet;
 import java.util.Collection;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /// What rules read. All of it follows from the journal, so every replica gets the same answers.
 ///
@@ -26,6 +34,42 @@ public record RuleContext(
         return running.tenants();
     }
 
+    UnusableGpus unusable() {
+        return running.unusable(free);
+    }
+
+    /// Before level 15, reservations and budgets trusted a job's expected run time.
+    private boolean usesLimits() {
+        return featureLevel >= FeatureLevel.RELEASE_0_3;
+    }
+
+    /// {@return when the run is gone at the latest; `Long.MAX_VALUE` when that is unknown} A job
+    /// without a limit is stopped if it outlasts its expected run time and a reservation needs its
+    /// place.
+    long untilAt(Run run) {
+        long millis = budgetMillis(run);
+        long stop = usesLimits() && run.maxMillis() == 0 ? StopRules.longStopMillis(run.spec()) : 0;
+        return millis == 0 ? Long.MAX_VALUE : run.fromAt() + run.delayMillis() + millis + stop;
+    }
+
+    /// {@return the time that a budget sets aside for a run; 0 for none}
+    long budgetMillis(Run run) {
+        return usesLimits() && run.maxMillis() > 0
+                ? Math.max(run.maxMillis(), run.runMillis())
+                : run.runMillis();
+    }
+
+    /// {@return the same for all of a job's run time}
+    long budgetMillis(JobSpec job) {
+        return usesLimits() ? job.time().longestMillis() : job.time().estimateMillis();
+    }
+
+    /// {@return until when a budget sets time aside for a gang; [RunningGang#UNKNOWN_END] for none}
+    long budgetEnd(RunningGang gang) {
+        long latest = usesLimits() ? gang.goneAtLatest(now) : RunningGang.UNKNOWN_END;
+        return latest == RunningGang.UNKNOWN_END ? gang.goneBy(now) : latest;
+    }
+
     QueueSpec queue(Run run) {
         return tenants().spec(run.spec().queue());
     }
@@ -35,6 +79,20 @@ public record RuleContext(
         return at <= now
                 ? windows.all()
                 : windows.all().stream().map(window -> windows.endingAfter(window, at)).toList();
+    }
+
+    /// {@return the workers that a growth joins; none for other runs}
+    List<Allocation> members(Run run) {
+        return run.kind() == Run.Kind.GROWTH
+                ? running.ofJob(run.jobId()).map(RunningGang::members).orElse(List.of())
+                : List.of();
+    }
+
+    BitSet nodesExcept(int... kept) {
+        var nodes = new BitSet();
+        nodes.set(0, free.nodeLimit());
+        IntStream.of(kept).forEach(nodes::clear);
+        return nodes;
     }
 
     RuleContext withoutPromises() {
@@ -49,6 +107,8 @@ public record RuleContext(
     /// What a cluster must use for a rule to matter, so that an unused rule costs nothing.
     enum When {
         ALWAYS,
+        HARDWARE,
+        PORTS_DOWN,
         RESERVATIONS,
         MISSING_CAPABILITIES,
         REFUSED_NODES,
@@ -56,12 +116,15 @@ public record RuleContext(
         POWER_BUDGETS,
         LIMITS,
         QUOTAS,
-        RECLAIM
+        RECLAIM,
+        SHARES
     }
 
     boolean uses(When when) {
         return switch (when) {
             case ALWAYS -> true;
+            case HARDWARE -> free.hardware().isEnabled();
+            case PORTS_DOWN -> !free.hardware().portsDown().isEmpty();
             case RESERVATIONS -> windows.anyReserved();
             case MISSING_CAPABILITIES -> isCurrentLevel() && !free.lacking().isEmpty();
             case REFUSED_NODES ->
@@ -70,6 +133,7 @@ public record RuleContext(
             case POWER_BUDGETS -> free.power().active();
             case LIMITS -> isCurrentLevel() && tenants().anyLimit();
             case QUOTAS -> isCurrentLevel() && tenants().anyQuota();
+            case SHARES -> featureLevel >= FeatureLevel.RELEASE_0_3 && uses(When.QUOTAS);
             case RECLAIM -> preempts && uses(When.QUOTAS);
         };
     }

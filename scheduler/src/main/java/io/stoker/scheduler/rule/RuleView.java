@@ -9,7 +9,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /// Applies [Exclusions] to the free index while a search runs, so that the search needs no rule of
-/// its own. It costs a step for each excluded node.
+/// its own. Whole nodes are a mask that the search reads; single GPUs and held places cost a step
+/// each.
 public final class RuleView {
     private final Rules rules;
     private final FreeIndex free;
@@ -54,26 +55,18 @@ public final class RuleView {
         }
         var held = new ArrayList<Allocation>();
         excluded.held.forEach(place -> SetAside.of(free, place, held));
-        BitSet nodes = (BitSet) excluded.nodes.clone();
-        nodes.andNot(kept.nodes);
-        shut(nodes, true);
+        rules.countSteps(excluded.steps() + kept.gpus.size());
         var faulty = new TreeMap<Integer, Long>();
         shutGpus(excluded, faulty);
         shutGpus(kept, faulty);
         free.listing().shutForRoles(excluded.byRole);
         try {
-            return search.get();
+            return free.listing().without(excluded.nodes, search);
         } finally {
             free.listing().shutForRoles(new TreeMap<>());
             faulty.forEach(free.listing()::exclude);
-            shut(nodes, false);
-            held.forEach(free::vacate);
-        }
-    }
 
-    private void shut(BitSet nodes, boolean shut) {
-        for (int node = nodes.nextSetBit(0); node >= 0; node = nodes.nextSetBit(node + 1)) {
-            free.listing().shut(node, shut);
+            held.forEach(free::vacate);
         }
     }
 

@@ -13,7 +13,9 @@ import io.stoker.scheduler.rule.RuleContext.When;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.LongStream;
@@ -50,14 +52,20 @@ public final class Rules {
                     new Entry(GpuBudgetRule::new, When.LIMITS, null),
                     new Entry(QuotaRule::new, When.QUOTAS, null),
                     new Entry(BorrowRule::new, When.RECLAIM, BorrowRule::scope),
+                    new Entry(UnusableGpuRule::new, When.SHARES, null),
                     new Entry(PromisedLimitRule::new, When.PROMISES, null),
-                    new Entry(CordonRule::new, When.MISSING_CAPABILITIES, null));
+                    new Entry(CordonRule::new, When.MISSING_CAPABILITIES, null),
+                    new Entry(GpuRule::new, When.HARDWARE, null),
+                    new Entry(DomainRule::new, When.HARDWARE, DomainRule::scope),
+                    new Entry(PortsRule::new, When.PORTS_DOWN, null));
 
     private final RuleContext context;
     private final List<Rule> rules = new ArrayList<>(ALL.size());
 
     private Optional<QuotaRule> quota = Optional.empty();
     private boolean plain = true;
+    private long steps;
+    private final Map<String, Integer> countedByQueue = new LinkedHashMap<>();
 
     public Rules(RuleContext context) {
         this.context = context;
@@ -120,6 +128,25 @@ public final class Rules {
         return true;
     }
 
+    /// {@return the same, leaving out the limits of each user too} Those change only with
+    /// [#countedIn] the queue.
+    public boolean admitsSimilarButForQuotaAndUsers(Run run) {
+        for (Rule rule : rules) {
+            boolean leftOut =
+                    rule instanceof QuotaRule
+                            || rule instanceof JobLimitRule limit && limit.isPerUser();
+            if (!leftOut && rule.mayRefuseSimilar(run)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// {@return how many planned runs of a queue were counted}
+    public int countedIn(String queue) {
+        return countedByQueue.getOrDefault(queue, 0);
+    }
+
     /// {@return the reason of every rule that refuses the run}
     public List<PendingReason> refusals(Run run) {
         return refuses(run).isEmpty()
@@ -138,6 +165,7 @@ public final class Rules {
 
     /// Counts a run that is planned and not yet part of the state.
     public void count(Run run) {
+        countedByQueue.merge(run.spec().queue(), 1, Integer::sum);
         for (Rule rule : rules) {
             rule.count(run);
         }
@@ -191,7 +219,56 @@ public final class Rules {
         }
         var out = new Exclusions();
         rules.forEach(rule -> rule.exclude(run, out));
+        steps += out.steps();
         return out;
+    }
+
+    /// {@return the same, and what is reserved for others during an earlier run}
+    public Exclusions exclusions(Run run, Run earlier) {
+        Exclusions out = exclusions(run);
+        if (context.windows().anyReserved()) {
+            out.windows(
+                    context.windows()
+                            .index(false)
+                            .during(
+                                    earlier.fromAt(),
+                                    context.untilAt(earlier),
+                                    context.now(),
+                                    name -> !name.equals(ReservationRule.scope(run.spec()))));
+        }
+        return out;
+    }
+
+    /// {@return the nodes that the run may not use at all}
+    public BitSet excludedNodes(Run run) {
+        var out = new Exclusions();
+        for (Rule rule : rules) {
+            // Promises are many, and keep only parts of nodes.
+            if (!(rule instanceof PromiseRule)) {
+                rule.exclude(run, out);
+            }
+        }
+        steps += out.steps();
+        return out.nodes;
+    }
+
+    /// {@return the longest period of recurring maintenance up to `maxMillis`; 0 for none}
+    public long maintenancePeriodMillis(long maxMillis) {
+        return context.windows().index(true).longestPeriodMillis(maxMillis);
+    }
+
+    /// {@return the same for recurring reservations}
+    public long reservationPeriodMillis(long maxMillis) {
+        return context.windows().index(false).longestPeriodMillis(maxMillis);
+    }
+
+    /// {@return the counted work of collecting and applying exclusions so far}
+    public long steps() {
+        return steps;
+    }
+
+    void countSteps(int more) {
+        steps += more;
     }
 
     /// {@return the nodes that a job may not use however long it waits}
@@ -218,9 +295,30 @@ public final class Rules {
         return times.build().filter(end -> end > at && end != Long.MAX_VALUE).sorted().toArray();
     }
 
+    /// {@return the first of those times; `Long.MAX_VALUE` for none} Until then a later start has
+    /// no fewer exclusions.
+    public long nextExclusionEnd(long at) {
+        long[] first = {Long.MAX_VALUE};
+        rules.forEach(rule ->
+                rule.exclusionEnds(
+                        at, end -> first[0] = end > at ? Math.min(first[0], end) : first[0]));
+        return first[0];
+    }
+
     /// {@return why the run may not use these places, whoever holds them now}
     public Optional<PendingReason> excludes(Run run, List<Allocation> workers) {
-        return exclusions(run).reason(run.spec(), workers);
+        return exclusions(run).reason(run.spec(), workers).or(() -> excludesGang(run, workers));
+    }
+
+    /// {@return the part of that answer which [#exclusions] cannot give}
+    public Optional<PendingReason> excludesGang(Run run, List<Allocation> workers) {
+        for (int i = 0; i < rules.size() && !workers.isEmpty(); i++) {
+            Optional<PendingReason> reason = rules.get(i).excludesGang(run, workers);
+            if (reason.isPresent()) {
+                return reason;
+            }
+        }
+        return Optional.empty();
     }
 
     /// {@return why these places, which the free index holds for the run, may not be taken}
@@ -238,7 +336,8 @@ public final class Rules {
     /// was.
     public Optional<String> refusesPlace(Run run, List<Allocation> workers) {
         Exclusions exclusions = exclusions(run);
-        Optional<PendingReason> excluded = exclusions.reason(run.spec(), workers);
+        Optional<PendingReason> excluded =
+                exclusions.reason(run.spec(), workers).or(() -> excludesGang(run, workers));
         if (excluded.isPresent()) {
             return excluded.map(PendingReason::message);
         }

@@ -2,6 +2,7 @@ package io.stoker.scheduler.rule;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.Role;
+import io.stoker.model.StopRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
@@ -15,6 +16,7 @@ import java.util.function.ToLongFunction;
 /// @param fromAt the earliest start, epoch ms
 /// @param delayMillis how much later it may start, because others must stop first
 /// @param runMillis how long it is expected to run; 0 when that is unknown
+/// @param maxMillis how long it may hold its place; 0 for no limit
 public record Run(
         Kind kind,
         long jobId,
@@ -22,7 +24,29 @@ public record Run(
         int places,
         long fromAt,
         long delayMillis,
-        long runMillis) {
+        long runMillis,
+        long maxMillis) {
+
+    /// A run that may take its job's whole time limit.
+    public Run(
+            Kind kind,
+            long jobId,
+            JobSpec spec,
+            int places,
+            long fromAt,
+            long delayMillis,
+            long runMillis) {
+        this(
+                kind,
+                jobId,
+                spec,
+                places,
+                fromAt,
+                delayMillis,
+                runMillis,
+                StopRules.maxHeldMillis(spec));
+    }
+
     public enum Kind {
         /// A gang takes free room.
         START,
@@ -105,6 +129,7 @@ public record Run(
 
     public static Run growth(RunningGang gang, int workers, long at) {
         long end = gang.goneBy(at);
+        long latest = gang.goneAtLatest(at);
         return new Run(
                 Kind.GROWTH,
                 gang.jobId(),
@@ -112,22 +137,18 @@ public record Run(
                 workers,
                 at,
                 0,
-                end == RunningGang.UNKNOWN_END ? 0 : end - at);
+                end == RunningGang.UNKNOWN_END ? 0 : end - at,
+                latest == RunningGang.UNKNOWN_END ? 0 : latest - at);
     }
 
     public Run withPlaces(int count) {
         return count == places
                 ? this
-                : new Run(kind, jobId, spec, count, fromAt, delayMillis, runMillis);
+                : new Run(kind, jobId, spec, count, fromAt, delayMillis, runMillis, maxMillis);
     }
 
     public Run withRunMillis(long millis) {
-        return new Run(kind, jobId, spec, places, fromAt, delayMillis, millis);
-    }
-
-    /// {@return when it is expected to be gone; `Long.MAX_VALUE` when that is unknown}
-    long untilAt() {
-        return runMillis == 0 ? Long.MAX_VALUE : fromAt + delayMillis + runMillis;
+        return new Run(kind, jobId, spec, places, fromAt, delayMillis, millis, maxMillis);
     }
 
     /// {@return how many running jobs it adds}

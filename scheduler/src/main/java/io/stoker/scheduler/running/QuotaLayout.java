@@ -2,13 +2,15 @@ package io.stoker.scheduler.running;
 
 import io.stoker.model.QueueSpec;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The tree of queues with their quotas added up: the part of a quota tree that changes only when a
-/// queue does, so all cycles and commits share it. Amounts are thousandths of GPUs. One writer.
+/// The tree of queues with their quotas added up: it is made anew only when a queue changes, so all
+/// cycles and commits share it. It also follows what queues hold. Amounts are thousandths of GPUs.
+/// One writer.
 public final class QuotaLayout {
     /// No limit.
     public static final long ANY = Long.MAX_VALUE >> 2;
@@ -17,12 +19,15 @@ public final class QuotaLayout {
     public static final class Node {
         private final int index;
         private final List<Node> line;
+        private final String path;
+        private final List<Node> children = new ArrayList<>();
         private boolean takesPart;
         private long quota;
         private long borrow = ANY;
         private long lend = ANY;
 
-        private Node(int index, List<Node> above) {
+        private Node(int index, String path, List<Node> above) {
+            this.path = path;
             this.index = index;
             this.takesPart = !above.isEmpty() && above.getLast().takesPart;
             List<Node> all = new ArrayList<>(above);
@@ -37,6 +42,16 @@ public final class QuotaLayout {
         /// {@return the nodes from the root to this one}
         public List<Node> line() {
             return line;
+        }
+
+        /// {@return the name of its queue}
+        public String path() {
+            return path;
+        }
+
+        /// {@return the nodes right below; none for a leaf; read only}
+        public List<Node> children() {
+            return children;
         }
 
         public Node parent() {
@@ -68,7 +83,10 @@ public final class QuotaLayout {
     /// Parents come before their children.
     private final List<Node> nodes = new ArrayList<>();
 
-    private final Node root = add(List.of());
+    private final Node root = add("", List.of());
+    private long[] used = {};
+    private boolean limitsLending;
+    private boolean limitsBorrowing;
     private final Map<String, Node> leaves = new LinkedHashMap<>();
 
     public QuotaLayout(Collection<QueueSpec> queues) {
@@ -85,6 +103,48 @@ public final class QuotaLayout {
         node.borrow = queue.borrowGpuMilli() < 0 ? ANY : queue.borrowGpuMilli();
         node.lend = queue.lendGpuMilli() < 0 ? ANY : queue.lendGpuMilli();
         node.takesPart = queue.hasQuota();
+        limitsLending |= node.lend != ANY;
+        limitsBorrowing |= node.borrow != ANY;
+    }
+
+    public boolean anyCapped() {
+        return limitsLending || limitsBorrowing;
+    }
+
+    /// {@return whether a borrowing or lending limit may bind the queue}
+    public boolean isCapped(String queue) {
+        Node leaf = leaf(queue);
+        return leaf.takesPart
+                && (limitsLending
+                        || limitsBorrowing
+                                && leaf.line.stream().anyMatch(node -> node.borrow != ANY));
+    }
+
+    public Node root() {
+        return root;
+    }
+
+    /// {@return a copy of what counts against each node's quota now, by [Node#index]}
+    public long[] used() {
+        return Arrays.copyOf(used, size());
+    }
+
+    /// A queue's jobs took (or, below zero, gave back) GPUs.
+    void hold(String queue, long gpuMilli) {
+        Node leaf = leaf(queue);
+        used = leaf.index < used.length ? used : used();
+        take(used, leaf, gpuMilli);
+    }
+
+    /// The same in a copy from [#used]. Counts nothing for a queue that takes no part.
+    public static void take(long[] used, Node leaf, long gpuMilli) {
+        long change = leaf.takesPart ? gpuMilli : 0;
+        for (int i = leaf.line.size() - 1; i >= 0 && change != 0; i--) {
+            Node node = leaf.line.get(i);
+            long beyondKept = used[node.index] - node.kept();
+            used[node.index] += change;
+            change = Math.max(0, beyondKept + change) - Math.max(0, beyondKept);
+        }
     }
 
     public int size() {
@@ -97,14 +157,16 @@ public final class QuotaLayout {
         if (leaf == null) {
             int cut = path.lastIndexOf('/');
             Node parent = cut < 0 ? root : leaf(path.substring(0, cut)).parent();
-            leaf = add(add(parent.line).line);
+            leaf = add(path, add(path, parent.line).line);
+            parent.children.add(leaf.parent());
+            leaf.parent().children.add(leaf);
             leaves.put(path, leaf);
         }
         return leaf;
     }
 
-    private Node add(List<Node> above) {
-        nodes.add(new Node(nodes.size(), above));
+    private Node add(String path, List<Node> above) {
+        nodes.add(new Node(nodes.size(), path, above));
         return nodes.getLast();
     }
 }

@@ -6,6 +6,7 @@ import io.stoker.model.Realm;
 import io.stoker.model.Roster;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.feature.PodJob;
+import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.ChangeLog;
 import io.stoker.scheduler.job.Endings;
 import io.stoker.scheduler.job.GangOrder;
@@ -82,6 +83,9 @@ public final class RunningJobs {
     /// Kept once [#ofQueue] or [#longestGraceMillis] was asked.
     private @Nullable GangGroups groups;
 
+    /// Kept once [#unusable] was asked.
+    private @Nullable UnusableGpus unusable;
+
     /// A gang got its place.
     public void placed(PendingJob job, long epoch, long at, List<Allocation> workers) {
         RunningGang gang = new RunningGang(job, epoch, at, List.copyOf(workers), ++entered);
@@ -98,6 +102,7 @@ public final class RunningJobs {
         for (Allocation worker : workers) {
             hold(gang, worker);
         }
+        recount(gang);
     }
 
     /// Its last worker started.
@@ -285,6 +290,7 @@ public final class RunningJobs {
         if (keepsNodes) {
             drop(byNode.get(worker.nodeId()), gang, worker.rank());
         }
+        recount(gang);
         moved(worker);
         if (gang.live()) {
             moved(gang);
@@ -412,6 +418,7 @@ public final class RunningJobs {
 
     /// Most changes leave the expected end as it is, and then the gang stays where it is.
     private void changed(RunningGang gang) {
+        recount(gang);
         moved(gang);
         if (!keepsEnds) {
             gang.expectEnd();
@@ -421,6 +428,19 @@ public final class RunningJobs {
             byEnd.add(gang);
         }
         elastic.add(gang);
+    }
+
+    private void recount(RunningGang gang) {
+        if (unusable != null) {
+            unusable.changed(gang);
+        }
+    }
+
+    public UnusableGpus unusable(FreeIndex free) {
+        if (unusable == null) {
+            unusable = new UnusableGpus(free, Arrays.asList(byEpoch.all()));
+        }
+        return unusable;
     }
 
     /// {@return what queues and users hold, and what the queues are allowed}
@@ -473,9 +493,10 @@ public final class RunningJobs {
         return stopping;
     }
 
-    /// {@return how long the slowest gang may take to stop}
+    /// {@return how long the slowest gang may take to stop, an hour at most} Slower ones borrow
+    /// nothing, and must not keep all others from preempting before a reservation.
     public long longestGraceMillis() {
-        return groups().longestGraceMillis();
+        return Math.min(groups().longestGraceMillis(), Tenants.PROTECTED_MIN_RUN_MILLIS);
     }
 
     /// {@return a queue's gangs, the lowest priority first and then the newest; read only}

@@ -5,6 +5,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
+import io.stoker.model.StopRules;
 import io.stoker.model.UsageImage;
 import io.stoker.model.cost.Holding;
 import io.stoker.model.cost.Meter;
@@ -36,7 +37,7 @@ public final class Tenants {
     private static final int USERS_PER_RELEASE = 8;
 
     /// The owner of a quota is not made to wait this long for a borrower.
-    private static final long PROTECTED_MIN_RUN_MILLIS = 3_600_000;
+    static final long PROTECTED_MIN_RUN_MILLIS = 3_600_000;
 
     /// What somebody holds.
     public static final class Held {
@@ -253,6 +254,18 @@ public final class Tenants {
                 || job.preemption().minRunMillis() >= PROTECTED_MIN_RUN_MILLIS;
     }
 
+    /// {@return the same for a job that is not protected, but takes so long to stop}
+    public static boolean isSlowToStop(JobSpec job) {
+        return !isProtected(job)
+                && job.preemption().minRunMillis() + StopRules.stopMillis(job)
+                        >= PROTECTED_MIN_RUN_MILLIS;
+    }
+
+    /// {@return whether its stop alone takes so long}
+    public static boolean takesLongToStop(JobSpec job) {
+        return StopRules.stopMillis(job) >= PROTECTED_MIN_RUN_MILLIS;
+    }
+
     private static boolean hasLimit(QueueSpec queue) {
         return queue.limitsUsers()
                 || queue.hasBudget()
@@ -313,10 +326,7 @@ public final class Tenants {
         }
         long[] sum = tenant.held.in(realm);
         if (!tenant.usage.isNone() && halfLifeMillis > 0) {
-            long[] lately = tenant.usage.averagesAt(at, tenant.held.all(), halfLifeMillis);
-            for (int i = 0; i < sum.length; i++) {
-                sum[i] += lately[3 * realm.ordinal() + i];
-            }
+            tenant.usage.addAverages(at, RESOURCES * realm.ordinal(), sum, halfLifeMillis);
         }
         return sum;
     }
@@ -391,6 +401,7 @@ public final class Tenants {
         Tenant tenant = tenant(job.queue());
         settle(tenant);
         tenant.held.add(job.realm(), worker, 1);
+        holdInLayout(job.queue(), worker.gpuMilli());
         tenant.held.protectedGpuMilli += isProtected(job) ? worker.gpuMilli() : 0;
         Held user = ofUser(tenant, job.user());
         user.add(job.realm(), worker, 1);
@@ -402,6 +413,7 @@ public final class Tenants {
         Tenant tenant = tenant(job.queue());
         settle(tenant);
         tenant.held.add(job.realm(), worker, -1);
+        holdInLayout(job.queue(), -worker.gpuMilli());
         tenant.held.protectedGpuMilli -= isProtected(job) ? worker.gpuMilli() : 0;
         ofUser(tenant, job.user()).add(job.realm(), worker, -1);
         tenant.releases++;
@@ -412,6 +424,11 @@ public final class Tenants {
     public QueueSpec spec(String queue) {
         Tenant tenant = find(queue);
         return tenant == null ? new QueueSpec(queue, false) : tenant.spec;
+    }
+
+    public int weight(String queue) {
+        Tenant tenant = find(queue);
+        return tenant == null ? 1 : tenant.spec.weight();
     }
 
     /// {@return the placement that a queue's jobs get, empty for the cluster's}
@@ -456,6 +473,9 @@ public final class Tenants {
         if (quotaLayout == null) {
             quotaLayout =
                     new QuotaLayout(queues.values().stream().map(tenant -> tenant.spec).toList());
+            for (Tenant tenant : queues.values()) {
+                quotaLayout.hold(tenant.spec.name(), tenant.held.gpuMilli());
+            }
         }
         return quotaLayout;
     }
@@ -476,6 +496,12 @@ public final class Tenants {
         return anyQuota() ? version : tenant == null ? 0 : tenant.version;
     }
 
+    private void holdInLayout(String queue, long gpuMilli) {
+        if (quotaLayout != null) {
+            quotaLayout.hold(queue, gpuMilli);
+        }
+    }
+
     private void eased(Tenant tenant) {
         tenant.version++;
         version++;
@@ -491,6 +517,7 @@ public final class Tenants {
             found = new Tenant(new QueueSpec(queue, false));
             queues.put(queue, found);
             byName.put(queue, found);
+            holdInLayout(queue, 0);
         }
         return found;
     }

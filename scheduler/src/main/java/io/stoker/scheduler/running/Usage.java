@@ -89,6 +89,14 @@ final class Usage {
         return then;
     }
 
+    /// Adds to amounts that are held their averages at a time, from the average `first` on.
+    void addAverages(long now, int first, long[] held, long halfLifeMillis) {
+        long factor = HalfLife.factor(Math.max(0, now - at), halfLifeMillis);
+        for (int i = 0; i < held.length; i++) {
+            held[i] += averageAt(first + i, held[i], factor) >> SHIFT;
+        }
+    }
+
     /// {@return GPU-milliseconds, in thousandths, held in the window that `now` lies in}
     long spentAt(long now, long heldGpuMilli, QueueSpec queue) {
         if (!queue.hasBudget() || at == 0) {

@@ -66,6 +66,11 @@ public final class VictimBound {
         }
     }
 
+    /// {@return whether no gang has changed since it was made}
+    public boolean isCurrent(RunningJobs running) {
+        return version == running.version();
+    }
+
     public PendingJob job() {
         return job;
     }

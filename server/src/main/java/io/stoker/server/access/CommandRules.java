@@ -8,23 +8,29 @@ import io.stoker.model.DecommissionCommand;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
+import io.stoker.model.NodeTestCommand;
 import io.stoker.model.PodCommand;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.PriceCommand;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.RecoveryCommand;
 import io.stoker.model.RightSizeCommand;
+import io.stoker.model.ScalingRules;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.model.SecretCommand;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.UserCommand;
+import io.stoker.model.feature.OperatorSetting;
 import io.stoker.model.key.TokenScope;
 import io.stoker.server.view.Views;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Says which wishes are granted to whom. Every command has a rule here, or the compiler complains;
 /// what agents and the controller itself report is never taken from a caller.
@@ -49,15 +55,16 @@ final class CommandRules {
             case Command.SubmitWorkflow c ->
                     c.workflow().steps().forEach(step -> submit(who, step.job()));
             case Command.CancelJob c -> job(who, c.jobId());
+            case Command.ForceCancelJob c -> job(who, c.jobId());
             case Command.HoldJob c -> job(who, c.jobId());
-            case Command.ReleaseJob c -> release(who, c.jobId());
+            case Command.ReleaseJob c -> job(who, c.jobId());
             case Command.RequeueJob c -> job(who, c.jobId());
             case Command.SetNodeSelector c -> job(who, c.jobId());
             case Command.SetPriority c -> job(who, c.jobId());
             case Command.UpdateJob c -> update(who, c);
             case SecretCommand c -> secret(who, c);
-            case UserCommand.SetUserDisabled _ -> {
-                require(who, AccessRole.ADMIN, "disable and enable users");
+            case UserCommand.SetUserDisabled _, UserCommand.DeleteUser _ -> {
+                require(who, AccessRole.ADMIN, "disable, enable and delete users");
                 wholeCluster(who);
             }
             case Command.ScaleJob c -> job(who, c.jobId());
@@ -88,6 +95,8 @@ final class CommandRules {
                     PriceCommand _,
                     Command.ReportForeignUse _,
                     DecommissionCommand _,
+                    Command.SetTopology _,
+                    NodeTestCommand.RequestNodeTest _,
                     Command.DeleteQueue _,
                     Command.DrainNode _,
                     PoolCommand.NumberPoolNodes _,
@@ -105,6 +114,7 @@ final class CommandRules {
                     wholeCluster(who);
             case IssuerUserCommand.LinkIssuerUser _,
                     Command.StepClock _,
+                    Command.FreeMemory _,
                     UserCommand.SetUserGroups _,
                     RightSizeCommand _,
                     PodCommand _,
@@ -123,6 +133,7 @@ final class CommandRules {
                     Command.EndHungAttempt _,
                     Command.ReportStraggler _,
                     Command.RegisterNode _,
+                    NodeTestCommand.ReportNodeTest _,
                     Command.SuspectNode _,
                     Command.ClearSuspicion _,
                     Command.SetWitnesses _,
@@ -135,6 +146,9 @@ final class CommandRules {
                     Command.StartTimeline _,
                     Command.RaiseFeatureLevel _ ->
                     throw internal();
+        }
+        if (!who.role().includes(AccessRole.OPERATOR)) {
+            new OperatorDecisions(views).requireKept(command);
         }
     }
 
@@ -219,10 +233,9 @@ final class CommandRules {
     }
 
     private void update(Identity who, Command.UpdateJob c) {
-        long before = job(who, c.jobId()).spec().time().limitMillis();
+        job(who, c.jobId());
         c.queue().ifPresent(queue -> requireQueue(who, queue));
-        long after = c.limitMillis().orElse(before);
-        if (before > 0 && (after == 0 || after > before)) {
+        if (c.limitMillis().isPresent() && new OperatorDecisions(views).raisesLimit(c)) {
             require(who, AccessRole.OPERATOR, "raise a time limit");
         }
     }
@@ -235,15 +248,6 @@ final class CommandRules {
             throw new NotAllowedException(
                     "only %s may change this secret, and not from inside a job"
                             .formatted(c.owner()));
-        }
-    }
-
-    private void release(Identity who, long id) {
-        JobImage job = job(who, id);
-        boolean own = job.heldBy().isEmpty() || job.heldBy().equals(who.user());
-        if (!own && !who.role().includes(AccessRole.OPERATOR)) {
-            throw new NotAllowedException(
-                    "job %d is held by %s; only operators release it".formatted(id, job.heldBy()));
         }
     }
 
@@ -325,7 +329,7 @@ final class CommandRules {
     private boolean onlyPauses(ScheduleSpec schedule) {
         return views.schedules().stream()
                 .anyMatch(one ->
-                        one.spec().paused() != schedule.paused()
+                        (one.spec().paused() || schedule.paused())
                                 && one.spec().withPaused(schedule.paused()).equals(schedule));
     }
 
@@ -448,5 +452,131 @@ final class CommandRules {
 
     private static String name(Identity who) {
         return who.user().isEmpty() ? "who asks" : who.user();
+    }
+
+    /// Keeps the owner of a job, schedule or service from undoing what an operator did to it.
+    private record OperatorDecisions(Views views) {
+
+        /// @throws NotAllowedException when only an operator may give this command
+        void requireKept(Command command) {
+            switch (command) {
+                case Command.ReleaseJob c ->
+                        withTasks(c.jobId()).forEach(OperatorDecisions::release);
+                case Command.SetPriority c -> priority(c.jobId(), c.priority());
+                case Command.UpdateJob c -> {
+                    c.priority().ifPresent(priority -> priority(c.jobId(), priority));
+                    c.queue()
+                            .ifPresent(queue ->
+                                    refuse(
+                                            c.jobId(),
+                                            OperatorSetting.QUEUE,
+                                            job -> !job.queue().equals(queue),
+                                            "move it"));
+                }
+                case Command.ScaleJob c ->
+                        refuse(
+                                c.jobId(),
+                                OperatorSetting.WORKERS,
+                                job -> grows(job, c.workers()),
+                                "scale it up");
+                case Command.SetNodeSelector c ->
+                        refuse(
+                                c.jobId(),
+                                OperatorSetting.NODES,
+                                _ -> true,
+                                "change its node selector");
+                case Command.SetDependencies c ->
+                        refuse(
+                                c.jobId(),
+                                OperatorSetting.DEPENDENCIES,
+                                _ -> true,
+                                "change its dependencies");
+                case Command.PutSchedule c -> schedule(c.schedule());
+                case ServiceCommand.ScaleService c -> replicas(c.name(), c.min(), c.max());
+                case ServiceCommand.PutService c ->
+                        replicas(c.name(), c.spec().scaling().min(), c.spec().scaling().max());
+                default -> {}
+            }
+        }
+
+        boolean raisesLimit(Command.UpdateJob c) {
+            long after = c.limitMillis().orElseThrow();
+            return withTasks(c.jobId()).stream()
+                    .mapToLong(job -> job.spec().time().limitMillis())
+                    .anyMatch(before -> before > 0 && (after == 0 || after > before));
+        }
+
+        /// A change to an array reaches its unfinished tasks.
+        private List<JobImage> withTasks(long id) {
+            return views.job(id).stream()
+                    .flatMap(job ->
+                            Stream.concat(
+                                    Stream.of(job),
+                                    views.tasksOf(job).filter(task -> !task.state().terminal())))
+                    .toList();
+        }
+
+        private static void release(JobImage job) {
+            if (!job.heldBy().isEmpty() && !job.heldBy().equals(job.spec().user())) {
+                throw new NotAllowedException(
+                        "job %d is held by %s; only operators release it"
+                                .formatted(job.id(), job.heldBy()));
+            }
+        }
+
+        private void priority(long id, int priority) {
+            refuse(
+                    id,
+                    OperatorSetting.PRIORITY,
+                    job -> priority > job.priority(),
+                    "raise its priority");
+        }
+
+        /// 0 leaves the size to the scheduler.
+        private static boolean grows(JobSpec job, int workers) {
+            int wanted = job.elastic().wantedWorkers();
+            return wanted > 0 && (workers == 0 || workers > wanted);
+        }
+
+        private void refuse(
+                long id, OperatorSetting setting, Predicate<JobSpec> undoes, String change) {
+            for (JobImage job : withTasks(id)) {
+                if (setting.isOn(job.spec()) && undoes.test(job.spec())) {
+                    throw new NotAllowedException(
+                            "an operator has changed job %d; only operators %s"
+                                    .formatted(job.id(), change));
+                }
+            }
+        }
+
+        private void schedule(ScheduleSpec wanted) {
+            for (ScheduleImage known : views.schedules()) {
+                if (known.spec().name().equals(wanted.name())
+                        && !known.pausedBy().isEmpty()
+                        && !wanted.paused()) {
+                    throw new NotAllowedException(
+                            "schedule %s was paused by %s; only operators resume it"
+                                    .formatted(wanted.name(), known.pausedBy()));
+                }
+            }
+        }
+
+        private void replicas(String name, int min, int max) {
+            if (views.service(name).orElse(null) instanceof Service known
+                    && !known.scaledDownBy().isEmpty()) {
+                ScalingRules bounds = known.spec().scaling();
+                if (min > bounds.min() || max > bounds.max()) {
+                    throw new NotAllowedException(
+                            "replicas: %s scaled service %s down to %d to %d, found %d to %d; only operators scale it up"
+                                    .formatted(
+                                            known.scaledDownBy(),
+                                            name,
+                                            bounds.min(),
+                                            bounds.max(),
+                                            min,
+                                            max));
+                }
+            }
+        }
     }
 }

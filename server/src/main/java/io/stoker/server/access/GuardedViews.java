@@ -27,6 +27,7 @@ import io.stoker.model.SecretEvent;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.Subject;
+import io.stoker.model.TopologyEvent;
 import io.stoker.model.User;
 import io.stoker.model.UserEvent;
 import io.stoker.scheduler.CycleReport;
@@ -142,6 +143,7 @@ final class GuardedViews implements Views {
                     Event.FaultEvent _,
                     Event.ReservationEvent _,
                     DecommissionEvent _,
+                    TopologyEvent _,
                     PoolEvent _,
                     PriceEvent _,
                     Event.PowerEvent _,
@@ -268,7 +270,8 @@ final class GuardedViews implements Views {
                         PrivateFields.hidden(image.spec()),
                         image.nextAt(),
                         image.waitingDueAt(),
-                        image.runs());
+                        image.runs(),
+                        image.pausedBy());
     }
 
     @Override

@@ -12,22 +12,41 @@ import java.util.List;
 /// @param userClaim the claim that names the user
 /// @param groupsClaim the claim that lists his groups
 /// @param grants what groups may do; the first that fits holds
+/// @param clientId the public client at which users sign in
+/// @param scopes what a sign-in requests, with spaces between them
 public record IssuerConfig(
-        URI issuer, String audience, String userClaim, String groupsClaim, List<Grant> grants) {
+        URI issuer,
+        String audience,
+        String userClaim,
+        String groupsClaim,
+        List<Grant> grants,
+        String clientId,
+        String scopes) {
 
     /// Stands for every group, and for none.
     private static final String EVERYBODY = "*";
 
     public IssuerConfig {
-        boolean secure = "https".equals(issuer.getScheme());
-        boolean here =
-                "http".equals(issuer.getScheme())
-                        && List.of("localhost", "127.0.0.1", "[::1]").contains(issuer.getHost());
-        if (issuer.getHost() == null || !secure && !here) {
+        if (!isPrivate(issuer)) {
             throw new IllegalArgumentException(
                     "oidc.issuer: expected an https URL, found " + issuer);
         }
         grants = List.copyOf(grants);
+    }
+
+    /// {@return whether nobody on the network can read what is sent to this URL}
+    public static boolean isPrivate(URI url) {
+        return url.getHost() != null
+                && ("https".equals(url.getScheme())
+                        || "http".equals(url.getScheme())
+                                && List.of("localhost", "127.0.0.1", "[::1]")
+                                        .contains(url.getHost()));
+    }
+
+    /// {@return the URL of the issuer's description of itself}
+    public URI discoveryUrl() {
+        return URI.create(
+                issuer.toString().replaceAll("/+$", "") + "/.well-known/openid-configuration");
     }
 
     /// What members of a group may do.

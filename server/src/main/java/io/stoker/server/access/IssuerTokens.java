@@ -150,7 +150,7 @@ final class IssuerTokens {
         }
         var fetch = new DefaultResourceRetriever(FETCH_MILLIS, FETCH_MILLIS, MOST_BYTES);
         String issuer = config.issuer().toString();
-        URI about = URI.create(issuer.replaceAll("/+$", "") + "/.well-known/openid-configuration");
+        URI about = config.discoveryUrl();
         URI keys =
                 JSONObjectUtils.getURI(
                         JSONObjectUtils.parse(fetch.retrieveResource(about.toURL()).getContent()),

@@ -9,6 +9,7 @@ import io.stoker.model.PriceEvent;
 import io.stoker.model.ReplacementEvent;
 import io.stoker.model.SecretEvent;
 import io.stoker.model.ServiceEvent;
+import io.stoker.model.TopologyEvent;
 import io.stoker.model.UserEvent;
 import io.stoker.server.view.Views;
 
@@ -50,6 +51,7 @@ final class PrivateEvents {
                     Event.FeatureLevelRaised _,
                     Event.TimelineStarted _,
                     DecommissionEvent.DecommissionStarted _,
+                    TopologyEvent.TopologySet _,
                     DecommissionEvent.DecommissionCancelled _,
                     PoolEvent.PoolChanged _,
                     PoolEvent.PoolDeleted _,
@@ -64,6 +66,7 @@ final class PrivateEvents {
                     IssuerUserEvent.IssuerUserUnlinked _,
                     UserEvent.UserGroupsChanged _,
                     UserEvent.UserDisabled _,
+                    UserEvent.UserDeleted _,
                     UserEvent.UserEnabled _,
                     SecretEvent.SecretSet _,
                     SecretEvent.SecretDeleted _ ->
@@ -90,6 +93,7 @@ final class PrivateEvents {
                     Event.JobResumed _,
                     Event.PriorityChanged _,
                     Event.TimeLimitChanged _,
+                    Event.GraceSkipped _,
                     Event.QueueOfJobChanged _,
                     Event.NodeSelectorChanged _,
                     Event.RefusedNodesChanged _,
@@ -192,6 +196,9 @@ final class PrivateEvents {
         return switch (event) {
             case Event.NodeJoined _,
                     Event.NodeReturned _,
+                    Event.NodeMoved _,
+                    Event.NodeTestChanged _,
+                    Event.NodeTestRemoved _,
                     Event.NodeSuspected _,
                     Event.NodeCleared _,
                     Event.NodeLeaseChanged _,

@@ -244,7 +244,8 @@ final class PrivateFields {
                         status.lastError().isEmpty() ? "" : "a replica failed: " + HIDDEN,
                         status.startMillis(),
                         status.canary()),
-                service.keptOwner());
+                service.keptOwner(),
+                service.scaledDownBy());
     }
 
     private static ReplicaTemplate hidden(ReplicaTemplate template) {

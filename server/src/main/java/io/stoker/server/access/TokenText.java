@@ -91,7 +91,7 @@ public record TokenText(String id, String secret) {
         return sha256(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    static byte[] sha256(byte[] bytes) {
+    public static byte[] sha256(byte[] bytes) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(bytes);
         } catch (NoSuchAlgorithmException impossible) {

@@ -87,6 +87,12 @@ public final class Tokens {
                 : answer;
     }
 
+    /// {@return the token of a sign-in that got this one from the issuer; empty before the cluster
+    /// has had a leader}
+    public Optional<String> ofLogin(String issued) {
+        return LoginTokens.of(controller.views().access(), issued);
+    }
+
     static String disabledText(String user) {
         return "user %s is disabled; ask an administrator".formatted(user);
     }
@@ -100,6 +106,9 @@ public final class Tokens {
     private Answer verify(String text) {
         if (issuer.isPresent() && IssuerTokens.looksLike(text)) {
             return issuer.get().identify(text);
+        }
+        if (issuer.isPresent() && text.startsWith(LoginTokens.PREFIX)) {
+            return LoginTokens.identify(controller.views().access(), text, issuer.get());
         }
         if (text.startsWith(LocalTokens.PREFIX)) {
             return LocalTokens.identify(controller.views().access(), text, controller.now());

@@ -1,6 +1,7 @@
 package io.stoker.server.agents;
 
 import com.google.protobuf.ByteString;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
@@ -46,7 +47,7 @@ import io.stoker.server.trust.Peer;
 import io.stoker.server.view.CheckpointCopies;
 import io.stoker.trust.Holder;
 import io.stoker.trust.Refusal;
-import io.stoker.trust.Revocations;
+import io.stoker.trust.Trust;
 import io.stoker.trust.UntrustedException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -70,6 +71,8 @@ final class AgentSession implements StreamObserver<FromAgent> {
     private final LiveShell shell;
     private final AgentProtocol protocol;
     private final NodeNews news;
+    private final OrderQueue orders;
+    private final NodeTestWire tests;
     private final WorkerReports reports;
     private final StreamObserver<ToAgent> toAgent;
     private final long heartbeatMillis;
@@ -78,8 +81,9 @@ final class AgentSession implements StreamObserver<FromAgent> {
     private final AtomicLong newestHeartbeat = new AtomicLong();
     private volatile Optional<Seal> seal = Optional.empty();
 
-    private volatile Revocations told = Revocations.NONE;
+    private final AccessNews access = new AccessNews();
     private volatile boolean pullsImages;
+    volatile boolean unpacks;
 
     /// Whether the registration came before feature level 8, and so could not name the capabilities
     /// that the agent lacks, or give it a timeline.
@@ -98,8 +102,13 @@ final class AgentSession implements StreamObserver<FromAgent> {
         this.protocol = new AgentProtocol(new ShellController(shell), new Outbound());
         this.reports = new WorkerReports(shell, protocol, peer);
         this.news = new NodeNews(shell);
+        this.tests = new NodeTestWire(shell);
         this.toAgent = toAgent;
         this.heartbeatMillis = heartbeatMillis;
+        this.orders = endpoint.orderQueue(new Outbound());
+        if (toAgent instanceof ServerCallStreamObserver<?> call) {
+            call.setOnReadyHandler(orders::resume);
+        }
     }
 
     @Override
@@ -123,6 +132,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                 }
                 case IMAGE_PULLED -> pulled(message.getImagePulled());
                 case JOINED -> news.joined(protocol.nodeId(), message.getJoined());
+                case NODE_TEST_ENDED -> tests.ended(protocol.nodeId(), message.getNodeTestEnded());
                 case PLANNED_STOP -> protocol.plannedStop();
                 case LOG -> endpoint.answered(message.getLog());
                 case LINES -> endpoint.answered(message.getLines());
@@ -168,6 +178,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                         .map(WordsCodec::decode)
                         .collect(Collectors.toSet()));
         pullsImages = message.getPullsImages();
+        unpacks = message.getFeatureLevel() >= FeatureLevel.RELEASE_0_3;
         protocol.register(
                 new AgentProtocol.Hello(
                         spec,
@@ -244,7 +255,22 @@ final class AgentSession implements StreamObserver<FromAgent> {
     }
 
     /// Encodes what the protocol has decided.
-    private final class Outbound implements AgentProtocol.Agent {
+    private final class Outbound implements AgentProtocol.Agent, OrderQueue.Sink {
+        @Override
+        public boolean isReady() {
+            return !(toAgent instanceof ServerCallStreamObserver<?> call) || call.isReady();
+        }
+
+        @Override
+        public boolean unpacks() {
+            return unpacks;
+        }
+
+        @Override
+        public void write(ToAgent message) {
+            send(message, message.getTerm());
+        }
+
         @Override
         public boolean registered(
                 int id, NodeSpec spec, Lineage.Verdict own, Lineage.Verdict outputs) {
@@ -274,6 +300,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                                             .setFeatureLevel(FeatureLevel.NEWEST)
                                             .addAllControllers(toldControllers))
                             .build());
+            tellAccess();
             endpoint.opened(id, AgentSession.this);
             shell.tell(new Input.PullsImages(id, pullsImages));
             if (over()) {
@@ -391,7 +418,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
             return Optional.empty();
         }
         int id = node.get().id();
-        peer.ifPresent(this::tellRevocations);
+        tellAccess();
         shell.viewStore().heard(id, shell.now());
         news.hear(id, message);
         if (message.hasVerdict()) {
@@ -401,6 +428,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
             protocol.checked(shell.now(), check);
         }
         HeartbeatSeen.Builder seen = HeartbeatSeen.newBuilder().setSequence(message.getSequence());
+        tests.describe(node.get(), seen);
         return Optional.of(
                 switch (endpoint.duty(node.get(), message)) {
                     case RackGroups.Direct() -> seen;
@@ -437,13 +465,14 @@ final class AgentSession implements StreamObserver<FromAgent> {
         return true;
     }
 
-    /// What is revoked of others the agent learns here, within a heartbeat.
-    private void tellRevocations(Peer agent) {
-        Revocations now = agent.revocations();
-        if (now != told) {
-            told = now;
-            send(ToAgent.newBuilder().setRevocations(agent.signedRevocations()).build());
+    /// Tells the agent of changed addresses, authorities and revocations.
+    void tellAccess() {
+        Optional<Trust> trust = peer.map(agent -> agent.credentials().trust());
+        if (access.isNew(trust) && !trust.orElseThrow().issued(peer.orElseThrow().chain())) {
+            end("not_trusted", "the authority of this node's certificate was retired");
+            return;
         }
+        access.tell(trust, endpoint.apis(), unpacks, this::send);
     }
 
     private void kept(CheckpointsKept m) {
@@ -485,14 +514,23 @@ final class AgentSession implements StreamObserver<FromAgent> {
     /// @param resume the parts of the checkpoint that a worker which is started goes on from
     void order(Order order, List<CheckpointPlaces> resume) {
         protocol.ordered(order);
-        send(OrderWire.encode(order, resume, shell.views().access(), endpoint.secrets()));
+        long term = shell.term(); // An order that waits must not get a later leader's.
+        orders.add(
+                order,
+                () ->
+                        OrderWire.encode(order, resume, shell.views(), endpoint.secrets())
+                                .setTerm(term));
     }
 
     void send(ToAgent message) {
+        send(message, shell.term());
+    }
+
+    private void send(ToAgent message, long term) {
         synchronized (sending) {
             if (!ended) {
                 try {
-                    toAgent.onNext(message.toBuilder().setTerm(shell.term()).build());
+                    toAgent.onNext(message.toBuilder().setTerm(term).build());
                 } catch (IllegalStateException | io.grpc.StatusRuntimeException gone) {
                     ended = true; // What it misses is repeated when the agent connects again.
                 }

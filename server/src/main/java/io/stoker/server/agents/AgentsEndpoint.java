@@ -15,6 +15,7 @@ import io.stoker.model.NodeState;
 import io.stoker.model.Order;
 import io.stoker.model.SuspendedNode;
 import io.stoker.model.edge.Duplex;
+import io.stoker.protocol.gang.PackedSteps;
 import io.stoker.protocol.net.TunnelStream;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.Bundle;
@@ -53,8 +54,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +80,18 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     private final LogQuestions logs = new LogQuestions(sessions, this::suspended);
     private final Tunnels tunnels = new Tunnels(sessions);
     private final CheckpointDispatch checkpoints;
+    private final GangPacker packer = new GangPacker();
+
+    /// Its thread ends when it is idle, so nothing has to close it.
+    private final Executor orderThread =
+            new ThreadPoolExecutor(
+                    0,
+                    1,
+                    1,
+                    TimeUnit.MINUTES,
+                    new LinkedBlockingQueue<>(),
+                    Thread.ofPlatform().daemon().name("stoker-orders").factory());
+
     private final LeaderLookout lookout;
     private final LeadProof proof;
     private final RackGroups racks;
@@ -83,6 +100,8 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     private final LongAdder directHeartbeats = new LongAdder();
     private final LongAdder carriedHeartbeats = new LongAdder();
     private volatile List<String> controllers = List.of();
+    private volatile List<String> apis = List.of();
+    private volatile Function<JournalMember, String> apiOf = _ -> "";
     private volatile long lookedAt = System.nanoTime() - 2 * LOOK_NANOS;
 
     /// Agents before feature level 8 note no timelines in a shared output folder. While one may
@@ -135,23 +154,40 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     List<String> controllers() {
         long now = System.nanoTime();
         if (now - lookedAt > LOOK_NANOS) {
-            controllers = lookUp();
+            lookUp();
             lookedAt = now;
         }
         return controllers;
     }
 
-    private List<String> lookUp() {
+    /// {@return the URLs at which jobs reach the controllers, this one first}
+    List<String> apis() {
+        controllers();
+        return apis;
+    }
+
+    /// @param api gives a controller's URL for jobs; empty if they cannot reach it
+    public void advertise(Function<JournalMember, String> api) {
+        apiOf = api;
+        lookUp();
+        sessions.values().forEach(AgentSession::tellAccess);
+    }
+
+    private synchronized void lookUp() {
         JournalStatus status = shell.members().status();
-        if (status.members().size() < 2) {
-            return List.of();
-        }
-        return status.members().stream()
-                .map(JournalStatus.Seen::member)
-                .sorted(Comparator.comparing(one -> !one.name().equals(status.self())))
-                .map(JournalMember::agents)
-                .filter(address -> !address.isEmpty())
-                .toList();
+        List<JournalMember> members =
+                status.members().stream()
+                        .map(JournalStatus.Seen::member)
+                        .sorted(Comparator.comparing(one -> !one.name().equals(status.self())))
+                        .toList();
+        apis = members.stream().map(apiOf).filter(url -> !url.isEmpty()).distinct().toList();
+        controllers =
+                members.size() < 2
+                        ? List.of()
+                        : members.stream()
+                                .map(JournalMember::agents)
+                                .filter(address -> !address.isEmpty())
+                                .toList();
     }
 
     @Override
@@ -213,6 +249,10 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
 
     void refused(UntrustedException why) {
         refusals.accept(why);
+    }
+
+    OrderQueue orderQueue(OrderQueue.Sink sink) {
+        return new OrderQueue(sink, orderThread, packer);
     }
 
     void countDirect() {
@@ -365,7 +405,10 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
         }
         AgentSession session = sessions.get(nodeOf(attempt.get(), word.getToRank()));
         if (session != null) {
-            session.send(ToAgent.newBuilder().setGangWord(word).build());
+            session.send(
+                    ToAgent.newBuilder()
+                            .setGangWord(session.unpacks ? word : PackedSteps.unpack(word))
+                            .build());
         }
     }
 

@@ -12,6 +12,7 @@ import io.stoker.protocol.health.FindingCodec;
 import io.stoker.protocol.health.TelemetryCodec;
 import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.WorkerProgress;
+import io.stoker.protocol.proto.WorkerSilence;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.view.JobProgress;
 import io.stoker.server.view.StepTimes;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Takes what rides along with a heartbeat to where it is shown and watched: readings of GPUs, and
 /// what workers say and use.
@@ -81,16 +83,7 @@ final class NodeNews {
             hadSilent = message.getSilentCount() > 0;
             shell.tell(
                     new Input.WorkersSilent(
-                            id,
-                            message.getSilentList().stream()
-                                    .map(one ->
-                                            new SilentWorker(
-                                                    new RunningWorker(
-                                                            one.getJobId(),
-                                                            one.getEpoch(),
-                                                            one.getRank()),
-                                                    one.getSilentMillis()))
-                                    .toList()));
+                            id, message.getSilentList().stream().map(NodeNews::decode).toList()));
         }
         for (var one : message.getReplicasList()) {
             if (one.getPort() > 0 && one.getPort() <= 65_535) {
@@ -194,5 +187,19 @@ final class NodeNews {
         }
         return new JobProgress.Words(
                 m.getJobId(), m.getEpoch(), m.getRank(), m.getStep(), m.getOf(), scalars);
+    }
+
+    private static SilentWorker decode(WorkerSilence one) {
+        return new SilentWorker(
+                new RunningWorker(one.getJobId(), one.getEpoch(), one.getRank()),
+                one.getSilentMillis(),
+                one.getRanksList().stream()
+                        .map(rank ->
+                                new SilentWorker.Rank(
+                                        rank.getFrozen(),
+                                        rank.getInPhase(),
+                                        rank.getStep(),
+                                        new TreeMap<>(rank.getCollectivesMap())))
+                        .toList());
     }
 }

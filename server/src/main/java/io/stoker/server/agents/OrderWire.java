@@ -18,30 +18,28 @@ import io.stoker.protocol.proto.TellGang;
 import io.stoker.protocol.proto.ToAgent;
 import io.stoker.protocol.proto.Witness;
 import io.stoker.server.view.AccessBook;
+import io.stoker.server.view.Views;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/// Orders as agents read them.
+/// Orders as agents read them, but for the lists of a gang, which [OrderQueue] adds.
 final class OrderWire {
 
     private OrderWire() {}
 
     /// @param resume the parts of the checkpoint that a worker which is started goes on from
-    /// @param access signs the token by which such a worker reaches the API
-    static ToAgent encode(
+    static ToAgent.Builder encode(
             Order order,
             List<CheckpointPlaces> resume,
-            AccessBook access,
+            Views views,
             UnaryOperator<JobSpec> secrets) {
         ToAgent.Builder out = ToAgent.newBuilder();
         switch (order) {
-            case Order.StartWorker o -> {
-                StartWorker.Builder start =
-                        start(o, secrets.apply(withEngineKey(o, access))).addAllResume(resume);
-                access.jobToken(o.jobId(), o.epoch()).ifPresent(start::setApiToken);
-                out.setStart(start);
-            }
+            case Order.StartWorker o -> out.setStart(start(o, views, secrets).addAllResume(resume));
+            case Order.WarmSpare o when o.wanted() ->
+                    out.setWarmSpare(start(o.start(), views, secrets));
+            case Order.WarmSpare o -> out.setEndSpare(start(o.start(), o.start().spec()));
             case Order.AssignWitnesses o ->
                     out.getAssignWitnessesBuilder()
                             .setVersion(o.version())
@@ -67,10 +65,8 @@ final class OrderWire {
                                     .setJobId(o.jobId())
                                     .setEpoch(o.epoch())
                                     .setRank(o.rank())
-                                    .addAllGangNodes(o.gang().nodes())
                                     .setMasterAddress(o.gang().masterAddress())
                                     .setMasterPort(o.gang().masterPort())
-                                    .addAllGangRanks(o.gang().ranks())
                                     .setMembership(membership(o.gang().membership())));
             case Order.AskToSave o ->
                     out.setAskToSave(
@@ -89,7 +85,20 @@ final class OrderWire {
                                     .setCause(o.cause().name())
                                     .setGraceMillis(o.graceMillis()));
         }
-        return out.build();
+        return out;
+    }
+
+    private static StartWorker.Builder start(
+            Order.StartWorker o, Views views, UnaryOperator<JobSpec> secrets) {
+        AccessBook access = views.access();
+        StartWorker.Builder start = start(o, secrets.apply(withEngineKey(o, access)));
+        access.jobToken(o.jobId(), o.epoch()).ifPresent(start::setApiToken);
+        views.node(o.nodeId())
+                .ifPresent(node ->
+                        start.getLocationBuilder()
+                                .setBlock(node.spec().block())
+                                .setRack(node.spec().rack()));
+        return start;
     }
 
     private static JobSpec withEngineKey(Order.StartWorker order, AccessBook access) {
@@ -125,10 +134,8 @@ final class OrderWire {
                 .setEpoch(o.epoch())
                 .setAllocation(WordsCodec.encode(o.allocation()))
                 .setSpec(WordsCodec.encode(spec))
-                .addAllGangNodes(o.gang().nodes())
                 .setMasterAddress(o.gang().masterAddress())
                 .setMasterPort(o.gang().masterPort())
-                .addAllGangRanks(o.gang().ranks())
                 .setMembership(membership(o.gang().membership()))
                 .setRecovery(
                         Recovery.newBuilder()
@@ -140,21 +147,11 @@ final class OrderWire {
     }
 
     private static GangMembership.Builder membership(Membership m) {
-        GangMembership.Builder out =
-                GangMembership.newBuilder()
-                        .setGeneration(m.generation())
-                        .setWidth(m.width())
-                        .setMinWorkers(m.minWorkers())
-                        .setGroup(m.group())
-                        .setFinishing(m.finishing());
-        for (Membership.Peer peer : m.peers()) {
-            out.addPeersBuilder()
-                    .setMember(peer.member())
-                    .setRank(peer.rank())
-                    .setAddress(peer.address())
-                    .setPort(peer.port())
-                    .setReplaces(peer.replaces());
-        }
-        return out;
+        return GangMembership.newBuilder()
+                .setGeneration(m.generation())
+                .setWidth(m.width())
+                .setMinWorkers(m.minWorkers())
+                .setGroup(m.group())
+                .setFinishing(m.finishing());
     }
 }

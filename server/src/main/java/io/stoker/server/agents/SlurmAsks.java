@@ -1,6 +1,7 @@
 package io.stoker.server.agents;
 
 import io.stoker.model.JobImage;
+import io.stoker.model.feature.Matrix;
 import io.stoker.protocol.proto.Pair;
 import io.stoker.protocol.proto.SlurmAnswer;
 import io.stoker.protocol.proto.SlurmAsk;
@@ -55,7 +56,7 @@ final class SlurmAsks {
         SortedMap<String, String> environment = map(ask.getEnvironmentList());
         if (command.equals("sbatch")) {
             // The agent sends only what the script changed, so no resolved secret leaves the node.
-            job.spec().environment().forEach(environment::putIfAbsent);
+            Matrix.expand(job.spec()).environment().forEach(environment::putIfAbsent);
         }
         environment.put("SLURM_JOB_ID", Long.toString(ask.getJobId()));
         return new Question(

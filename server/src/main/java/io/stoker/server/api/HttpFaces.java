@@ -11,6 +11,7 @@ import io.stoker.server.access.Tokens;
 import io.stoker.server.access.UserGroups;
 import io.stoker.server.api.access.AuditRoutes;
 import io.stoker.server.api.access.KeyRoutes;
+import io.stoker.server.api.access.OidcRoutes;
 import io.stoker.server.api.access.OidcUserRoutes;
 import io.stoker.server.api.access.SecretRoutes;
 import io.stoker.server.api.access.SessionRoutes;
@@ -41,12 +42,15 @@ import io.stoker.server.api.history.HistoryRoutes;
 import io.stoker.server.api.job.JobRoutes;
 import io.stoker.server.api.job.ScheduleRoutes;
 import io.stoker.server.api.job.ServiceRoutes;
+import io.stoker.server.api.job.TaskRoutes;
 import io.stoker.server.api.job.WorkflowRoutes;
 import io.stoker.server.api.log.LogRoutes;
 import io.stoker.server.api.node.FaultInjector;
 import io.stoker.server.api.node.FaultRoutes;
 import io.stoker.server.api.node.NodeRoutes;
+import io.stoker.server.api.node.NodeTestRoutes;
 import io.stoker.server.api.node.PoolRoutes;
+import io.stoker.server.api.node.TopologyRoutes;
 import io.stoker.server.api.policy.PolicyRoutes;
 import io.stoker.server.api.policy.PowerRoutes;
 import io.stoker.server.api.policy.QueueRoutes;
@@ -139,7 +143,12 @@ public final class HttpFaces implements AutoCloseable {
         Controller guarded = new GuardedController(whole, caller);
         Generator generator = new Generator(new Asking(guarded), injector.isPresent());
         ClusterShape cluster = new ClusterShape(guarded, pulse, generator, config.version());
-        this.series = new SeriesRoutes(whole, () -> caller.as(Identity.ANYBODY, cluster::cluster));
+        this.series =
+                new SeriesRoutes(
+                        whole,
+                        () -> caller.as(Identity.ANYBODY, cluster::cluster),
+                        data,
+                        new OtherControllers(config.others()));
         List<ResourceApi> kinds =
                 kinds(config, guarded, injector, metrics, generator, cluster, whatIf);
         this.stream =
@@ -185,6 +194,7 @@ public final class HttpFaces implements AutoCloseable {
         List<ResourceApi> kinds =
                 List.of(
                         jobs,
+                        new TaskRoutes(guarded.views()),
                         new LogRoutes(guarded),
                         new TunnelRoutes(guarded, tokens::stillLetsIn),
                         uploads,
@@ -201,6 +211,8 @@ public final class HttpFaces implements AutoCloseable {
                         new PriceRoutes(asking),
                         new ReservationRoutes(asking),
                         new NodeRoutes(asking, events),
+                        new NodeTestRoutes(asking),
+                        new TopologyRoutes(asking),
                         new PoolRoutes(asking, caller),
                         new FaultRoutes(asking, injector),
                         new HistoryRoutes(guarded),
@@ -215,6 +227,7 @@ public final class HttpFaces implements AutoCloseable {
                         new KeyRoutes(asking),
                         new TokenUsageRoutes(whole),
                         new OidcUserRoutes(asking),
+                        new OidcRoutes(config.access().issuer(), tokens, whole::now),
                         new UserRoutes(asking, new UserGroups(whole)),
                         new SecretRoutes(asking, data.map(EncryptionKeys::new)),
                         new SessionRoutes(asking, caller, tokens, codes, config.secureCookies()),

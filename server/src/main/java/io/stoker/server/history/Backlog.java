@@ -4,9 +4,11 @@ import io.stoker.model.JobImage;
 import io.stoker.model.StateImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -19,17 +21,27 @@ final class Backlog {
 
     private static final int BATCH_ENTRIES = 10_000;
 
+    private static final int BATCH_BYTES = 8 << 20;
+
     private final int maxEntries;
+    private final long heapBytes;
     private final ArrayDeque<Entry.At> entries = new ArrayDeque<>();
     private final ArrayDeque<Task<?>> tasks = new ArrayDeque<>();
     private final Map<Long, JobImage> unwritten = new ConcurrentHashMap<>();
+
+    /// The unwritten jobs that have left the state.
+    private final Set<Long> forgotten = new HashSet<>();
+
+    private long bytes;
+    private boolean failing;
     private long after;
     private Tables.Position last = new Tables.Position(0, 0);
 
     /// Commands were left out, so only a whole state can follow.
     private boolean broken;
 
-    Backlog(int maxEntries) {
+    Backlog(int maxEntries, long heapBytes) {
+        this.heapBytes = heapBytes;
         this.maxEntries = maxEntries;
     }
 
@@ -42,23 +54,38 @@ final class Backlog {
     record Task<T>(Tables.Position position, History.Work<T> work, CompletableFuture<T> done) {}
 
     synchronized void add(Tables.Position position, List<Entry> ofCommand) {
-        broken |= entries.size() >= maxEntries;
+        // Unfinished jobs may fill half of the heap, and may all be cancelled at once.
+        broken |= entries.size() >= maxEntries || bytes >= heapBytes / (failing ? 4 : 2);
         if (broken) {
             return;
         }
         last = position;
         for (Entry entry : ofCommand) {
-            entries.add(new Entry.At(position.index(), entry));
+            entries.add(new Entry.At(position.index(), entry, entry.bytes()));
+            bytes += entries.getLast().bytes();
             if (entry instanceof Entry.JobOver(JobImage job)) {
                 unwritten.put(job.id(), job);
             }
         }
     }
 
+    synchronized void forgotten(long jobId) {
+        if (unwritten.containsKey(jobId)) {
+            forgotten.add(jobId);
+        }
+    }
+
+    /// {@return whether some job is neither in the state nor in the database}
+    synchronized boolean hasForgottenJobs() {
+        return !forgotten.isEmpty();
+    }
+
     /// Goes on from a snapshot.
     synchronized void restart(Tables.Position position) {
         entries.clear();
         unwritten.clear();
+        forgotten.clear();
+        bytes = 0;
         broken = false;
         after = position.index();
         last = position;
@@ -99,16 +126,19 @@ final class Backlog {
                         ? last
                         : tasks.element().position();
         List<Entry.At> taken = new ArrayList<>();
+        long takenBytes = 0;
         for (Entry.At next : entries) {
             if (next.index() > until.index()) {
                 break;
             }
-            if (taken.size() >= BATCH_ENTRIES && next.index() > taken.getLast().index()) {
+            if ((taken.size() >= BATCH_ENTRIES || takenBytes >= BATCH_BYTES)
+                    && next.index() > taken.getLast().index()) {
                 // The time stays that of the batch before, which can only widen a later gap.
                 until = new Tables.Position(taken.getLast().index(), 0);
                 break;
             }
             taken.add(next);
+            takenBytes += next.bytes();
         }
         return Optional.of(new Batch(after, taken, until));
     }
@@ -117,9 +147,12 @@ final class Backlog {
     ///
     /// @return the tasks that are due
     synchronized List<Task<?>> written(long index) {
+        failing = false;
         while (!entries.isEmpty() && entries.element().index() <= index) {
+            bytes -= entries.element().bytes();
             if (entries.remove().entry() instanceof Entry.JobOver(JobImage job)) {
                 unwritten.remove(job.id());
+                forgotten.remove(job.id());
             }
         }
         after = Math.max(after, Math.min(index, last.index()));
@@ -131,6 +164,7 @@ final class Backlog {
     }
 
     synchronized void fail(RuntimeException why) {
+        failing = true;
         tasks.forEach(task -> task.done().completeExceptionally(why));
         tasks.clear();
     }
@@ -138,7 +172,7 @@ final class Backlog {
     /// Waits, so that many commands share a transaction. A task or a full batch ends the wait if
     /// `eager`.
     synchronized void await(long millis, boolean eager) throws InterruptedException {
-        if (!eager || tasks.isEmpty() && entries.size() < BATCH_ENTRIES) {
+        if (!eager || tasks.isEmpty() && entries.size() < BATCH_ENTRIES && bytes < BATCH_BYTES) {
             wait(millis);
         }
     }

@@ -3,6 +3,7 @@ package io.stoker.server.history;
 import io.stoker.control.account.Booking;
 import io.stoker.control.bounds.Limits;
 import io.stoker.model.AttemptImage;
+import io.stoker.model.ForgottenJobs;
 import io.stoker.model.GpuPower;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
@@ -38,6 +39,10 @@ final class CatchUp {
     Optional<Gap> run() {
         image.nodes().forEach(node -> nodes.put(node.id(), node.spec()));
         image.faults().forEach(fault -> entries.accept(new Entry.FaultChanged(fault)));
+        long forgottenUntil = ForgottenJobs.untilAt(image);
+        if (forgottenUntil >= stored.at()) {
+            missingUntil = forgottenUntil;
+        }
         long oldest =
                 image.finished().size() < Limits.FINISHED_JOBS_KEPT
                         ? -1

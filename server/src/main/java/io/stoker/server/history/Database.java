@@ -9,16 +9,20 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
+import org.flywaydb.core.api.CoreErrorCode;
 import org.flywaydb.core.api.FlywayException;
-import org.postgresql.ds.PGSimpleDataSource;
+import org.sqlite.Function;
 import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteDataSource;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 import org.sqlite.SQLiteJDBCLoader;
 
 /// Connects to the database and migrates its tables.
@@ -30,6 +34,9 @@ final class Database {
     static final int READ_SECONDS = 15;
 
     private static final String NATIVE_DIRECTORY = "org.sqlite.tmpdir";
+
+    private static final String FOREIGN_TABLES =
+            "it has another program's tables; name an empty database in the setting history, or an empty schema with currentSchema=NAME";
 
     private final HistoryConfig config;
 
@@ -47,7 +54,7 @@ final class Database {
             loadSqlite();
         }
         int found;
-        try (Connection first = source(60).getConnection()) {
+        try (Connection first = source(60, 30).getConnection()) {
             if (!config.shared()) {
                 closeToOthers(first);
             }
@@ -61,7 +68,7 @@ final class Database {
         if (found < VERSION) {
             try {
                 Flyway.configure(Database.class.getClassLoader())
-                        .dataSource(source(0))
+                        .dataSource(source(0, 0))
                         .locations("classpath:history")
                         .failOnMissingLocations(true)
                         .placeholders(
@@ -73,25 +80,34 @@ final class Database {
                         .load()
                         .migrate();
             } catch (FlywayException failed) {
-                throw new SQLException(failed.getMessage(), failed);
+                throw notMigrated(failed);
             }
         }
         return connect();
     }
 
-    Connection connect() throws SQLException {
-        return connect("30s");
+    /// Flyway's own advice is for those who run Flyway.
+    private static SQLException notMigrated(FlywayException failed) {
+        if (failed.getErrorCode() == CoreErrorCode.NON_EMPTY_SCHEMA_WITHOUT_SCHEMA_HISTORY_TABLE) {
+            return new SQLException(FOREIGN_TABLES, failed);
+        }
+        for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SQLException refusal) {
+                return refusal;
+            }
+        }
+        return new SQLException(failed.getMessage(), failed);
     }
 
-    /// PostgreSQL would otherwise keep the locks of a lost connection for hours.
-    private Connection connect(String maxIdle) throws SQLException {
-        Connection connection = source(60).getConnection();
+    Connection connect() throws SQLException {
+        return connect(30);
+    }
+
+    private Connection connect(int idleSeconds) throws SQLException {
+        Connection connection = source(60, idleSeconds).getConnection();
         try {
-            if (config.shared()) {
-                new Sql(
-                                "select set_config('idle_in_transaction_session_timeout', ?, false), set_config('lock_timeout', '10s', false), set_config('statement_timeout', '60s', false)",
-                                maxIdle)
-                        .rows(connection, _ -> true);
+            if (!config.shared()) {
+                Function.create(connection, "lower", new Lower(), 1, Function.FLAG_DETERMINISTIC);
             }
             connection.setAutoCommit(false);
             return connection;
@@ -101,10 +117,20 @@ final class Database {
         }
     }
 
+    /// SQLite's own `lower` knows only ASCII.
+    private static final class Lower extends Function {
+        @Override
+        protected void xFunc() throws SQLException {
+            result(value_text(0).toLowerCase(Locale.ROOT));
+        }
+    }
+
     /// Makes the next read fail after [#READ_SECONDS].
     void limitRead(Connection connection) throws SQLException {
         if (config.shared()) {
-            connection.setNetworkTimeout(Runnable::run, READ_SECONDS * 1_000);
+            // The server cancels the query. The later timeout is for a server that is silent.
+            connection.setNetworkTimeout(Runnable::run, (READ_SECONDS + 2) * 1_000);
+            new Sql("set local statement_timeout = '%ds'".formatted(READ_SECONDS)).run(connection);
             return;
         }
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READ_SECONDS);
@@ -136,10 +162,10 @@ final class Database {
     /// {@return a connection that sees the database as it is now, whatever is written later}
     Connection snapshot() throws SQLException {
         // A backup pauses for as long as its download does.
-        Connection connection = connect("0");
+        Connection connection = connect(0);
         try {
             if (config.shared()) {
-                connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+                new Sql("set transaction isolation level repeatable read").run(connection);
             }
             Tables.progress(connection);
             return connection;
@@ -158,26 +184,23 @@ final class Database {
                 return 0;
             }
         }
+        if (new Sql("select count(*) from flyway_schema_history where version is not null")
+                                .number(connection)
+                        > 0
+                && new Sql(
+                                        "select count(*) from flyway_schema_history where script = 'V1__tables.sql'")
+                                .number(connection)
+                        == 0) {
+            throw new SQLException(FOREIGN_TABLES);
+        }
         return (int)
                 new Sql("select max(cast(version as integer)) from flyway_schema_history")
                         .number(connection);
     }
 
-    private DataSource source(int timeoutSeconds) throws SQLException {
+    private DataSource source(int statementSeconds, int idleSeconds) throws SQLException {
         if (config.shared()) {
-            PGSimpleDataSource postgres = new PGSimpleDataSource();
-            postgres.setConnectTimeout(5);
-            postgres.setSocketTimeout(timeoutSeconds);
-            postgres.setLoginTimeout(10);
-            postgres.setReWriteBatchedInserts(true);
-            postgres.setApplicationName("stoker");
-            try {
-                postgres.setUrl(config.url());
-            } catch (IllegalArgumentException withPassword) {
-                throw new SQLException(
-                        "expected a URL such as jdbc:postgresql://HOST/DATABASE?user=NAME");
-            }
-            return postgres;
+            return new PostgresSource(config.url(), statementSeconds, idleSeconds);
         }
         SQLiteConfig options = new SQLiteConfig();
         options.setJournalMode(SQLiteConfig.JournalMode.WAL);
@@ -229,21 +252,34 @@ final class Database {
                                 : cause.toString())
                         .strip()
                         .replaceAll("\\s+", " ");
-        String state = cause instanceof SQLException sql ? String.valueOf(sql.getSQLState()) : "";
-        String remedy = "";
-        if (text.contains("SQLITE_NOTADB") || text.contains("SQLITE_CORRUPT")) {
-            remedy =
+        return DatabaseUrls.withoutPassword(text) + remedy(cause);
+    }
+
+    private static String remedy(Throwable cause) {
+        String state =
+                switch (cause) {
+                    case SQLiteException sqlite ->
+                            SQLiteErrorCode.getErrorCode(sqlite.getResultCode().code & 0xff).name();
+                    case SQLException sql -> String.valueOf(sql.getSQLState());
+                    default -> "";
+                };
+        return switch (state) {
+            case "SQLITE_NOTADB", "SQLITE_CORRUPT" ->
                     "; the file is damaged: restore a backup, or move it away to begin a new history";
-        } else if (text.contains("SQLITE_BUSY")) {
-            remedy = "; end the program that holds the lock";
-        } else if (text.contains("SQLITE_FULL")
-                || text.contains("SQLITE_IOERR")
-                || state.equals("53100")) {
-            remedy = "; check the disk's free space";
-        } else if (state.startsWith("28")) {
-            remedy = "; check the user and password of the setting history";
-        }
-        return DatabaseUrls.withoutPassword(text) + remedy;
+            case "SQLITE_BUSY", "55P03" -> "; end the program that holds the lock";
+            case "SQLITE_FULL", "SQLITE_IOERR", "53100" -> "; check the disk's free space";
+            case "SQLITE_INTERRUPT", "57014" ->
+                    "; a read may take %d s: ask for a shorter time or fewer jobs"
+                            .formatted(READ_SECONDS);
+            case "28000", "28P01", "08004" ->
+                    "; check the user and password of the setting history, and pg_hba.conf";
+            case "42501" ->
+                    "; let the user of the setting history own the database, or run in it: GRANT USAGE, CREATE ON SCHEMA public TO that user";
+            case "3D000" -> "; create it: CREATE DATABASE NAME OWNER USER";
+            case "08001", "25006" ->
+                    "; the setting history must name a running primary, or all servers with commas between them";
+            default -> "";
+        };
     }
 
     static void close(Connection connection) {

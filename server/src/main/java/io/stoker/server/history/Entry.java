@@ -1,6 +1,7 @@
 package io.stoker.server.history;
 
 import io.stoker.control.account.Booking;
+import io.stoker.control.bounds.JobBytes;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.FaultImage;
 import io.stoker.model.JobImage;
@@ -25,5 +26,14 @@ sealed interface Entry {
     record WholeState(StateImage image) implements Entry {}
 
     /// An entry with the journal index of its command.
-    record At(long index, Entry entry) {}
+    record At(long index, Entry entry, long bytes) {}
+
+    /// {@return an estimate of its heap, if it can be large and there can be many}
+    default long bytes() {
+        return switch (this) {
+            case JobOver(JobImage job) -> JobBytes.of(job);
+            case AttemptEnded ended -> JobBytes.of(ended.attempt());
+            case Booked _, FaultChanged _, NodeRemoved _, WholeState _ -> 0;
+        };
+    }
 }

@@ -1,7 +1,6 @@
 package io.stoker.server.history;
 
 import io.stoker.control.account.Booking;
-import io.stoker.control.bounds.Limits;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.JobImage;
 import io.stoker.model.StateImage;
@@ -54,7 +53,7 @@ public final class History implements AutoCloseable {
             int maxEntries) {
         this.config = config;
         this.database = new Database(config);
-        this.backlog = new Backlog(maxEntries);
+        this.backlog = new Backlog(maxEntries, Runtime.getRuntime().maxMemory());
         this.recorder = new Recorder(backlog);
         this.clock = clock;
         this.onBrain = onBrain;
@@ -84,8 +83,13 @@ public final class History implements AutoCloseable {
         return new HistoryReader(this, List.of(), UnaryOperator.identity());
     }
 
-    /// {@return whether the last write succeeded}
+    /// {@return whether the database is open, and the last write succeeded}
     public boolean up() {
+        HistoryWriter now = writer;
+        return now != null && now.opened() && mayWrite();
+    }
+
+    private boolean mayWrite() {
         HistoryWriter now = writer;
         return now != null && now.failure().isEmpty();
     }
@@ -109,7 +113,7 @@ public final class History implements AutoCloseable {
 
     /// Waits for ended jobs that may have left the state before they were written.
     void awaitJobs() {
-        if (up() && backlog.unwritten().size() >= Limits.FINISHED_JOBS_KEPT) {
+        if (mayWrite() && backlog.hasForgottenJobs()) {
             flush();
         }
     }
@@ -277,7 +281,7 @@ public final class History implements AutoCloseable {
     /// Writes what is left, if that takes a few seconds at most. The next start replays the rest.
     @Override
     public void close() {
-        if (up() && (recorder.leads() || !config.shared())) {
+        if (mayWrite() && (recorder.leads() || !config.shared())) {
             flush();
         }
         stop();

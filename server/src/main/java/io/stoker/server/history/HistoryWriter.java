@@ -22,6 +22,7 @@ final class HistoryWriter implements Runnable {
     private static final long RETRY_MILLIS = 1_000;
     private static final long PRUNE_MILLIS = 60_000;
     private static final long MEASURE_MILLIS = 600_000;
+    private static final int MEASURED_AT_ONCE = 50_000;
     private static final String SET_ASIDE = "set aside: ";
     private static final String NEWER_THAN_JOURNAL =
             "it is newer than the journal, which came back from an older copy, and is kept as it is; name an empty database in the setting history";
@@ -40,6 +41,7 @@ final class HistoryWriter implements Runnable {
     private long storedIndex;
     private long pruneAt;
     private long measureAt;
+    private SizeScan scan;
     private long cutOffAt;
     private boolean hasOldRecords = true;
     private final long startedAt;
@@ -61,6 +63,7 @@ final class HistoryWriter implements Runnable {
         this.clock = clock;
         this.startedAt = clock.getAsLong();
         this.cluster = cluster;
+        this.scan = new SizeScan(config.maxBytes(), MEASURED_AT_ONCE);
     }
 
     @Override
@@ -176,20 +179,25 @@ final class HistoryWriter implements Runnable {
             connection.commit();
         }
         if (now >= measureAt && !hasOldRecords) {
-            measureAt = now + MEASURE_MILLIS;
-            cutOffAt = Tables.cutOffForSize(connection, config.maxBytes());
+            scan.step(connection).ifPresent(this::measured);
             connection.commit();
-            if (cutOffAt > 0) {
-                LOG.warn(
-                        "the history exceeds historyMaxSize: jobs that ended before {} are deleted; usage sums stay",
-                        Instant.ofEpochMilli(cutOffAt));
-            }
         }
         if (now >= pruneAt) {
             long keepMillis = ClockSteps.SYSTEM.extend(config.retentionMillis());
             boolean more = Tables.prune(connection, now - keepMillis, cutOffAt);
             connection.commit();
             pruneAt = more ? 0 : now + PRUNE_MILLIS;
+        }
+    }
+
+    private void measured(long deleteBeforeAt) {
+        cutOffAt = deleteBeforeAt;
+        measureAt = clock.getAsLong() + MEASURE_MILLIS;
+        scan = new SizeScan(config.maxBytes(), MEASURED_AT_ONCE);
+        if (cutOffAt > 0) {
+            LOG.warn(
+                    "the history exceeds historyMaxSize: jobs that ended before {} are deleted; usage sums stay",
+                    Instant.ofEpochMilli(cutOffAt));
         }
     }
 

@@ -16,6 +16,7 @@ public final class Recorder implements Accountant {
 
     private final Backlog backlog;
     private final List<Entry> ofCommand = new ArrayList<>();
+    private final List<Long> forgotten = new ArrayList<>();
     private Prices prices = Prices.NONE;
     private volatile boolean leads;
     private volatile boolean stateIsFull;
@@ -27,13 +28,16 @@ public final class Recorder implements Accountant {
     /// A command is about to be applied to this state. Entries of one that failed are dropped.
     public void begin(ClusterState state) {
         ofCommand.clear();
+        forgotten.clear();
         prices = state.prices();
         state.reportTo(this);
     }
 
     /// Takes an event of the present command, after the state has changed.
     public void published(Event event, ClusterState state) {
-        if (event instanceof Event.FaultEvent e) {
+        if (event instanceof Event.JobForgotten(long jobId)) {
+            forgotten.add(jobId);
+        } else if (event instanceof Event.FaultEvent e) {
             state.fault(e.faultId())
                     .ifPresent(fault -> ofCommand.add(new Entry.FaultChanged(fault)));
         }
@@ -42,13 +46,19 @@ public final class Recorder implements Accountant {
     /// The command is applied.
     public void end(ClusterState state) {
         backlog.add(position(state), ofCommand);
-        stateIsFull = state.finishedCount() >= Limits.FINISHED_JOBS_KEPT;
+        forgotten.forEach(backlog::forgotten);
+        stateIsFull = isFull(state);
     }
 
     /// A snapshot has replaced the state.
     public void restored(ClusterState state) {
         backlog.restart(position(state));
-        stateIsFull = state.finishedCount() >= Limits.FINISHED_JOBS_KEPT;
+        stateIsFull = isFull(state);
+    }
+
+    private static boolean isFull(ClusterState state) {
+        return state.finishedCount() >= Limits.FINISHED_JOBS_KEPT
+                || state.largeJobs().anyForgotten();
     }
 
     /// Ends one turn of the brain.

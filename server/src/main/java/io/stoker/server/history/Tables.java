@@ -18,9 +18,6 @@ final class Tables {
     private static final String KEEP = "on conflict do nothing";
     private static final int DELETED_AT_ONCE = 5_000;
 
-    /// What a job takes in the tables `jobs` and `attempts` and in indexes (assumed).
-    private static final int ROW_BYTES = 400;
-
     private final List<List<Object>> jobs = new ArrayList<>();
     private final JobRecords records = new JobRecords();
     private final List<List<Object>> attempts = new ArrayList<>();
@@ -135,24 +132,5 @@ final class Tables {
             JobRecords.deleteUnusedTexts(connection);
         }
         return deleted == DELETED_AT_ONCE;
-    }
-
-    /// {@return the time before which jobs must go for the rest to fit; 0 when all fit} It counts
-    /// rows, because a database's files do not shrink.
-    static long cutOffForSize(Connection connection, long maxBytes) throws SQLException {
-        long jobs = new Sql("select count(*) from jobs").number(connection);
-        long bytes =
-                jobs * ROW_BYTES
-                        + new Sql("select sum(length(record)) from job_records").number(connection)
-                        + new Sql("select sum(length(spec)) from job_texts").number(connection);
-        if (bytes <= maxBytes) {
-            return 0;
-        }
-        long surplus = (long) Math.ceil(jobs * (1 - (double) maxBytes / bytes));
-        return 1
-                + new Sql(
-                                "select max(finished_at) from (select finished_at from jobs order by finished_at limit ?) oldest",
-                                surplus)
-                        .number(connection);
     }
 }

@@ -7,6 +7,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.OnePerNode;
 import io.stoker.model.ServiceCommand;
+import io.stoker.model.UserSecret;
 import io.stoker.model.WholeNodes;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.interactive.Notification;
@@ -31,6 +32,7 @@ public final class AdmittedCommand {
             List.of(
                     AdmittedCommand::webhook,
                     AdmittedCommand::reservedNames,
+                    AdmittedCommand::missingSecrets,
                     AdmittedCommand::nodesDuringUpgrade,
                     AdmittedCommand::oldDependencies);
     private static final int MAX_WARNINGS = 20;
@@ -145,6 +147,27 @@ public final class AdmittedCommand {
                             "executor: pods is reserved for jobs that stand for Kubernetes pods; create the pods in Kubernetes instead"));
         }
         warnings.addAll(JobFeature.malformed(job));
+        return job;
+    }
+
+    /// Only a warning: a node may have the secret as a file, and the user may still set it.
+    private JobSpec missingSecrets(JobSpec job) {
+        if (!JobFeature.SECRETS.usedBy(job)) {
+            return job;
+        }
+        List<String> known =
+                controller.views().resources(UserSecret.KIND, UserSecret.class).stream()
+                        .filter(secret -> secret.owner().equals(job.user()))
+                        .map(UserSecret::name)
+                        .toList();
+        job.environment()
+                .forEach((variable, name) -> {
+                    if (variable.startsWith(JobSpec.SECRET) && !known.contains(name)) {
+                        warnings.add(
+                                "secrets: user %s has no secret %s; run `stoker secret set %2$s` before the job starts, or it fails unless its node has that secret as a file"
+                                        .formatted(job.user(), name));
+                    }
+                });
         return job;
     }
 

@@ -26,6 +26,14 @@ public enum ProblemCode {
             401,
             "The token has expired or was revoked",
             "Ask an administrator for another one; `stoker token create` makes it."),
+    NO_OIDC(404, "This cluster has no OpenID Connect issuer", "Sign in with a token."),
+    SIGN_IN_PENDING(400, "The sign-in is not confirmed yet", "Ask again after the interval."),
+    SIGN_IN_SLOW_DOWN(400, "The issuer is asked too often", "Add 5 seconds to the interval."),
+    SIGN_IN_REFUSED(401, "The sign-in was refused", "Sign in again, such as with `stoker login`."),
+    ISSUER_UNAVAILABLE(
+            502,
+            "The OpenID Connect issuer cannot be used",
+            "Try again. If that does not help, an administrator checks the settings `oidc` and the client at the issuer."),
     FORBIDDEN(
             403,
             "Permission denied",

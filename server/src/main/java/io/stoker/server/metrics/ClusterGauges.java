@@ -5,8 +5,10 @@ import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
 import io.stoker.scheduler.CycleReport;
+import io.stoker.scheduler.job.CutOff;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.Controller.JournalStats;
+import java.util.Map;
 import java.util.Optional;
 
 /// Reads the views at each scrape. One scrape at a time.
@@ -26,11 +28,14 @@ final class ClusterGauges {
     private final Gauge considered;
     private final Gauge placed;
     private final Gauge cycleAge;
+    private final Counter cutOffs;
+    private Map<CutOff, Long> cutOffsSeen = Map.of();
     private long appendsSeen;
     private long commandsSeen;
 
     ClusterGauges(PrometheusRegistry registry) {
         jobs = new JobGauges(registry);
+        cutOffs = cutOffCounter(registry);
         nodes = new NodeGauges(registry);
         checkpoints = new CheckpointMeters(registry);
         leader = gauge(registry, "stoker_leader", "1 on the member that leads");
@@ -92,6 +97,23 @@ final class ClusterGauges {
                         .register(registry);
     }
 
+    private static Counter cutOffCounter(PrometheusRegistry registry) {
+        return Counter.builder()
+                .name("stoker_scheduler_search_limits_total")
+                .help("Times that planning reached a fixed search limit")
+                .labelNames("limit")
+                .register(registry);
+    }
+
+    private void countCutOffs(Map<CutOff, Long> totals) {
+        for (CutOff each : CutOff.values()) {
+            // The totals begin again when a snapshot is loaded.
+            long more = totals.getOrDefault(each, 0L) - cutOffsSeen.getOrDefault(each, 0L);
+            cutOffs.labelValues(each.label()).inc(Math.max(0, more));
+        }
+        cutOffsSeen = totals;
+    }
+
     static Gauge gauge(PrometheusRegistry registry, String name, String help, String... labels) {
         return Gauge.builder().name(name).help(help).labelNames(labels).register(registry);
     }
@@ -117,6 +139,7 @@ final class ClusterGauges {
         policy.add(inForce.order(), inForce.place(), Boolean.toString(inForce.strict()));
         policy.show();
         Optional<CycleReport> cycle = controller.views().lastCycle();
+        countCutOffs(cycle.isPresent() ? cycle.get().cutOffs() : cutOffsSeen);
         considered.set(cycle.map(CycleReport::considered).orElse(0));
         placed.set(cycle.map(CycleReport::placed).orElse(0));
         cycleAge.set(cycle.map(report -> Math.max(0, now - report.at()) / 1000.0).orElse(0.0));

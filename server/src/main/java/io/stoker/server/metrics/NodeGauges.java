@@ -8,6 +8,7 @@ import io.stoker.model.FaultImage;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
+import io.stoker.model.feature.NodeHardware;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.Views.GpuReading;
 import java.util.HashMap;
@@ -214,6 +215,9 @@ final class NodeGauges {
         }
         if (gpu < node.heldMilli().size() && node.heldMilli().get(gpu) > 0) {
             return "allocated";
+        }
+        if ((NodeHardware.notReady(node.spec()) >>> gpu & 1) != 0) {
+            return "not_ready";
         }
         return node.drained() ? "draining" : "idle";
     }

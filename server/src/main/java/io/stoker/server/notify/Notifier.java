@@ -3,6 +3,7 @@ package io.stoker.server.notify;
 import io.stoker.model.Event;
 import io.stoker.model.JobImage;
 import io.stoker.model.interactive.Notification;
+import io.stoker.server.history.HistoryUnavailableException;
 import io.stoker.server.http.Json;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.NotifyRules;
@@ -79,7 +80,12 @@ public final class Notifier implements AutoCloseable {
         try {
             while (true) {
                 Views.Recorded one = events.take();
-                views.job(((Event.JobEvent) one.event()).jobId()).ifPresent(job -> send(one, job));
+                long id = ((Event.JobEvent) one.event()).jobId();
+                try {
+                    views.anyJob(id).ifPresent(job -> send(one, job));
+                } catch (HistoryUnavailableException away) {
+                    LOG.warn("no notification for job {}: {}", id, away.getMessage());
+                }
             }
         } catch (InterruptedException closed) {
             users.values().forEach(ExecutorService::shutdownNow);

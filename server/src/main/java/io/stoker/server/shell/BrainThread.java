@@ -163,6 +163,12 @@ final class BrainThread {
                 }
                 batch.clear();
                 core.wakeIfDue(now);
+                if (heap.startFreeing(now, core.state(), core.leading())) {
+                    core.request(
+                            now,
+                            new Command.FreeMemory(now),
+                            (outcome, _) -> heap.freed(outcome instanceof Outcome.Done));
+                }
                 views.scaling(now, core::scaling);
                 views.health(core.health());
                 views.flush(core.state(), core.leading());

@@ -1,11 +1,12 @@
 package io.stoker.server.shell;
 
+import io.stoker.control.bounds.JobBytes;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.server.port.Controller.OverloadedException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
+import io.stoker.server.view.HeapUse;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -16,18 +17,35 @@ final class HeapRoom {
 
     private static final long LOOK_MILLIS = 50;
     private static final long COLLECT_MILLIS = 60_000;
+    private static final long FIRST_COLLECT_MILLIS = 250;
+
+    /// Keeps refused requests from occupying the brain's thread with counting.
+    private static final int JOBS_COUNTED_PER_MILLI = 50;
 
     private final long heapBytes;
     private final LongSupplier liveBytes;
+    private final LongSupplier oldBytes;
     private final Runnable collect;
     private long lookAt;
     private long collectAt;
+    private long countAt;
+    private long countedIndex;
+    private long freeAt;
+    private boolean freeing;
+    private boolean freedBefore;
     private boolean full;
     private HeapShares shares;
+    private long collectMillis = COLLECT_MILLIS;
+
+    /// What may be added beyond the shares until a collection shows the room that ended jobs left.
+    private long creditBytes;
 
     /// @param liveBytes what the last collection of all garbage left
-    /// @param collect makes another one
-    HeapRoom(long heapBytes, LongSupplier liveBytes, Runnable collect) {
+    /// @param oldBytes what is in the old generation now
+    /// @param collect collects all garbage
+    HeapRoom(long heapBytes, LongSupplier liveBytes, LongSupplier oldBytes, Runnable collect) {
+        this.oldBytes = oldBytes;
+        this.creditBytes = heapBytes / 16;
         this.heapBytes = heapBytes;
         this.liveBytes = liveBytes;
         this.collect = collect;
@@ -36,24 +54,76 @@ final class HeapRoom {
 
     static HeapRoom ofThisProcess() {
         return new HeapRoom(
-                Runtime.getRuntime().maxMemory(), HeapRoom::leftByCollections, System::gc);
+                Runtime.getRuntime().maxMemory(),
+                HeapUse::measureLiveBytes,
+                HeapUse::oldBytes,
+                System::gc);
     }
 
-    private static long leftByCollections() {
-        return ManagementFactory.getMemoryPoolMXBeans().stream()
-                .filter(MemoryPoolMXBean::isCollectionUsageThresholdSupported)
-                .mapToLong(pool -> pool.getCollectionUsage().getUsed())
-                .sum();
+    /// {@return whether to propose [Command.FreeMemory] now; [#freed] must follow} Once ended jobs
+    /// or keys have helped to fill the heap, they stay within their bytes, so that the heap stays
+    /// level.
+    boolean startFreeing(long now, ClusterState state, boolean leads) {
+        if (freeing || now < freeAt) {
+            return false;
+        }
+        freeAt = now + LOOK_MILLIS;
+        // By itself, the collector may first look at the old generation when that is full.
+        if (!freedBefore
+                && liveBytes.getAsLong() <= heapBytes / 2
+                && oldBytes.getAsLong() > heapBytes / 8 * 5
+                && hasSurplus(state)) {
+            collect.run();
+        }
+
+        boolean lacksRoom = freedBefore || liveBytes.getAsLong() > heapBytes / 2;
+        freeing = lacksRoom && leads && hasSurplus(state);
+        return freeing;
+    }
+
+    void freed(boolean done) {
+        freeing = false;
+        if (done && !freedBefore) {
+            freedBefore = true;
+            // A snapshot may hold the jobs for some seconds more, so collections repeat, ever more
+            // seldom.
+            collectMillis = FIRST_COLLECT_MILLIS;
+            collectAt = 0;
+        }
+    }
+
+    private static boolean hasSurplus(ClusterState state) {
+        return state.featureLevel() >= FeatureLevel.RELEASE_0_3
+                && (state.largeJobs().surplus(state).isPresent() || state.surplusKey().isPresent());
     }
 
     /// @throws OverloadedException for a command that adds jobs while there is no room
     void require(long now, Command command, ClusterState state, boolean dryRun) {
         List<JobSpec> jobs = HeapShares.added(command, state);
-        if (!jobs.isEmpty() && full(now, state) && !shares.admit(jobs, dryRun)) {
+        if (jobs.isEmpty() || !full(now, state) || shares.admit(jobs, dryRun)) {
+            return;
+        }
+
+        // Jobs may have ended since they were counted.
+        if (now >= countAt && state.appliedIndex() != countedIndex) {
+            countAt = now + (state.jobCount() - state.finishedCount()) / JOBS_COUNTED_PER_MILLI;
+            countedIndex = state.appliedIndex();
+            shares.count(state);
+        }
+        if (!shares.admit(jobs, dryRun) && !admitOnCredit(jobs, state, dryRun)) {
             throw new OverloadedException(
                     "jobs fill half of the controller's %d MiB of memory, and %s has no share left; wait until some have ended, or start it with a larger STOKER_HEAP"
                             .formatted(heapBytes >> 20, jobs.getFirst().user()));
         }
+    }
+
+    private boolean admitOnCredit(List<JobSpec> jobs, ClusterState state, boolean dryRun) {
+        long bytes = jobs.stream().mapToLong(JobBytes::of).sum();
+        boolean fits = bytes <= creditBytes && (freedBefore || hasSurplus(state));
+        if (fits && !dryRun) {
+            creditBytes -= bytes;
+        }
+        return fits;
     }
 
     private boolean full(long now, ClusterState state) {
@@ -62,12 +132,12 @@ final class HeapRoom {
         }
         lookAt = now + LOOK_MILLIS;
         if (!full) {
-            collectAt = now + COLLECT_MILLIS;
+            collectAt = now + collectMillis;
         } else if (now >= collectAt) {
             // While nothing is taken there may be no collection that would show the room.
-            collectAt = now + COLLECT_MILLIS;
+            collectMillis = Math.min(2 * collectMillis, COLLECT_MILLIS);
+            collectAt = now + collectMillis;
             collect.run();
-            shares.count(state);
         }
         boolean wasFull = full;
         full = liveBytes.getAsLong() > heapBytes / 2;

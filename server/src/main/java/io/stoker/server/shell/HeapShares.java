@@ -1,5 +1,6 @@
 package io.stoker.server.shell;
 
+import io.stoker.control.bounds.JobBytes;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.CarriedJobs;
 import io.stoker.model.Command;
@@ -7,8 +8,6 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.User;
-import io.stoker.model.Workload;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -16,11 +15,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// Who may still add jobs while the heap is full: users who hold little, from a reserve. The sizes
-/// are estimates, counted when the heap fills up and after each full collection.
+/// are estimates, and only unfinished work counts.
 final class HeapShares {
 
-    private static final int JOB_BYTES = 1_024;
-    private static final int TEXT_BYTES = 48;
+    /// Room for the largest job file, also in a small heap.
+    private static final long MIN_SHARE_BYTES = 2 << 20;
 
     private final long shareBytes;
     private final long reserveBytes;
@@ -29,7 +28,7 @@ final class HeapShares {
     private long maxTotalBytes = Long.MAX_VALUE;
 
     HeapShares(long heapBytes) {
-        shareBytes = heapBytes / 256;
+        shareBytes = Math.max(MIN_SHARE_BYTES, heapBytes / 256);
         reserveBytes = heapBytes / 16;
     }
 
@@ -62,16 +61,17 @@ final class HeapShares {
         heldBytes.clear();
         totalBytes = 0;
         state.jobs()
-                .forEach(job ->
-                        add(
-                                job.spec().user(),
-                                job.array() == null ? bytes(job.spec()) : JOB_BYTES));
+                .forEach(job -> {
+                    if (!job.state().terminal()) {
+                        add(job.spec().user(), JobBytes.of(job.spec()));
+                    }
+                });
         Stream.concat(
                         state.schedules().values().stream().map(one -> one.spec().job()),
                         state.services().values().stream()
                                 .flatMap(one -> one.revisions().stream())
                                 .map(one -> one.template().job()))
-                .forEach(job -> add(job.user(), bytes(job)));
+                .forEach(job -> add(job.user(), JobBytes.of(job)));
         if (maxTotalBytes == Long.MAX_VALUE) {
             maxTotalBytes = totalBytes + reserveBytes;
         }
@@ -82,7 +82,7 @@ final class HeapShares {
     /// @param dryRun whether they are not counted
     boolean admit(List<JobSpec> jobs, boolean dryRun) {
         String user = jobs.getFirst().user();
-        long bytes = jobs.stream().mapToLong(HeapShares::bytes).sum();
+        long bytes = jobs.stream().mapToLong(JobBytes::of).sum();
         boolean fits =
                 heldBytes.getOrDefault(User.hostOf(user), 0L) + bytes <= shareBytes
                         && totalBytes + bytes <= maxTotalBytes;
@@ -95,34 +95,5 @@ final class HeapShares {
     private void add(String user, long bytes) {
         heldBytes.merge(User.hostOf(user), bytes, Long::sum);
         totalBytes += bytes;
-    }
-
-    private static long bytes(JobSpec job) {
-        long program =
-                switch (job.workload()) {
-                    case Workload.Exec exec -> bytes(exec.argv());
-                    case Workload.Script script ->
-                            script.text().length() + bytes(script.arguments());
-                    case Workload.Builtin builtin -> bytes(builtin.parameters());
-                };
-        long entries =
-                job.dependencies().conditions().size() + job.roles().size() + job.inputs().size();
-        return JOB_BYTES
-                + program
-                + bytes(job.environment())
-                + bytes(job.labels())
-                + TEXT_BYTES * entries;
-    }
-
-    private static long bytes(Map<String, String> texts) {
-        return texts.isEmpty() ? 0 : bytes(texts.keySet()) + bytes(texts.values());
-    }
-
-    private static long bytes(Collection<String> texts) {
-        long sum = 0;
-        for (String text : texts) {
-            sum += TEXT_BYTES + text.length();
-        }
-        return sum;
     }
 }

@@ -1,10 +1,12 @@
 package io.stoker.server.shell;
 
 import io.stoker.control.forecast.Forecast;
+import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.model.StateImage;
 import io.stoker.model.edge.Periodic;
 import io.stoker.server.view.ViewStore;
+import java.util.Collection;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -25,11 +27,13 @@ public final class StartForecasts implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 30;
 
     private static final long MAX_AGE_MILLIS = 30_000;
+    private static final int LARGE_GANG = 1_000;
 
     private final LiveShell shell;
     private final Thread thread;
     private long seenIndex = -1;
     private long madeAt;
+    private long putOffUntil;
 
     private StartForecasts(LiveShell shell) {
         this.shell = shell;
@@ -75,6 +79,9 @@ public final class StartForecasts implements AutoCloseable {
             views.estimated(java.util.Map.of());
             return;
         }
+        if (putOff(views.jobs(), shell.now())) {
+            return;
+        }
         try {
             StateImage image = shell.image().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
             views.estimated(Forecast.over(image, shell.now(), STEPS).waiting());
@@ -85,6 +92,22 @@ public final class StartForecasts implements AutoCloseable {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// The start of a large gang needs the cores, and a forecast would play that start once more.
+    private boolean putOff(Collection<JobImage> jobs, long now) {
+        if (putOffUntil == 0) {
+            putOffUntil = now + MAX_AGE_MILLIS;
+        }
+        if (now < putOffUntil
+                && jobs.stream()
+                        .flatMap(job -> job.liveAttempt().stream())
+                        .anyMatch(live ->
+                                live.startedAt() == 0 && live.workers().size() >= LARGE_GANG)) {
+            return true;
+        }
+        putOffUntil = 0;
+        return false;
     }
 
     @Override

@@ -34,7 +34,7 @@ record JobFields(Views views, long now, TimeStyle style) {
                 new Field<>("k", "Comment", "COMMENT", job -> SlurmWords.label(job, "comment")),
                 new Field<>("w", "WCKey", "WCKEY", job -> SlurmWords.label(job, "wckey")),
                 new Field<>("t", "StateCompact", "ST", job -> SlurmWords.letters(job)),
-                new Field<>("T", "State", "STATE", job -> SlurmWords.ending(job)),
+                new Field<>("T", "State", "STATE", job -> SlurmWords.current(job)),
                 new Field<>("r", "Reason", "REASON", job -> SlurmWords.reason(job, views)),
                 new Field<>("R", "ReasonList", "NODELIST(REASON)", this::nodesOrReason),
                 new Field<>(

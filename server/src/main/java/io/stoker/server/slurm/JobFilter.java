@@ -84,7 +84,9 @@ record JobFilter(Views views, Map<String, String> options, String asker)
                                                 + " "
                                                 + SlurmWords.letters(job)
                                                 + " "
-                                                + SlurmWords.ending(job))
+                                                + SlurmWords.ending(job)
+                                                + " "
+                                                + SlurmWords.current(job))
                                         .toLowerCase(Locale.ROOT)
                                         .split(" "))
                         .anyMatch(wanted::contains);

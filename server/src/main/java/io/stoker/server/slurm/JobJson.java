@@ -22,7 +22,9 @@ record JobJson(Views views, long now) {
         JobSpec spec = job.spec();
         boolean placed = SlurmWords.attempt(job).isPresent();
         return common(job)
-                .put("job_state", List.of(SlurmWords.ending(job).replace("CONFIGURING", "RUNNING")))
+                .put(
+                        "job_state",
+                        List.of(SlurmWords.current(job).replace("CONFIGURING", "RUNNING")))
                 .put("state_reason", SlurmWords.reason(job, views))
                 .all("user_name group_name", spec.user())
                 .all("user_id group_id", SlurmWords.NOBODY)

@@ -83,7 +83,9 @@ record JobLines(Views views, long now, TimeStyle style) {
     }
 
     static boolean forgotten(JobImage job, long now) {
-        return job.state().terminal() && now - job.finishedAt() > MIN_JOB_AGE_SECONDS * 1_000L;
+        return job.state().terminal()
+                && !job.holds()
+                && now - job.finishedAt() > MIN_JOB_AGE_SECONDS * 1_000L;
     }
 
     private Stream<JobImage> chosen(Question question, boolean pending) {
@@ -112,7 +114,7 @@ record JobLines(Views views, long now, TimeStyle style) {
                                 filter.namesStates()
                                         || (pending
                                                 ? SlurmWords.state(job) == JobState.PENDING
-                                                : !job.state().terminal()))
+                                                : !job.state().terminal() || job.holds()))
                         .filter(filter);
         return options.containsKey("array") ? jobs.flatMap(ids::tasks) : jobs;
     }

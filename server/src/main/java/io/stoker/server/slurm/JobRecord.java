@@ -34,7 +34,7 @@ record JobRecord(Views views, long now, TimeStyle style) {
         lines.add(
                 "JobState=%s Reason=%s Dependency=%s"
                         .formatted(
-                                SlurmWords.ending(job),
+                                SlurmWords.current(job),
                                 SlurmWords.reason(job, views),
                                 SlurmWords.dependency(job)));
         lines.add(

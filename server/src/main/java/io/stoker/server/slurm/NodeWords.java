@@ -5,6 +5,7 @@ import io.stoker.model.HostList;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.Realm;
+import io.stoker.server.api.node.NodeShape;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +83,7 @@ final class NodeWords {
     }
 
     static String reason(NodeImage node) {
-        String reason = node.drained() ? node.drainReason() : node.stateReason();
+        String reason = node.drained() ? node.drainReason() : NodeShape.stateReason(node);
         return reason.isEmpty() ? "none" : reason;
     }
 

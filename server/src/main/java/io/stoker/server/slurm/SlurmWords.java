@@ -55,6 +55,9 @@ final class SlurmWords {
 
     /// {@return the state in Slurm's letters}
     static String letters(JobImage job) {
+        if (job.stopping()) {
+            return "CG";
+        }
         return switch (state(job)) {
             case PENDING -> "PD";
             case SCHEDULED -> "CF";
@@ -95,6 +98,11 @@ final class SlurmWords {
             case NODE, GPU, NETWORK -> "NODE_FAIL";
             default -> word(state(job));
         };
+    }
+
+    /// {@return the state as `squeue` and `scontrol` show it}
+    static String current(JobImage job) {
+        return job.stopping() ? "COMPLETING" : ending(job);
     }
 
     /// {@return a span as `1-02:03:04` or `2:03`}

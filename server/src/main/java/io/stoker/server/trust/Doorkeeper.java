@@ -12,6 +12,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.stoker.model.edge.Periodic;
+import io.stoker.protocol.proto.RevocationList;
 import io.stoker.trust.Authority;
 import io.stoker.trust.Credentials;
 import io.stoker.trust.Holder;
@@ -61,6 +62,8 @@ public final class Doorkeeper implements AutoCloseable {
     private final Credentials credentials;
     private final Invitations invitations;
     private final Path adminToken;
+    private final Rotation rotation;
+    private volatile Predicate<String> suspended = _ -> false;
     private final Refusals refusals = new Refusals();
     private volatile Runnable whenClosed = () -> {};
     private final ScheduledExecutorService timer =
@@ -78,6 +81,8 @@ public final class Doorkeeper implements AutoCloseable {
         this.credentials = Credentials.open(keys, authorityIn(data), clock, refusals);
         this.invitations = invitationsIn(data);
         this.adminToken = data.resolve("token");
+        this.rotation =
+                new Rotation(authority, new RotationFiles(data), node -> suspended.test(node));
         Periodic.schedule(
                 timer,
                 this::renewWhenDue,
@@ -136,6 +141,7 @@ public final class Doorkeeper implements AutoCloseable {
     public NettyServerBuilder open(
             InetSocketAddress address, Predicate<String> nodeThere, Predicate<String> suspended)
             throws IOException {
+        this.suspended = suspended;
         Semaphore strangers = new Semaphore(StrangerLimits.MOST_STRANGERS);
         ServerCredentials tls =
                 InternalNettyServerCredentials.create(
@@ -148,7 +154,7 @@ public final class Doorkeeper implements AutoCloseable {
                 // No member packs what it says, and a stranger's few bytes would unpack to many.
                 .decompressorRegistry(
                         DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
-                .intercept(new PeerGuard(credentials, refusals))
+                .intercept(new PeerGuard(credentials, refusals, rotation))
                 .addService(
                         new MembersEndpoint(
                                 authority,
@@ -156,27 +162,60 @@ public final class Doorkeeper implements AutoCloseable {
                                 refusals,
                                 nodeThere,
                                 suspended,
-                                adminToken));
+                                adminToken,
+                                this::hear));
     }
 
-    /// From now on, what is revoked at one controller is soon revoked at all.
-    ///
-    /// @param others where the agents' ports of the other controllers are now, `HOST:PORT`
-    public void shareWith(Supplier<List<String>> others) {
-        SharedRevocations shared = new SharedRevocations(authority, credentials, others);
+    /// From now on, revocations and rotations at one controller soon reach all.
+    public void shareWith(Supplier<List<String>> others, Supplier<Rotation.Members> members) {
+        SharedRevocations shared = new SharedRevocations(authority, credentials, rotation, others);
+        repeat("revocations were not shared", pace.shareMillis(), shared::talk);
+        RotationFiles files = new RotationFiles(adminToken.resolveSibling(""));
+        repeat(
+                "the authority's rotation does not advance",
+                pace.shareMillis() / 5,
+                () -> {
+                    if (credentials.trust().rotating() || files.request().isPresent()) {
+                        rotation.step(
+                                members.get(),
+                                () -> {
+                                    renewWhenDue();
+                                    return shared.talk();
+                                });
+                    }
+                });
+        whenClosed = shared::close;
+    }
+
+    private interface Task {
+        void run() throws IOException;
+    }
+
+    private void repeat(String failure, long millis, Task task) {
         Periodic.schedule(
                 timer,
                 () -> {
                     try {
-                        shared.talk();
-                    } catch (RuntimeException odd) {
-                        LOG.warn("revocations were not shared: {}", odd.toString());
+                        task.run();
+                    } catch (IOException | RuntimeException odd) {
+                        LOG.warn("{}: {}", failure, odd.toString());
                     }
                 },
-                pace.shareMillis(),
-                pace.shareMillis(),
+                millis,
+                millis,
                 TimeUnit.MILLISECONDS);
-        whenClosed = shared::close;
+    }
+
+    private RevocationList hear(Peer peer, RevocationList heard)
+            throws IOException, UntrustedException {
+        if (peer.holder().kind() != Holder.Kind.CONTROLLER || heard.getAuthorities().isEmpty()) {
+            authority.learn(heard.getRevocations());
+        } else {
+            authority.follow(heard.getAuthorities(), heard.getAuthorityKeys());
+            renewWhenDue();
+            rotation.learn(heard);
+        }
+        return rotation.state().build();
     }
 
     private SslContext context() throws SSLException {
@@ -196,10 +235,12 @@ public final class Doorkeeper implements AutoCloseable {
                         "a connection to the agents' port spoke no TLS; its machine must join first (`stoker certs join`)"));
     }
 
-    private void renewWhenDue() {
+    private synchronized void renewWhenDue() {
         try {
+            credentials.reload();
             if (credentials.renewalDue()) {
                 renew();
+                credentials.reload();
                 LOG.info("this controller has a new certificate");
             }
         } catch (IOException | RuntimeException later) {

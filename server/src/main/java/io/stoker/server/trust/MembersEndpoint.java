@@ -38,6 +38,12 @@ final class MembersEndpoint extends MembersGrpc.MembersImplBase {
     private final Predicate<String> nodeThere;
     private final Predicate<String> suspended;
     private final Path adminToken;
+    private final Exchange exchange;
+
+    /// Answers what another member knows of revocations and authorities.
+    interface Exchange {
+        RevocationList hear(Peer peer, RevocationList heard) throws IOException, UntrustedException;
+    }
 
     /// @param nodeThere whether there is a node of this name now, whoever let it in
     /// @param adminToken file with the token by which a new controller asks to take part
@@ -47,7 +53,9 @@ final class MembersEndpoint extends MembersGrpc.MembersImplBase {
             Refusals refusals,
             Predicate<String> nodeThere,
             Predicate<String> suspended,
-            Path adminToken) {
+            Path adminToken,
+            Exchange exchange) {
+        this.exchange = exchange;
         this.suspended = suspended;
         this.authority = authority;
         this.invitations = invitations;
@@ -73,6 +81,14 @@ final class MembersEndpoint extends MembersGrpc.MembersImplBase {
         answer(
                 answer,
                 () -> {
+                    // Else a stolen old key could fetch the new one. Controllers certify
+                    // themselves.
+                    if (peer.holder().kind() == Holder.Kind.CONTROLLER
+                            && !authority.trust().isCurrent(peer.certificate())) {
+                        throw new UntrustedException(
+                                Refusal.REVOKED,
+                                "a controller cannot renew a certificate of the old authority");
+                    }
                     X509Certificate renewed =
                             authority.renew(
                                     peer.certificate(),
@@ -85,14 +101,8 @@ final class MembersEndpoint extends MembersGrpc.MembersImplBase {
 
     @Override
     public void tellRevocations(RevocationList heard, StreamObserver<RevocationList> answer) {
-        answer(
-                answer,
-                () -> {
-                    authority.learn(heard.getRevocations());
-                    return RevocationList.newBuilder()
-                            .setRevocations(authority.revocations())
-                            .build();
-                });
+        Peer peer = Peer.current().orElseThrow();
+        answer(answer, () -> exchange.hear(peer, heard));
     }
 
     private <T> void answer(StreamObserver<T> to, Work<T> work) {
@@ -207,6 +217,9 @@ final class MembersEndpoint extends MembersGrpc.MembersImplBase {
                             .setRevocations(authority.revocations());
             for (X509Certificate one : authority.trust().authorities()) {
                 out.addAuthorities(ByteString.copyFrom(one.getEncoded()));
+            }
+            for (X509Certificate one : authority.trust().links()) {
+                out.addLinks(ByteString.copyFrom(one.getEncoded()));
             }
             if (holder.kind() == Holder.Kind.CONTROLLER) {
                 out.setAuthorityKey(authority.keyText());

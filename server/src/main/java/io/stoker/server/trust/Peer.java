@@ -4,10 +4,10 @@ import io.grpc.Context;
 import io.stoker.trust.Credentials;
 import io.stoker.trust.Holder;
 import io.stoker.trust.Refusal;
-import io.stoker.trust.Revocations;
 import io.stoker.trust.UntrustedException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /// Who is at the other end of a call between machines, as its certificate says.
@@ -15,7 +15,7 @@ import java.util.Optional;
 /// @param credentials whom this controller believes
 /// @param refusals hears of it when it is not let in after all
 public record Peer(
-        Holder holder, X509Certificate certificate, Credentials credentials, Refusals refusals) {
+        Holder holder, List<X509Certificate> chain, Credentials credentials, Refusals refusals) {
 
     static final Context.Key<Peer> KEY = Context.key("stoker-peer");
 
@@ -25,12 +25,16 @@ public record Peer(
         return Optional.ofNullable(KEY.get());
     }
 
+    public X509Certificate certificate() {
+        return chain.getFirst();
+    }
+
     /// Looks again whether it is to be believed.
     ///
     /// @throws UntrustedException when its certificate was revoked, or expired
     public void require(Instant now) throws UntrustedException {
         try {
-            credentials.trust().checkAgain(holder, certificate, now);
+            credentials.trust().checkAgain(holder, certificate(), now);
         } catch (UntrustedException over) {
             refusals.accept(over);
             throw over;
@@ -45,15 +49,5 @@ public record Peer(
                 "the certificate is that of %s; it is not valid for %s".formatted(holder, another);
         refusals.accept(new UntrustedException(Refusal.WRONG_NAME, why));
         return why;
-    }
-
-    /// {@return what is revoked now; the same object until that changes}
-    public Revocations revocations() {
-        return credentials.trust().revocations();
-    }
-
-    /// {@return the same as text that others believe}
-    public String signedRevocations() {
-        return credentials.trust().signedRevocations();
     }
 }

@@ -10,13 +10,16 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.stoker.protocol.proto.MembersGrpc;
 import io.stoker.trust.Credentials;
+import io.stoker.trust.Holder;
 import io.stoker.trust.Refusal;
+import io.stoker.trust.Trust;
 import io.stoker.trust.UntrustedException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.Optional;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
@@ -26,9 +29,11 @@ final class PeerGuard implements ServerInterceptor {
 
     private final Credentials credentials;
     private final Refusals refusals;
+    private final Rotation rotation;
     private final Set<String> joining = ConcurrentHashMap.newKeySet();
 
-    PeerGuard(Credentials credentials, Refusals refusals) {
+    PeerGuard(Credentials credentials, Refusals refusals, Rotation rotation) {
+        this.rotation = rotation;
         this.credentials = credentials;
         this.refusals = refusals;
     }
@@ -56,7 +61,7 @@ final class PeerGuard implements ServerInterceptor {
     private <A, B> ServerCall.Listener<A> join(
             ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
         String from = String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
-        if (shown(call).isPresent() || !joining.add(from)) {
+        if (!shown(call).isEmpty() || !joining.add(from)) {
             call.close(
                     Status.PERMISSION_DENIED.withDescription(
                             "join: expected one at a time, on a connection without a certificate; open another one"),
@@ -68,26 +73,28 @@ final class PeerGuard implements ServerInterceptor {
         return next.startCall(call, headers);
     }
 
-    private static Optional<X509Certificate> shown(ServerCall<?, ?> call) {
+    private static List<X509Certificate> shown(ServerCall<?, ?> call) {
         SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         try {
-            return session != null
-                            && session.getPeerCertificates()[0] instanceof X509Certificate shown
-                    ? Optional.of(shown)
-                    : Optional.empty();
+            return session == null
+                    ? List.of()
+                    : Stream.of(session.getPeerCertificates())
+                            .map(X509Certificate.class::cast)
+                            .toList();
         } catch (SSLPeerUnverifiedException noneShown) {
-            return Optional.empty();
+            return List.of();
         }
     }
 
     private Peer peer(ServerCall<?, ?> call) throws UntrustedException {
-        Optional<X509Certificate> shown = shown(call);
-        if (shown.isPresent()) {
-            return new Peer(
-                    credentials.trust().check(shown.get(), Instant.now()),
-                    shown.get(),
-                    credentials,
-                    refusals);
+        List<X509Certificate> shown = shown(call);
+        if (!shown.isEmpty()) {
+            Trust trust = credentials.trust();
+            Holder holder = trust.check(shown, Instant.now());
+            if (trust.rotating() && trust.isCurrent(shown.getFirst())) {
+                rotation.followed(trust, List.of(holder.toString()));
+            }
+            return new Peer(holder, shown, credentials, refusals);
         }
         throw new UntrustedException(
                 Refusal.NO_CERTIFICATE,

@@ -1,30 +1,51 @@
 package io.stoker.server.view;
 
+import io.stoker.control.bounds.JobBytes;
 import io.stoker.model.Event;
+import io.stoker.model.JobSpec;
+import io.stoker.model.PodEvent;
+import io.stoker.model.ServiceEvent;
 import io.stoker.server.view.Views.Recorded;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The newest events, numbered without gaps. One writer, any readers.
 final class EventRing {
 
+    private static final int ENTRY_BYTES = 64;
+    private static final JobSpec BLANK = JobSpec.named("blank");
+
     private final @Nullable Recorded[] slots;
+    private final LongSupplier maxBytes;
+    private long bytes;
+    private long firstSequence = 1;
     private long nextSequence = 1;
 
-    EventRing(int capacity) {
+    EventRing(int capacity, LongSupplier maxBytes) {
+        this.maxBytes = maxBytes;
         this.slots = new @Nullable Recorded[capacity];
     }
 
     synchronized Recorded add(long index, long at, Event event) {
         var recorded = new Recorded(nextSequence, index, at, event);
-        slots[(int) (nextSequence % slots.length)] = recorded;
+        Event kept = withoutText(event);
+        bytes += bytes(kept);
+        while (firstSequence < nextSequence
+                && (bytes > maxBytes.getAsLong() || nextSequence - firstSequence == slots.length)) {
+            int slot = (int) (firstSequence++ % slots.length);
+            bytes -= bytes(Objects.requireNonNull(slots[slot]).event());
+            slots[slot] = null;
+        }
+        slots[(int) (nextSequence % slots.length)] = new Recorded(nextSequence, index, at, kept);
         nextSequence++;
         return recorded;
     }
 
     synchronized List<Recorded> after(long sequence, int most) {
-        long first = Math.max(Math.max(sequence + 1, 1), nextSequence - slots.length);
+        long first = Math.max(sequence + 1, firstSequence);
         var found =
                 new ArrayList<Recorded>((int) Math.min(most, Math.max(0, nextSequence - first)));
         for (long s = first; s < nextSequence && found.size() < most; s++) {
@@ -34,5 +55,36 @@ final class EventRing {
             }
         }
         return found;
+    }
+
+    /// No reply shows an event's program or variables, and large ones would displace everybody's
+    /// events.
+    private static Event withoutText(Event event) {
+        if (event instanceof Event.JobSubmitted e && JobBytes.of(e.spec()) > 2 * JobBytes.JOB) {
+            JobSpec brief =
+                    e.spec().toBuilder()
+                            .workload(e.spec().workload().blankedAs(BLANK.workload()))
+                            .environment(BLANK.environment())
+                            .build();
+            return new Event.JobSubmitted(e.jobId(), brief, e.pausedUntil());
+        }
+        return event;
+    }
+
+    /// {@return an estimate for the events that grow with a job, 0 for the others}
+    private static long bytes(Event event) {
+        return switch (event) {
+            case Event.JobSubmitted e -> JobBytes.of(e.spec());
+            case PodEvent.JobReshaped e -> JobBytes.of(e.spec());
+            case Event.ScheduleChanged e -> JobBytes.of(e.schedule().job());
+            case ServiceEvent.ServiceChanged e when !e.by().isEmpty() ->
+                    JobBytes.of(e.service().spec().template().job());
+            case Event.GangPlaced e -> (long) ENTRY_BYTES * e.workers().size();
+            case Event.GangClaimed e -> (long) ENTRY_BYTES * e.workers().size();
+            case Event.GangGrown e -> (long) ENTRY_BYTES * e.joining().size();
+            case Event.DependenciesChanged e ->
+                    (long) ENTRY_BYTES * e.dependencies().conditions().size();
+            default -> 0;
+        };
     }
 }

@@ -19,6 +19,12 @@ public record JobProgress(SortedMap<Integer, Worker> workers, SortedMap<String, 
         series = new TreeMap<>(series);
     }
 
+    JobProgress ofFirstWorker() {
+        return workers.isEmpty()
+                ? this
+                : new JobProgress(workers.headMap(workers.firstKey() + 1), series);
+    }
+
     /// What one worker said last.
     ///
     /// @param epoch the attempt

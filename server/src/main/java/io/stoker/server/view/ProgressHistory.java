@@ -6,16 +6,20 @@ import io.stoker.server.view.JobProgress.StepValue;
 import io.stoker.server.view.JobProgress.Words;
 import io.stoker.server.view.JobProgress.Worker;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// Progress of jobs over time. Soft state, bounded: a series that is full keeps every second point
-/// and takes half as many from then on; the job that was silent longest is forgotten first. Safe
-/// for use by several threads.
+/// Progress of jobs over time. Bounded: a series that is full keeps every second point and takes
+/// half as many from then on; the job that was silent longest is forgotten first. Safe for use by
+/// several threads.
 final class ProgressHistory {
 
     static final int MOST_POINTS = 600;
@@ -23,6 +27,10 @@ final class ProgressHistory {
 
     private static final int MOST_WORKERS = 4_096;
     private static final int MOST_JOBS = 2_000;
+
+    /// Jobs whose last values stay after their series, so that a whole sweep has them.
+    private static final int MAX_JOBS_WITH_VALUES = 20_000;
+
     private static final int MOST_POINTS_IN_ALL = 2_000_000;
 
     private static final class Line {
@@ -52,12 +60,27 @@ final class ProgressHistory {
         final TreeMap<String, Line> lines = new TreeMap<>();
         long epoch;
         int points;
+        long workerBytes;
     }
 
     /// Least recently heard first.
     private final LinkedHashMap<Long, Job> jobs = new LinkedHashMap<>();
 
+    /// Those that have series, in the same order.
+    private final LinkedHashMap<Long, Job> drawn = new LinkedHashMap<>();
+
     private int points;
+    private long workerBytes;
+    private final LongSupplier maxWorkerBytes;
+
+    ProgressHistory() {
+        this(HeapUse.limit(Runtime.getRuntime().maxMemory() / 8));
+    }
+
+    /// @param maxWorkerBytes for the newest values of all jobs' workers
+    ProgressHistory(LongSupplier maxWorkerBytes) {
+        this.maxWorkerBytes = maxWorkerBytes;
+    }
 
     /// Takes what a worker said.
     synchronized void hear(long at, Words words) {
@@ -69,28 +92,54 @@ final class ProgressHistory {
         if (words.epoch() > job.epoch) {
             job.epoch = words.epoch();
             job.workers.clear();
+            count(job, -job.workerBytes);
         }
         if (job.workers.size() >= MOST_WORKERS && !job.workers.containsKey(words.rank())) {
             return;
         }
         TreeMap<String, Double> values = new TreeMap<>();
         words.scalars().forEach((name, one) -> values.put(name, one.value()));
+        long before = bytes(job.workers.get(words.rank()));
         job.workers.merge(
                 words.rank(),
                 new Worker(words.epoch(), at, words.step(), words.of(), values),
                 Worker::with);
+        count(job, bytes(job.workers.get(words.rank())) - before);
         if (job.workers.firstKey() == words.rank()) {
             draw(at, job, words);
+            drawn.putLast(words.jobId(), job);
         }
-        while (jobs.size() > MOST_JOBS || points > MOST_POINTS_IN_ALL) {
-            points -= jobs.pollFirstEntry().getValue().points;
+        trim();
+    }
+
+    private void trim() {
+        while (drawn.size() > MOST_JOBS || points > MOST_POINTS_IN_ALL) {
+            Job oldest = drawn.pollFirstEntry().getValue();
+            points -= oldest.points;
+            oldest.points = 0;
+            oldest.lines.clear();
         }
+        while (jobs.size() > MAX_JOBS_WITH_VALUES || workerBytes > maxWorkerBytes.getAsLong()) {
+            Map.Entry<Long, Job> oldest = jobs.pollFirstEntry();
+            drawn.remove(oldest.getKey());
+            points -= oldest.getValue().points;
+            workerBytes -= oldest.getValue().workerBytes;
+        }
+    }
+
+    private void count(Job job, long bytes) {
+        job.workerBytes += bytes;
+        workerBytes += bytes;
+    }
+
+    private static long bytes(@Nullable Worker worker) {
+        return worker == null ? 0 : 150 + 100L * worker.scalars().size();
     }
 
     /// A worker that has left must not stay the first or the slowest.
     synchronized void forget(long jobId, int rank) {
         if (jobs.get(jobId) instanceof Job job) {
-            job.workers.remove(rank);
+            count(job, -bytes(job.workers.remove(rank)));
         }
     }
 
@@ -112,6 +161,47 @@ final class ProgressHistory {
             return 0;
         }
         return job.lines.computeIfAbsent(name, _ -> new Line()).add(point);
+    }
+
+    /// Adds stored points to those that were heard since.
+    synchronized void restore(long jobId, JobProgress stored) {
+        Job job = jobs.computeIfAbsent(jobId, _ -> new Job());
+        stored.workers()
+                .forEach((rank, worker) -> {
+                    Worker heard = job.workers.get(rank);
+                    if (worker.epoch() > job.epoch
+                            || worker.epoch() == job.epoch
+                                    && (heard == null || heard.at() < worker.at())) {
+                        job.epoch = worker.epoch();
+                        count(job, bytes(worker) - bytes(job.workers.put(rank, worker)));
+                    }
+                });
+        stored.series()
+                .forEach((name, series) -> {
+                    List<Point> heard =
+                            job.lines.remove(name) instanceof Line line ? line.points : List.of();
+                    int grown = -heard.size();
+                    for (Point point :
+                            Stream.concat(series.points().stream(), heard.stream())
+                                    .distinct()
+                                    .sorted(Comparator.comparingLong(Point::at))
+                                    .toList()) {
+                        grown += add(job, name, point);
+                    }
+                    if (job.lines.get(name) instanceof Line line) {
+                        line.everyMillis = Math.max(line.everyMillis, series.everyMillis());
+                    }
+                    job.points += grown;
+                    points += grown;
+                });
+        if (job.points > 0) {
+            drawn.put(jobId, job);
+        }
+        trim();
+    }
+
+    synchronized List<Long> jobIds() {
+        return List.copyOf(jobs.keySet());
     }
 
     synchronized Optional<JobProgress> of(long jobId) {

@@ -9,6 +9,7 @@ import io.stoker.model.GeneratorSpec;
 import io.stoker.model.HeldName;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
+import io.stoker.model.NodeTestStatus;
 import io.stoker.model.PodEvent;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
@@ -209,6 +210,8 @@ final class StateImages {
         for (int id : touchedNodes) {
             ofKind(SuspendedNode.KIND)
                     .compute(Integer.toString(id), (_, _) -> state.suspended().get(id));
+            ofKind(NodeTestStatus.KIND)
+                    .compute(Integer.toString(id), (_, _) -> state.nodeTests().get(id));
             Optional<NodeImage> image = state.nodeImage(id);
             if (image.isPresent()) {
                 show(image.get());

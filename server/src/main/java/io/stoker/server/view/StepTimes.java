@@ -1,6 +1,6 @@
 package io.stoker.server.view;
 
-import io.stoker.control.loop.Slowest;
+import io.stoker.control.watch.Slowest;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;

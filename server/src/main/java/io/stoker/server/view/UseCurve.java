@@ -38,6 +38,19 @@ public final class UseCurve {
         samplesInLast = 1;
     }
 
+    /// Puts stored points in place of those that are not newer.
+    void restore(List<Point> stored) {
+        List<Point> newer =
+                points.stream().filter(one -> one.at() > stored.getLast().at()).toList();
+        points.clear();
+        points.addAll(stored.subList(0, Math.min(stored.size(), MAX_POINTS)));
+        long spanMillis = stored.getLast().at() - stored.getFirst().at();
+        // Nodes measure every 2 s.
+        samplesPerPoint = Math.clamp(spanMillis / 2_000 / stored.size(), 1, 1 << 20);
+        samplesInLast = samplesPerPoint;
+        newer.forEach(this::add);
+    }
+
     List<Point> points() {
         return List.copyOf(points);
     }

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// What the workers of each job used. Soft state, bounded: after a restart of the controller the
@@ -20,6 +21,7 @@ final class UseHistory {
 
     private static final int MOST_JOBS = 5_000;
     private static final int MOST_WORKERS = 4_096;
+    private static final int WORKER_BYTES = 200;
 
     /// A longer silence says nothing about the time in between.
     private static final long LONGEST_STEP_MILLIS = 30_000;
@@ -64,6 +66,18 @@ final class UseHistory {
 
     private final LinkedHashMap<Subject, UseProfile> profiles = new LinkedHashMap<>();
 
+    private final LongSupplier maxBytes;
+    private long workers;
+
+    UseHistory() {
+        this(HeapUse.limit(Runtime.getRuntime().maxMemory() / 16));
+    }
+
+    /// @param maxBytes for the workers of all jobs
+    UseHistory(LongSupplier maxBytes) {
+        this.maxBytes = maxBytes;
+    }
+
     /// @param owners the job, and its service if it is a replica
     synchronized void hear(WorkerUse.Look look, List<Subject> owners) {
         Job job = Optional.ofNullable(jobs.remove(look.jobId())).orElseGet(Job::new);
@@ -82,11 +96,12 @@ final class UseHistory {
             job.workers.put(member, new Measured(look.at(), use, cores, look.memoryBytes()));
             job.sample(look);
         } else if (job.workers.size() < MOST_WORKERS) {
+            workers++;
             job.workers.put(
                     member, new Measured(look.at(), WorkerUse.first(look), 0, look.memoryBytes()));
         }
-        if (jobs.size() > MOST_JOBS) {
-            jobs.pollFirstEntry();
+        while (jobs.size() > MOST_JOBS || workers * WORKER_BYTES > maxBytes.getAsLong()) {
+            workers -= jobs.pollFirstEntry().getValue().workers.size();
         }
     }
 
@@ -94,6 +109,16 @@ final class UseHistory {
     synchronized List<WorkerUse> of(long jobId) {
         Job job = jobs.get(jobId);
         return job == null ? List.of() : job.workers.values().stream().map(Measured::use).toList();
+    }
+
+    synchronized void restore(long jobId, List<UseCurve.Point> stored) {
+        if (!stored.isEmpty() && (jobs.size() < MOST_JOBS || jobs.containsKey(jobId))) {
+            jobs.computeIfAbsent(jobId, _ -> new Job()).curve.restore(stored);
+        }
+    }
+
+    synchronized List<Long> jobIds() {
+        return List.copyOf(jobs.keySet());
     }
 
     synchronized List<UseCurve.Point> curve(long jobId) {

@@ -12,6 +12,7 @@ import io.stoker.model.FaultImage;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
+import io.stoker.model.NodeTestStatus;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -49,7 +51,7 @@ public final class ViewStore implements Views {
     private final CopyOnWriteArrayList<EventListener> listeners = new CopyOnWriteArrayList<>();
     private final WantedDrains drains = new WantedDrains();
     private final EstimateBoard estimates = new EstimateBoard();
-    private final EventRing ring = new EventRing(10_000);
+    private final EventRing ring = new EventRing(10_000, HeapUse.limit(32 << 20));
     private final ProgressHistory progress = new ProgressHistory();
     private static final int FORMER_NODES_KEPT = 10_000;
 
@@ -267,6 +269,37 @@ public final class ViewStore implements Views {
         return use.curve(jobId);
     }
 
+    @Override
+    public List<JobCurves> curves() {
+        return Stream.concat(progress.jobIds().stream(), use.jobIds().stream())
+                .distinct()
+                .flatMap(id -> job(id).stream())
+                .map(job ->
+                        new JobCurves(
+                                job.id(),
+                                job.submittedAt(),
+                                progress.of(job.id())
+                                        .map(JobProgress::ofFirstWorker)
+                                        .orElseGet(() ->
+                                                new JobProgress(new TreeMap<>(), new TreeMap<>())),
+                                use.curve(job.id())))
+                .toList();
+    }
+
+    @Override
+    public void restore(List<JobCurves> curves) {
+        for (JobCurves one : curves) {
+            if (job(one.jobId())
+                    .filter(job -> job.submittedAt() == one.submittedAt())
+                    .isPresent()) {
+                if (!one.progress().series().isEmpty() || !one.progress().workers().isEmpty()) {
+                    progress.restore(one.jobId(), one.progress());
+                }
+                use.restore(one.jobId(), one.use());
+            }
+        }
+    }
+
     /// Takes what a worker uses now.
     public void use(WorkerUse.Look look) {
         use.hear(look, UseHistory.owners(this, look.jobId()));
@@ -387,6 +420,11 @@ public final class ViewStore implements Views {
         return shown.ofKind(kind).values().stream().map(type::cast).toList();
     }
 
+    public Optional<NodeTestStatus> nodeTest(int nodeId) {
+        return Optional.ofNullable(
+                (NodeTestStatus) shown.ofKind(NodeTestStatus.KIND).get(Integer.toString(nodeId)));
+    }
+
     public Optional<UserSecret> secret(String owner, String name) {
         return Optional.ofNullable(
                 (UserSecret) shown.ofKind(UserSecret.KIND).get(UserSecret.id(owner, name)));
@@ -399,7 +437,7 @@ public final class ViewStore implements Views {
 
     @Override
     public QueueAdmission admission(String queue) {
-        return QueueAdmission.of(queue, shown.queues::get);
+        return QueueAdmission.of(queue, shown.queues::get).at(featureLevel());
     }
 
     @Override

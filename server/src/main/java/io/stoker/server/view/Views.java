@@ -6,6 +6,7 @@ import io.stoker.control.health.HealthStatus;
 import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.size.Recommendation;
 import io.stoker.model.AccessToken;
+import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
@@ -118,6 +119,12 @@ public interface Views {
     /// {@return the jobs after `id`, which need not exist, in the given order; reading some of them
     /// does not visit the rest}
     Stream<JobImage> jobsAfter(long id, boolean descending);
+
+    /// {@return the tasks of an array that have a record; none for another job}
+    default Stream<JobImage> tasksOf(JobImage job) {
+        long lastId = job.id() + job.spec().array().map(ArrayRules::count).orElse(0);
+        return jobsAfter(job.id(), false).takeWhile(task -> task.id() <= lastId);
+    }
 
     /// {@return the node, when it is known}
     Optional<NodeImage> node(int id);
@@ -314,6 +321,14 @@ public interface Views {
 
     /// {@return a job's CPU and memory over time}
     List<UseCurve.Point> useOverTime(long jobId);
+
+    /// {@return the curves of all jobs, with the last values of each job's first worker}
+    default List<JobCurves> curves() {
+        return List.of();
+    }
+
+    /// Takes back what [#curves] gave, without jobs that this cluster does not have.
+    default void restore(List<JobCurves> curves) {}
 
     /// {@return what the measured use of a job or a service calls for}
     Recommendation recommendation(Subject owner);

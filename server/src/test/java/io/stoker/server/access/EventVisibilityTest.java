@@ -9,6 +9,7 @@ import io.stoker.model.Event;
 import io.stoker.model.IssuerUserEvent;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
+import io.stoker.model.NodeLocations;
 import io.stoker.model.Pool;
 import io.stoker.model.PoolEvent;
 import io.stoker.model.PoolSpec;
@@ -21,6 +22,7 @@ import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.ServiceSpec;
 import io.stoker.model.ServiceStatus;
+import io.stoker.model.TopologyEvent;
 import io.stoker.model.User;
 import io.stoker.model.UserEvent;
 import io.stoker.model.cost.Rate;
@@ -42,6 +44,7 @@ class EventVisibilityTest {
                     new Event.KeyUsed(new Command.IdempotencyKey("ada/k", 1), 1),
                     new Event.QueueDeleted("research/old", "root"),
                     new DecommissionEvent.DecommissionCancelled("n1", "root"),
+                    new TopologyEvent.TopologySet(NodeLocations.NONE, "root"),
                     new PriceEvent.RateSet(
                             Rate.ENERGY, new Rate.Period(0, Optional.empty()), "root"),
                     new PoolEvent.PoolDeleted(

@@ -83,7 +83,9 @@ class IssuerTokensTest {
                                 "preferred_username",
                                 "groups",
                                 IssuerConfig.grants(
-                                        "ops=operator, vision=submitter:research/vision+batch")),
+                                        "ops=operator, vision=submitter:research/vision+batch"),
+                                "stoker",
+                                "openid"),
                         () -> NOW,
                         (name, _, _, _) -> name);
     }

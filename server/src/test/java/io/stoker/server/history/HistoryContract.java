@@ -29,11 +29,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What every database must do.
 abstract class HistoryContract {
@@ -414,7 +417,17 @@ abstract class HistoryContract {
     private static void assertStoredOnce(Replica replica) {
         assertThat(stored(replica)).isEqualTo(replica.state.image().jobs()).hasSize(40);
         long cutOffAt =
-                replica.history.read(connection -> Tables.cutOffForSize(connection, 60_000));
+                replica.history.read(connection -> {
+                    long whole = new SizeScan(60_000, 1_000_000).step(connection).orElseThrow();
+                    var scan = new SizeScan(60_000, 7);
+                    OptionalLong inParts = scan.step(connection);
+                    assertThat(inParts).isEmpty();
+                    while (inParts.isEmpty()) {
+                        inParts = scan.step(connection);
+                    }
+                    assertThat(inParts).hasValue(whole);
+                    return whole;
+                });
         assertThat(cutOffAt).isZero();
         List<JobImage> all = stored(replica);
         for (JobColumn column : List.of(JobColumn.NAME, JobColumn.FINISHED_AT)) {
@@ -443,6 +456,39 @@ abstract class HistoryContract {
         }
         try (Replica replica = new Replica(config("a").withMaxBytes(20_000), image).written()) {
             assertThat(stored(replica)).hasSizeBetween(20, 50).endsWith(image.jobs().getLast());
+        }
+    }
+
+    @Test
+    void comparesLettersOutsideAsciiInAnyCase() throws SQLException {
+        try (Replica replica =
+                new Replica(config("a"))
+                        .apply(cancelled(JobSpec.named("Étude"), 1, 1_000), 2)
+                        .written()) {
+            assertThat(
+                            replica.history
+                                    .reader()
+                                    .count(JobQuery.ALL.is(JobColumn.NAME, "éTUDE", true)))
+                    .isOne();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "create table invoices (id bigint)",
+                "create table flyway_schema_history as select '7' as version, 'V7__invoices.sql' as script"
+            })
+    void anotherProgramsTablesAreLeftAloneAndNamed(String statement) throws Exception {
+        Files.createDirectories(config("a").directory());
+        try (Connection connection = new Database(config("a")).connect()) {
+            new Sql(statement).run(connection);
+            connection.commit();
+        }
+        try (Replica replica = new Replica(config("a")).apply(JOURNAL, END)) {
+            assertThatThrownBy(replica::usage)
+                    .hasMessageContaining("another program's tables; name an empty");
+            assertThat(replica.history.up()).isFalse();
         }
     }
 

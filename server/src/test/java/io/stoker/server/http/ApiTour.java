@@ -56,6 +56,7 @@ final class ApiTour {
             new HealthTour(cluster).run();
             history();
             new ReplacementTour(cluster).run();
+            new NodeTestTour(cluster).run();
             calls = cluster.calls;
             streamed = cluster.streamed;
         }
@@ -93,6 +94,13 @@ final class ApiTour {
                 PUT /api/v1/queues/team {'admission':{'members':['ada'],'maxPriority':'high','maxTimeSeconds':7200}}
                 POST /api/v1/jobs/18/update {'time':'1h','priority':'low'} => /spec/time
                 POST /api/v1/jobs/18/update {'queue':'team'}
+                GET /api/v1/curves
+                POST /api/v1/jobs/1/console
+                POST /api/v1/consoles/1 {"text": "ls"}
+                GET /api/v1/oidc
+                POST /api/v1/oidc/device-codes
+                POST /api/v1/oidc/tokens {}
+                DELETE /api/v1/users/ada
                 POST /api/v1/users/ada/disable
                 POST /api/v1/users/ada/enable
                 GET /api/v1/users?q=ada
@@ -155,6 +163,7 @@ final class ApiTour {
                  'elastic':{'min':1,'max':2,'pause':'30d'},'preemption':{'minRun':'2s'}} => /spec
                 POST /api/v1/jobs {'name':'sweep','array':'0-2%1','workload':'sleep','gpus':0.5,
                  'realm':'simulated'} => /metadata /status/tasks
+                GET /api/v1/jobs/3/tasks?limit=2
                 POST /api/v1/jobs?dryRun {'run':'x','gpus':{'mig':'2g.20gb'}}
                 POST /api/v1/jobs?dryRun {'run':'x','roles':[{'name':'a','workers':2,'cpus':3,
                  'gpus':'H100:1','memory':'2GiB'},{'name':'b','workers':3}]} => /spec/roles

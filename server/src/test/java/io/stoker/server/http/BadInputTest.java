@@ -143,8 +143,7 @@ class BadInputTest {
 
     @Test
     void refusesFeaturesThatAreNotBuiltByName() {
-        JsonNode node =
-                problem(submit("{\"run\":\"x\",\"setup\":\"a\"}"), 422, "unsupported_field");
+        JsonNode node = problem(submit("{\"run\":\"x\",\"replicas\":2}"), 422, "unsupported_field");
 
         assertThat(node.get("detail").asText()).contains("not supported yet");
     }

@@ -21,6 +21,7 @@ import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.IssuerUser;
 import io.stoker.model.IssuerUserCommand;
+import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
 import io.stoker.protocol.SnapshotCodec;
 import io.stoker.protocol.net.FreePorts;
@@ -50,7 +51,9 @@ class IssuerAccessTest {
         serve(issuer, "/keys", new JWKSet(own).toString());
         issuer.start();
         var grants = IssuerConfig.grants("vision=submitter:research");
-        var config = new IssuerConfig(URI.create(url), "stoker", "sub", "groups", grants);
+        var config =
+                new IssuerConfig(
+                        URI.create(url), "stoker", "sub", "groups", grants, "stoker", "openid");
         try (Door door = new Door(AccessConfig.TOKENS.withIssuer(Optional.of(config)))) {
             JWTClaimsSet claims =
                     new JWTClaimsSet.Builder()
@@ -91,7 +94,9 @@ class IssuerAccessTest {
                         "stoker",
                         "preferred_username",
                         "groups",
-                        IssuerConfig.grants("lab=submitter"));
+                        IssuerConfig.grants("lab=submitter"),
+                        "stoker",
+                        "openid");
         try (Door door = new Door(AccessConfig.TOKENS.withIssuer(Optional.of(config)))) {
             TestCluster cluster = door.server.cluster;
             cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
@@ -148,6 +153,67 @@ class IssuerAccessTest {
             assertThat(cluster.controller().views().queuesOf("ada")).containsExactly("team");
             door.post(admin, "/api/v1/users/ada/disable", "");
             assertThat(user.apply("4", "renamed")).as("disabled").isEmpty();
+        } finally {
+            issuer.stop(0);
+        }
+    }
+
+    @Test
+    void aSignInTakesTheIdTokenWhereTheAccessTokenIsOpaque() throws Exception {
+        ECKey own = key();
+        HttpServer issuer =
+                HttpServer.create(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next()),
+                        0);
+        String url = "http://127.0.0.1:" + issuer.getAddress().getPort();
+        serve(
+                issuer,
+                "/.well-known/openid-configuration",
+                "{\"jwks_uri\":\"%s/keys\",\"token_endpoint\":\"%1$s/token\"}".formatted(url));
+        serve(issuer, "/keys", new JWKSet(own).toString());
+        issuer.start();
+        var config =
+                new IssuerConfig(
+                        URI.create(url),
+                        "stoker",
+                        "sub",
+                        "groups",
+                        IssuerConfig.grants("*=viewer"),
+                        "stoker",
+                        "openid");
+        try (Door door = new Door(AccessConfig.TOKENS.withIssuer(Optional.of(config)))) {
+            door.server.cluster.ask(
+                    at -> new Command.SetSigningKey(at, new SigningKey("ab".repeat(32))));
+            var expiry = new Date(door.server.cluster.controller().now() + 60_000);
+            String id =
+                    signed(
+                            new JWTClaimsSet.Builder()
+                                    .issuer(url)
+                                    .audience("stoker")
+                                    .subject("ada")
+                                    .expirationTime(expiry)
+                                    .build(),
+                            own);
+            serve(
+                    issuer,
+                    "/token",
+                    "{\"access_token\":\"opaque\",\"id_token\":\"%s\"}".formatted(id));
+
+            JsonNode renewed =
+                    door.post("", "/api/v1/oidc/tokens", "{\"refreshToken\":\"kept\"}").json();
+
+            assertThat(renewed.path("refreshToken").asText()).isEqualTo("kept");
+            assertThat(door.get(renewed.path("token").asText(), "/api/v1/identity").body())
+                    .contains("ada");
+            assertThat(
+                            door.get(
+                                            "stoker_login_" + "0".repeat(64) + "_" + id,
+                                            "/api/v1/identity")
+                                    .status())
+                    .as("only a controller makes one")
+                    .isEqualTo(401);
+            assertThat(door.post("", "/api/v1/oidc/device-codes", "").body())
+                    .contains("issuer_unavailable", "device_authorization_endpoint");
         } finally {
             issuer.stop(0);
         }

@@ -249,6 +249,9 @@ class JobKeysTest {
         if (!row.key().equals("workload")) {
             keys.put("run", "work");
         }
+        if (row.key().equals("mounts")) {
+            keys.put("image", "debian");
+        }
         keys.put(row.key(), value(row));
         return keys.entrySet().stream()
                 .map(one -> one.getKey() + ": " + one.getValue())

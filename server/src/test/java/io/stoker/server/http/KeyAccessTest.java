@@ -72,6 +72,7 @@ final class KeyAccessTest {
         assertThat(openTo(key)).isEmpty();
         assertThat(openTo(gateway))
                 .containsExactlyInAnyOrder(
+                        "/api/v1/controllers",
                         "/api/v1/gateways/{name}",
                         "/api/v1/gateways/{name}/usage",
                         "/api/v1/routing/table");

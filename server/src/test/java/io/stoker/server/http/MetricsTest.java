@@ -120,6 +120,7 @@ class MetricsTest {
                         "stoker_job_queue_wait_seconds_count{priority_class=\"normal\",queue=\"default\"} 1")
                 .contains("stoker_scheduler_decisions_total{action=\"place\"} 1.0")
                 .contains("stoker_leader 1.0")
+                .contains("stoker_scheduler_search_limits_total{limit=\"easy_heads\"} 0.0")
                 .contains("stoker_build_info{")
                 .contains("jvm_threads_current")
                 .contains("process_cpu_seconds_total")

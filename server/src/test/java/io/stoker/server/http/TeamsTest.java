@@ -1,5 +1,6 @@
 package io.stoker.server.http;
 
+import static io.stoker.server.TestWaits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,6 +9,7 @@ import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueAdmission;
+import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.WorkerRequest;
 import io.stoker.server.access.TokenText;
 import org.junit.jupiter.api.AfterEach;
@@ -83,6 +85,22 @@ class TeamsTest {
                 .contains("at most 2h", "found 3h");
         assertThat(post(ada, "jobs", file.formatted("'time':{'limit':'2h'}")).status())
                 .isEqualTo(201);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'run':'x',%s}",
+                "{'run':'x','array':'1-2',%s}",
+                "{'name':'w','jobs':[{'name':'a','run':'x',%s}]}",
+                "{'kind':'Service','name':'s','run':'x','drain':'1h',%s}"
+            })
+    void everyWayToSubmitHasItsGracePeriodCut(String file) {
+        assertThat(post(ada, "jobs", file.formatted("'checkpoint':{'grace':'24h'}")).body())
+                .contains("24h is cut to 5m");
+        await().until(() -> door.server.cluster.controller().views().job(1).isPresent());
+        assertThat(job(1).stop().graceMillis()).isEqualTo(300_000);
+        assertThat(ReplicaTemplate.drainMillis(job(1))).isLessThanOrEqualTo(300_000);
     }
 
     @Test

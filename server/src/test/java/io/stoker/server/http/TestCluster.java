@@ -210,7 +210,10 @@ public final class TestCluster implements AutoCloseable {
                                         start.epoch(),
                                         start.allocation().rank()));
                 case Order.TellGang _, Order.SetStopTime _, Order.AskToSave _ -> {}
-                case Order.AssignWitnesses _, Order.QueryWitness _, Order.PullImage _ -> {}
+                case Order.AssignWitnesses _,
+                        Order.QueryWitness _,
+                        Order.PullImage _,
+                        Order.WarmSpare _ -> {}
                 case Order.StopWorker stop ->
                         shell.propose(at ->
                                 new Command.ReportWorkerExited(

@@ -1,10 +1,12 @@
 package io.stoker.server.shell;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.control.decide.StateMachine;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceSpec;
@@ -20,7 +22,9 @@ class HeapRoomTest {
 
     private final StateMachine machine = new StateMachine(new ClusterState());
     private long liveBytes = 500 << 20;
-    private final HeapRoom room = new HeapRoom(1 << 30, () -> liveBytes, () -> liveBytes = 0);
+    private long oldBytes;
+    private final HeapRoom room =
+            new HeapRoom(1 << 30, () -> liveBytes, () -> oldBytes, () -> liveBytes = oldBytes);
 
     private static JobSpec large(String user) {
         return JobSpec.named("x")
@@ -66,9 +70,50 @@ class HeapRoomTest {
     }
 
     @Test
+    void endedJobsAreForgottenOnlyOnceTheyFillTheHeap() {
+        liveBytes = 500 << 20;
+        for (int id = 51; id < 500; id++) {
+            submit(1_000, "ada");
+            ask(1_000, new Command.CancelJob(0, id, "ada", ""));
+        }
+        ClusterState state = machine.state();
+        liveBytes = 600 << 20;
+        assertThat(room.startFreeing(1_000, state, true)).as("at an older level").isFalse();
+        ask(1_000, new Command.RaiseFeatureLevel(0, FeatureLevel.RELEASE_0_3));
+        assertThat(room.startFreeing(2_000, state, false)).as("a follower").isFalse();
+        liveBytes = 500 << 20;
+        assertThat(room.startFreeing(3_000, state, true)).as("with room").isFalse();
+
+        oldBytes = 700 << 20;
+        assertThat(room.startFreeing(4_000, state, true)).isTrue();
+        submit(4_000, "ada");
+        assertThat(room.startFreeing(5_000, state, true)).as("twice at once").isFalse();
+        ask(5_000, new Command.FreeMemory(0));
+        room.freed(true);
+        submit(5_000, "ada");
+        oldBytes = 0;
+        submit(6_000, "ada");
+        assertThat(liveBytes).as("after a second collection").isZero();
+        assertThat(room.startFreeing(6_000, state, true)).as("without a surplus").isFalse();
+        ask(6_000, new Command.CancelJob(0, 500, "ada", ""));
+        assertThat(room.startFreeing(7_000, state, true)).isTrue();
+    }
+
+    @Test
     void manyUsersCannotExceedTheReserve() {
         assertThatThrownBy(() ->
                         IntStream.range(0, 1_000).forEach(number -> submit(2_000, "u" + number)))
                 .hasMessageContaining("u664 ");
+    }
+
+    @Test
+    void endedJobsDoNotCountAgainstTheirUser() {
+        assertThatThrownBy(() -> submit(2_000, "ada")).hasMessageContaining("no share left");
+        IntStream.rangeClosed(1, 50)
+                .forEach(id -> ask(2_000, new Command.CancelJob(0, id, "ada", "")));
+        for (int id = 51; id < 200; id++) {
+            submit(2_100, "ada");
+            ask(2_100, new Command.CancelJob(0, id, "ada", ""));
+        }
     }
 }

@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -213,7 +214,10 @@ class DoorkeeperIT {
         c2.authority().revoke(Holder.node("n2"));
         assertThat(renew(channel).isOk()).as("before c2 has heard of it").isTrue();
 
-        c1.door().shareWith(() -> List.of("127.0.0.1:" + c2.number()));
+        c1.door()
+                .shareWith(
+                        () -> List.of("127.0.0.1:" + c2.number()),
+                        () -> new Rotation.Members(Map.of(), List.of(), List.of()));
         TestWaits.await()
                 .atMost(Duration.ofSeconds(30))
                 .until(first::revocations, revoked -> revoked.contains("node/n2"));

@@ -67,7 +67,13 @@ class ProgressHistoryTest {
             history.hear(job, new Words(job, 1, 0, 1, 0, Map.of()));
         }
 
+        assertThat(history.of(7).orElseThrow().series()).isEmpty();
+        assertThat(history.workers(7).get(0).scalars()).containsKey("loss");
+        assertThat(history.of(2_099).orElseThrow().series()).isNotEmpty();
+
+        for (long job = 2_100; job < 20_100; job++) {
+            history.hear(job, new Words(job, 1, 0, 1, 0, Map.of()));
+        }
         assertThat(history.of(7)).isEmpty();
-        assertThat(history.of(2_099)).isPresent();
     }
 }

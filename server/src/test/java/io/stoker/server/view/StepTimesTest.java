@@ -2,7 +2,7 @@ package io.stoker.server.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stoker.control.loop.Slowest;
+import io.stoker.control.watch.Slowest;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;

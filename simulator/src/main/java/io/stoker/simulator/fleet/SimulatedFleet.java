@@ -268,7 +268,8 @@ public final class SimulatedFleet implements Fleet {
             case Order.StopWorker stop -> workers.stop(node, stop);
             case Order.AssignWitnesses _,
                     Order.QueryWitness _,
-                    Order.PullImage _ -> {} // For real agents only.
+                    Order.PullImage _,
+                    Order.WarmSpare _ -> {} // For real agents only.
             case Order.SetStopTime _ -> {} // Only the leader enforces limits here.
             case Order.TellGang tell -> workers.tell(tell);
             case Order.AskToSave ask -> workers.save(node, ask);

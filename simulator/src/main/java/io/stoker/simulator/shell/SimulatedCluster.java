@@ -6,6 +6,7 @@ import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.control.health.HealthStatus;
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Forks;
 import io.stoker.model.Command;
 import io.stoker.model.NodeCondition;
 import io.stoker.model.PoolEvent;
@@ -169,6 +170,7 @@ public final class SimulatedCluster {
         this.live = new LiveJobs(startAt);
         this.journalIndex = state.appliedIndex();
         this.queue = new EventQueue(1_024);
+        Forks.setLive(state, false);
         this.brain = new Brain(scenario.brain(), state);
         this.serving = new Serving(world.services(), startAt, world.seed(), queue, SERVE);
         arrivals.foreseen().ifPresent(state.pending()::foresee);

@@ -3,6 +3,7 @@ package io.stoker.simulator.whatif;
 import io.stoker.control.bounds.Limits;
 import io.stoker.control.forecast.LaterJob;
 import io.stoker.model.Draws;
+import io.stoker.model.ForgottenJobs;
 import io.stoker.model.JobImage;
 import io.stoker.model.StateImage;
 import io.stoker.model.feature.PodJob;
@@ -60,6 +61,10 @@ public record LoadForecast(List<JobImage> recent, long now, long overMillis, lon
 
     /// The state forgets the oldest ended jobs, so that before some time only long ones are known.
     private static long knownFrom(StateImage image, long now) {
+        return Math.max(ForgottenJobs.untilAt(image), smallJobsKnownFrom(image, now));
+    }
+
+    private static long smallJobsKnownFrom(StateImage image, long now) {
         if (image.finished().size() < Limits.FINISHED_JOBS_KEPT) {
             return image.jobs().stream().mapToLong(JobImage::submittedAt).min().orElse(now);
         }

@@ -107,7 +107,8 @@ public final class Fields {
     }
 
     /// {@return the words for people under the name, such as a reason} They are short, for the
-    /// state may hold them once for each job that they concern.
+    /// state may hold them once for each job that they concern, and one line, so that they cannot
+    /// pass for other lines of a listing.
     public Optional<String> remark(String name) {
         Optional<String> text = text(name);
         if (text.isPresent() && text.get().length() > LONGEST_REMARK) {
@@ -116,7 +117,7 @@ public final class Fields {
                     "expected at most %d characters, found %d"
                             .formatted(LONGEST_REMARK, text.get().length()));
         }
-        return text;
+        return text.map(words -> words.replaceAll("\\R", " "));
     }
 
     /// {@return the truth value under the name}

@@ -1,11 +1,15 @@
 package io.stoker.spec.document;
 
+import io.stoker.model.GpuSpec;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Names of GPU types. Nodes call their GPUs by the model alone, `H100`; files and flags may spell
@@ -18,10 +22,24 @@ public final class GpuNames {
 
     /// A word behind the model that is not a count, a second model or a MIG slice.
     private static final Pattern DETAIL =
-            Pattern.compile(SIZE + "|(?:SXM|HBM)\\dE?|(?!(?:X|OR|AND)$)[A-Z]+");
+            Pattern.compile(SIZE + "|(?:SXM|HBM)\\dE?|NVL\\d+|(?!(?:X|OR|AND)$)[A-Z]+");
 
     /// Gigabytes of the smallest card, for models that are sold in several sizes.
     private static final Map<String, Integer> SMALLEST = Map.of("V100", 16, "A100", 40, "H100", 80);
+
+    /// Words that make another card of the same number, in the order in which a variant has them.
+    private static final List<String> EDITIONS =
+            List.of("Base", "Ti", "SUPER", "D", "XT", "XTX", "GRE", "SFF", "Ada", "Laptop", "MaxQ");
+
+    /// Finds such words where no space is before them, as in `RTX4070TiSUPER`.
+    private static final Pattern JOINED =
+            Pattern.compile(
+                    "(?<=\\d{4}|TI|SUPER|SFF|ADA|LAPTOP)(?=TI|SUPER|XT|GRE|SFF|ADA|LAPTOP|MAXQ|BASE)|(?<=090)(?=D\\b)");
+
+    /// What AMD writes around a model, as in `AMD Instinct MI250X / MI250 (MCM)`.
+    private static final Pattern AMD_WORDS =
+            Pattern.compile(
+                    "(?i)(?:AMD|INSTINCT|RADEON)(?:\\(TM\\))?[ _-]|\\((?:TM|MCM)\\)|(?<=MI250X) ?/ ?MI250");
 
     private GpuNames() {}
 
@@ -29,7 +47,13 @@ public final class GpuNames {
     /// GeForce RTX 4090`} A change of this rule changes the description of every node.
     public static String shortName(String driverName) {
         List<String> words =
-                Stream.of(driverName.strip().split("[\\s-]+"))
+                Stream.of(
+                                AMD_WORDS
+                                        .matcher(driverName)
+                                        .replaceAll("")
+                                        .replace("Pro ", "PRO ")
+                                        .strip()
+                                        .split("[\\s-]+"))
                         .filter(word -> !MAKERS.contains(word.toUpperCase(Locale.ROOT)))
                         .toList();
         if (words.isEmpty() || words.getFirst().isEmpty()) {
@@ -38,7 +62,7 @@ public final class GpuNames {
         return String.join("", words.subList(0, modelWords(words)));
     }
 
-    /// {@return the board in a name: `PCIe`, `NVL` or `SXM`; empty when it names none} The driver
+    /// {@return the board in a name: `PCIe`, `NVL` or `SXM`, or else its [#edition]} The driver
     /// calls the SXM board of the H100 by its memory, `HBM3`.
     public static String variant(String name) {
         List<String> words = words(name);
@@ -48,7 +72,63 @@ public final class GpuNames {
         if (words.contains("NVL")) {
             return "NVL";
         }
-        return words.stream().anyMatch(word -> word.matches("SXM\\d?|HBM3")) ? "SXM" : "";
+        return words.stream().anyMatch(word -> word.matches("SXM\\d?|HBM3"))
+                ? "SXM"
+                : edition(name);
+    }
+
+    /// {@return what tells cards of one number apart, such as `Ada`, `Quadro` or `TiSUPER`; empty
+    /// when the name does not say} A driver's name without such a word is the edition `Base`, where
+    /// the number has others.
+    public static String edition(String name) {
+        List<String> words = words(name);
+        String edition =
+                EDITIONS.stream()
+                        .filter(one -> words.lastIndexOf(one.toUpperCase(Locale.ROOT)) > 0)
+                        .limit(3)
+                        .collect(Collectors.joining());
+        if (!edition.isEmpty()) {
+            return edition;
+        }
+        String upper = name.toUpperCase(Locale.ROOT);
+        String model = model(name);
+        if (upper.contains("QUADRO") && model.startsWith("RTX")) {
+            return "Quadro";
+        }
+        return (upper.contains("GEFORCE") || upper.contains("RADEON"))
+                        && model.matches("(RTX|GTX|RX)(?![45]090)\\d+")
+                ? "Base"
+                : "";
+    }
+
+    /// {@return the model with its edition, such as `RTX6000-Ada`}
+    public static String card(String name) {
+        String edition = edition(name);
+        return edition.isEmpty() ? model(name) : model(name) + "-" + edition;
+    }
+
+    /// {@return the exact type for a name such as `h100-pcie` or `rtx6000ada`; empty where it means
+    /// the whole model} A board counts only beside another. An edition is another card, so it
+    /// counts unless an older agent may have it without saying so.
+    public static Optional<String> exactType(String name, Supplier<Stream<GpuSpec>> cluster) {
+        String variant = variant(name);
+        if (variant.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> models =
+                resolve(model(name), cluster.get().map(GpuSpec::type).distinct().toList());
+        List<String> known =
+                cluster.get()
+                        .filter(gpu -> models.contains(gpu.type()))
+                        .map(GpuSpec::variant)
+                        .distinct()
+                        .toList();
+        boolean exact =
+                variant.equals(edition(name))
+                        ? known.contains(variant) || !known.isEmpty() && !known.contains("")
+                        : known.contains(variant)
+                                && known.stream().filter(one -> !one.isEmpty()).count() > 1;
+        return exact ? Optional.of(models.getFirst() + "-" + variant) : Optional.empty();
     }
 
     /// {@return `H100` for `h100`, `nvidia_h100_80gb_hbm3` or `NVIDIA-H100-PCIe`; empty for `gpu`}
@@ -98,7 +178,15 @@ public final class GpuNames {
                                                 || model(type).equals(plain(name)))
                                 .toList()
                         : same;
-        return found.isEmpty() ? List.of(model.matches("[A-Z]+\\d+[A-Z]*") ? model : name) : found;
+        return found.isEmpty() ? List.of(withSeries(name, model, known)) : found;
+    }
+
+    private static String withSeries(String name, String model, Collection<String> known) {
+        return GpuSpec.SERIES.stream()
+                .map(series -> series + model)
+                .filter(type -> known.contains(type) || type.matches("RTXA[1-6][05]00"))
+                .findFirst()
+                .orElse(model.matches("[A-Z]+\\d+[A-Z]*") ? model : name);
     }
 
     private static String plain(String name) {
@@ -106,7 +194,13 @@ public final class GpuNames {
     }
 
     private static List<String> words(String name) {
-        return Stream.of(name.toUpperCase(Locale.ROOT).split("[\\s\\h_:-]+"))
+        String upper =
+                AMD_WORDS
+                        .matcher(name)
+                        .replaceAll("")
+                        .toUpperCase(Locale.ROOT)
+                        .replaceAll("MAX[ _-]Q", "MAXQ");
+        return Stream.of(JOINED.matcher(upper).replaceAll(" ").split("[\\s\\h_:-]+"))
                 .filter(word -> !MAKERS.contains(word) && !List.of("", "GPU", "AMD").contains(word))
                 .toList();
     }

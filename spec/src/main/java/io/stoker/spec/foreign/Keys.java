@@ -190,6 +190,13 @@ final class Keys {
         return lists.computeIfAbsent(key, _ -> all);
     }
 
+    /// {@return the maps in a list that is left out as a whole; reading them adds no notes}
+    List<Keys> peekEach(String key) {
+        return tree(key).orElse(NO_ITEMS) instanceof Tree.Items items
+                ? items.values().stream().map(item -> of(item, new ArrayList<>())).toList()
+                : List.of();
+    }
+
     boolean isEmpty() {
         return entries.isEmpty();
     }

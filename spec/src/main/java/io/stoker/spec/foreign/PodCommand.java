@@ -1,5 +1,6 @@
 package io.stoker.spec.foreign;
 
+import io.stoker.spec.text.ShellText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,6 +1,7 @@
 package io.stoker.spec.foreign;
 
 import io.stoker.spec.json.Json;
+import io.stoker.spec.text.ShellText;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,12 +1,16 @@
 package io.stoker.spec.foreign;
 
+import io.stoker.model.feature.BindMount;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.json.Json;
+import io.stoker.spec.text.ShellText;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -197,6 +201,44 @@ record PodTemplate(JobDraft needs, PodCommand command, Optional<String> director
                 .orElse(amount);
     }
 
+    /// An imported job has no `image`, and so no `mounts`.
+    static String mountAdvice(List<String> mounts) {
+        return "workers see the files of their nodes"
+                + (mounts.isEmpty()
+                        ? ""
+                        : "; with `image`, add `mounts: [%s]`"
+                                .formatted(String.join(", ", mounts)));
+    }
+
+    private static List<String> hostPaths(Keys pod, Keys container) {
+        Map<String, String> paths = new TreeMap<>();
+        for (Keys volume : pod.peekEach("volumes")) {
+            volume.at("hostPath")
+                    .text("path")
+                    .ifPresent(path -> paths.put(volume.text("name").orElse(""), path));
+        }
+        List<String> mounts = new ArrayList<>();
+        for (Keys one : container.peekEach("volumeMounts")) {
+            if (paths.get(one.text("name").orElse("")) instanceof String path) {
+                mounts.add(
+                        mount(
+                                one,
+                                path + one.text("subPath").map(sub -> "/" + sub).orElse(""),
+                                "mountPath",
+                                "readOnly"));
+            }
+        }
+        return mounts;
+    }
+
+    static String mount(Keys entry, String source, String targetKey, String readOnlyKey) {
+        return new BindMount(
+                        source,
+                        entry.text(targetKey).orElse(source),
+                        !entry.text(readOnlyKey).orElse("").equalsIgnoreCase("true"))
+                .text();
+    }
+
     private static void rest(Keys pod, Keys container, JobDraft job) {
         long grace = pod.whole("terminationGracePeriodSeconds", 0);
         if (grace > 0) {
@@ -209,7 +251,7 @@ record PodTemplate(JobDraft needs, PodCommand command, Optional<String> director
         pod.leftOut("initContainers", "do it at the start of `run`");
         pod.leftOut("volumes", "workers see the files of their nodes");
         pod.meaningless("restartPolicy", "schedulerName", "dnsPolicy", "enableServiceLinks");
-        container.leftOut("volumeMounts", "workers see the files of their nodes");
+        container.leftOut("volumeMounts", mountAdvice(hostPaths(pod, container)));
         container.meaningless("name", "imagePullPolicy", "tty", "stdin");
         if (!job.has("replicas")) {
             container.approximated("ports", FixedPort.KEPT);

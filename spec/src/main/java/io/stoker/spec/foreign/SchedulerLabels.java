@@ -95,7 +95,7 @@ final class SchedulerLabels {
             needs.putGpus(types, count);
             return;
         }
-        types.forEach(type -> needs.putIn("gpus", "type", Json.of(GpuNames.model(type))));
+        types.forEach(type -> needs.putIn("gpus", "type", Json.of(GpuNames.card(type))));
         needs.putIn("gpus", "count", count).putIn("gpus", "memory", Json.of(memoryMib + "MiB"));
         annotations.approximated(
                 "gpu-memory", "`gpus.memory`: a GPU that has it; share it with a `count` below 1");

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// SkyPilot's task file. Its `run` runs once on each node, as `run` does here.
 final class SkyPilotTask {
@@ -33,6 +34,23 @@ final class SkyPilotTask {
             export SKYPILOT_SETUP_NODE_RANK=$SKYPILOT_NODE_RANK SKYPILOT_SETUP_NODE_IPS=$SKYPILOT_NODE_IPS
             export SKYPILOT_SETUP_NUM_GPUS_PER_NODE=$SKYPILOT_NUM_GPUS_PER_NODE
             """;
+
+    /// SkyPilot's `run` finds what `setup` wrote to the working directory. Where that is new for
+    /// each worker, `setup` works in a cached copy.
+    private static final String IF_OWN_DIRECTORY =
+            "if [ . -ef \"${STOKER_NOTIFY%/*}/work\" ]; then ";
+
+    private static final String ENTER_COPY =
+            IF_OWN_DIRECTORY
+                    + "[ ! . -ef \"$HOME\" ] || HOME=$STOKER_SETUP_DIR/workdir; "
+                    + "cp -a . \"$STOKER_SETUP_DIR/workdir\" && cd \"$STOKER_SETUP_DIR/workdir\" || exit; fi\n";
+    private static final String COPY_BACK =
+            IF_OWN_DIRECTORY + "cp -af \"$STOKER_SETUP_DIR/workdir/.\" . || exit; fi\n";
+
+    /// Signs of a `setup` whose effect no later job would find.
+    private static final Pattern OF_ONE_START =
+            Pattern.compile(
+                    "SKYPILOT_|STOKER_|/tmp\\b|TMPDIR|(?<![&>|<])&(?![&>])|\\b(nohup|setsid|tmux|screen|systemctl|service|start|daemon\\w*)\\b");
 
     private static final Pattern VARIABLE = Pattern.compile("\\$(?:\\{(\\w+)}|(\\w+))");
     private static final Pattern GPU_MEMORY =
@@ -129,9 +147,33 @@ final class SkyPilotTask {
                         : "";
         run = SkyPilotService.withPorts(task, run, variables, job);
         job.putPairs("env", variables);
-        if (!setup.isBlank()) {
-            task.approximated("setup", "`run`: it comes first at each start, not once a cluster");
+        if (OF_ONE_START.matcher(setup).find()
+                || !setup.isBlank() && task.at("resources").has("image_id")) {
+            task.approximated(
+                    "setup",
+                    "`run`: it comes first at each start, because it uses an image, SKYPILOT_* or /tmp, or starts a process in the background");
             run = "(\n" + SETUP_VARIABLES + ended(setup) + ") || exit\n" + run;
+        } else if (!setup.isBlank()) {
+            task.approximated(
+                    "setup",
+                    "`setup`: it runs once on each node; with an `image`, only what it writes to its working directory is kept");
+            // Named, so that another value runs it again.
+            String inputs =
+                    task.at("envs").names().stream()
+                            .filter(name -> name.matches("\\w+"))
+                            .map(name -> " " + name)
+                            .collect(Collectors.joining());
+            job.putTexts(
+                    "setup",
+                    List.of(
+                            "bash",
+                            "-c",
+                            (inputs.isEmpty() ? "" : "# depends on" + inputs + "\n")
+                                    + VARIABLES
+                                    + SETUP_VARIABLES
+                                    + ENTER_COPY
+                                    + setup));
+            run = COPY_BACK + run;
         }
         if (task.whole("num_nodes", 1) > 1) {
             task.approximated(

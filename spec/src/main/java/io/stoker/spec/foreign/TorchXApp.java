@@ -3,6 +3,7 @@ package io.stoker.spec.foreign;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.sbatch.Note;
+import io.stoker.spec.text.ShellText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -94,7 +95,22 @@ final class TorchXApp {
         role.leftOut("image", PodTemplate.HOST);
         role.meaningless("base_image", "workspace", "overrides");
         if (!role.each("mounts").isEmpty()) {
-            role.leftOut("mounts", "workers see the files of their nodes");
+            role.leftOut(
+                    "mounts",
+                    PodTemplate.mountAdvice(
+                            role.peekEach("mounts").stream()
+                                    .filter(one -> !one.has("permissions"))
+                                    .flatMap(one ->
+                                            one
+                                                    .text("src_path")
+                                                    .map(source ->
+                                                            PodTemplate.mount(
+                                                                    one,
+                                                                    source,
+                                                                    "dst_path",
+                                                                    "read_only"))
+                                                    .stream())
+                                    .toList()));
         }
         if (!role.pairs("port_map").isEmpty()) {
             role.approximated("port_map", FixedPort.KEPT);

@@ -3,9 +3,7 @@ package io.stoker.spec.jobfile;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.MigProfile;
-import io.stoker.spec.document.GpuNames;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -26,26 +24,6 @@ record ClusterGpus(Supplier<Stream<GpuSpec>> gpus) {
                 .filter(mib -> mib < wantedMib && mib >= wantedMib - wantedMib / 100)
                 .min()
                 .orElse(wantedMib);
-    }
-
-    /// {@return the exact type for a name such as `h100-pcie`, where the cluster has that variant
-    /// beside another}
-    Optional<String> variant(String name) {
-        String variant = GpuNames.variant(name);
-        if (variant.isEmpty()) {
-            return Optional.empty();
-        }
-        String model = GpuNames.model(name);
-        List<String> known =
-                gpus.get()
-                        .filter(gpu -> gpu.type().equals(model))
-                        .map(GpuSpec::variant)
-                        .filter(one -> !one.isEmpty())
-                        .distinct()
-                        .toList();
-        return known.size() > 1 && known.contains(variant)
-                ? Optional.of(model + "-" + variant)
-                : Optional.empty();
     }
 
     /// One name can have several shapes, and the request counts as the smallest, so that all serve

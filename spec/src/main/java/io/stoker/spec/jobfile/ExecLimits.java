@@ -5,6 +5,7 @@ import io.stoker.model.LaunchRules;
 import io.stoker.model.MpiJob;
 import io.stoker.model.Realm;
 import io.stoker.model.Workload;
+import io.stoker.model.feature.SetupCommand;
 import io.stoker.spec.document.Fields;
 import java.nio.charset.StandardCharsets;
 
@@ -35,7 +36,12 @@ final class ExecLimits {
                 script.arguments().forEach(word -> check(fields, "args", word));
             }
         }
-        job.environment().forEach((name, value) -> check(fields, "env", name + "=" + value));
+        job.environment()
+                .forEach((name, value) ->
+                        check(
+                                fields,
+                                name.equals(SetupCommand.VARIABLE) ? "setup" : "env",
+                                name + "=" + value));
     }
 
     private static void check(Fields fields, String field, String text) {

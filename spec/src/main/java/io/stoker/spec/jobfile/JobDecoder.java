@@ -1,6 +1,5 @@
 package io.stoker.spec.jobfile;
 
-import io.stoker.model.ArrayRules;
 import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.OutputRules;
@@ -283,7 +282,7 @@ final class JobDecoder {
                 () -> new Workload.Builtin(JobSpec.requireText("executor", name, 64), parameters));
     }
 
-    private static void withoutNul(Fields fields, String field, String text) {
+    static void withoutNul(Fields fields, String field, String text) {
         if (text.indexOf('\0') >= 0) {
             fields.wrong(
                     field,
@@ -310,12 +309,7 @@ final class JobDecoder {
                     }
                     environment.put(JobSpec.SECRET + name, secret);
                 });
-        JobSpec job = start.withEnvironment(environment);
-        Optional<String> array = fields.text("array");
-        if (array.isPresent()) {
-            JobSpec before = job;
-            job = fields.made("array", job, () -> before.withArray(ArrayRules.parse(array.get())));
-        }
+        JobSpec job = ArrayFields.read(fields, start.withEnvironment(environment));
         job = job.withDependencies(DependencyFields.read(fields, defaults.jobNamed()));
         if (job.realm() == Realm.REAL) {
             job = job.withInputs(job.dependencies().endedJobs());
@@ -405,10 +399,9 @@ final class JobDecoder {
 
     private static void notYet(Fields fields) {
         fields.notYet("replicas", "for a service with replicas set `kind: Service`, capital S");
-        fields.notYet("matrix", "set `array: 0-3` and choose by STOKER_ARRAY_TASK_ID");
+
         fields.notYet("preemptible", "set `preemption: {preemptible: false}`");
-        fields.notYet("mounts", "workers see the host's files, in an image those of `workdir`");
-        fields.notYet("setup", "put it at the start of run");
+
         fields.notYet("energy", "leave it out");
         fields.notYet("budget", "leave it out");
         fields.notYet("idlePolicy", "set `idleTimeout: 30m`");

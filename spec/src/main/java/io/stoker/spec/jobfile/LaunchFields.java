@@ -6,10 +6,13 @@ import io.stoker.model.LaunchRules.Launcher;
 import io.stoker.model.MpiJob;
 import io.stoker.model.OnePerNode;
 import io.stoker.model.Workload;
+import io.stoker.model.feature.BindMount;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.ScriptImage;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.Quantities;
+import io.stoker.spec.document.Tree;
+import io.stoker.spec.text.ShellText;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +21,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/// Reads `image`, `launcher` and `ranksPerWorker` (or `ranksPerNode`, which means the same).
+/// Reads `image`, `mounts`, `setup`, `launcher` and `ranksPerWorker` (or `ranksPerNode`, which
+/// means the same).
 final class LaunchFields {
 
     private static final String JAX = "jax";
@@ -35,9 +39,49 @@ final class LaunchFields {
         JobSpec chosen = launcher(fields, job);
         if (chosen.launch().launcher() == Launcher.RANKS
                 && fields.text("launcher").orElse("").equalsIgnoreCase(JAX)) {
-            return image(fields, with(chosen, JobFeature.JAX, "1"));
+            chosen = with(chosen, JobFeature.JAX, "1");
         }
-        return image(fields, chosen);
+        return setup(fields, mounts(fields, image(fields, chosen)));
+    }
+
+    private static JobSpec setup(Fields fields, JobSpec job) {
+        String command =
+                fields.tree("setup").orElse(null) instanceof Tree.Items
+                        ? ShellText.line(fields.texts("setup").orElse(List.of()))
+                        : fields.text("setup").orElse("");
+        if (command.isBlank()) {
+            return job;
+        }
+        if (job.workload() instanceof Workload.Builtin builtin && !fields.has("run")) {
+            fields.wrong("setup", "needs run, found the built-in workload " + builtin.executor());
+        }
+        JobDecoder.withoutNul(fields, "setup", command);
+        return with(job, JobFeature.SETUP, command);
+    }
+
+    private static JobSpec mounts(Fields fields, JobSpec job) {
+        List<String> entries = fields.texts("mounts").orElse(List.of());
+        if (entries.isEmpty()) {
+            return job;
+        }
+        if (ScriptImage.of(job).isEmpty()) {
+            fields.wrong(
+                    "mounts",
+                    "needs image, found none; without one, workers see all files of their nodes");
+            return job;
+        }
+        return fields.made(
+                "mounts",
+                job,
+                () ->
+                        with(
+                                job,
+                                JobFeature.MOUNTS,
+                                String.join(
+                                        ",",
+                                        BindMount.parse("mounts", entries).stream()
+                                                .map(BindMount::text)
+                                                .toList())));
     }
 
     private static JobSpec image(Fields fields, JobSpec launched) {

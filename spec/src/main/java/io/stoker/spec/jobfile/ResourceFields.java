@@ -186,8 +186,7 @@ final class ResourceFields {
                 types.stream()
                         .map(type -> JobSpec.requireText("gpus.type", type.strip(), 64))
                         .flatMap(type ->
-                                cluster
-                                        .variant(type)
+                                GpuNames.exactType(type, cluster.gpus())
                                         .map(List::of)
                                         .orElseGet(() -> GpuNames.resolve(type, known))
                                         .stream())

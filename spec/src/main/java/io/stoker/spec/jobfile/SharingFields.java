@@ -8,6 +8,7 @@ import io.stoker.model.PreemptionRules;
 import io.stoker.model.Realm;
 import io.stoker.model.StopRules;
 import io.stoker.model.TopologyRules;
+import io.stoker.model.WarmStart;
 import io.stoker.model.Workload;
 import io.stoker.spec.document.Fields;
 import java.util.List;
@@ -34,7 +35,12 @@ final class SharingFields {
         }
         requireSizes(fields, result);
         Optional<Fields> checkpoint = fields.map("checkpoint");
-        return checkpoint.isPresent() ? checkpoint(checkpoint.get(), result) : result;
+        if (checkpoint.isPresent()) {
+            return checkpoint(checkpoint.get(), result);
+        }
+        return WarmStart.isUsedBy(result)
+                ? result.withStop(new StopRules("USR1", GRACE_MILLIS))
+                : result;
     }
 
     /// @param group that of `retries.scope: worker`, the default of `step` and thereby of `min`

@@ -3,6 +3,7 @@ package io.stoker.spec.jobfile;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.TopologyRules;
+import io.stoker.model.feature.NvlinkGang;
 import io.stoker.spec.document.Fields;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -23,13 +24,21 @@ final class TopologyFields {
         return levels;
     }
 
+    private static Map<String, String> requirable() {
+        var words = new LinkedHashMap<String, String>();
+        LEVELS.keySet().forEach(word -> words.put(word, word));
+        words.put(NvlinkGang.WORD, NvlinkGang.WORD);
+        return words;
+    }
+
     static JobSpec read(Fields fields, JobSpec job) {
         Optional<Fields> topology = fields.map("topology");
         if (topology.isEmpty()) {
             return job;
         }
         Fields inner = topology.get();
-        Optional<Level> required = inner.choice("required", LEVELS);
+        Optional<String> word = inner.choice("required", requirable());
+        Optional<Level> required = word.map(one -> LEVELS.getOrDefault(one, Level.CLUSTER));
         Optional<Level> preferred = inner.choice("preferred", LEVELS);
         int segment = (int) inner.whole("segment", 1, JobSpec.MAX_WORKERS).orElse(0);
         Level segmentLevel = inner.choice("segmentLevel", LEVELS).orElse(Level.RACK);
@@ -57,7 +66,9 @@ final class TopologyFields {
                         TopologyRules.NONE,
                         () ->
                                 new TopologyRules(
-                                        required,
+                                        spares > 0 && required.isEmpty()
+                                                ? Optional.of(Level.CLUSTER)
+                                                : required,
                                         preferred,
                                         preferredFor,
                                         segment,
@@ -66,6 +77,7 @@ final class TopologyFields {
                                         keepApartAt,
                                         keepApart,
                                         spares));
-        return fields.made("topology", job, () -> job.withTopology(rules));
+        JobSpec linked = word.equals(Optional.of(NvlinkGang.WORD)) ? NvlinkGang.of(job) : job;
+        return fields.made("topology", job, () -> linked.withTopology(rules));
     }
 }

@@ -42,7 +42,7 @@ public record AskedGpus(String type, String mig, long count) {
         String name =
                 GpuNames.minMemoryMib(type) > 0
                         ? type.toUpperCase(Locale.ROOT)
-                        : GpuNames.model(type);
+                        : GpuNames.card(type);
         return Optional.of(new AskedGpus(name, "", count));
     }
 

@@ -41,7 +41,7 @@ public record PassedOn(
     private static final Pattern PLACE =
             Pattern.compile(
                     "_|PWD|OLDPWD|SHLVL|HOSTNAME|TERM|COLUMNS|LINES|DISPLAY|WAYLAND_DISPLAY|XAUTHORITY|STY|INVOCATION_ID"
-                            + "|XDG_(RUNTIME_DIR|SEAT|VTNR)|CUDA_VISIBLE_DEVICES|SLURM_(JOBID|NNODES|PROCID|LOCALID)"
+                            + "|XDG_(RUNTIME_DIR|SEAT|VTNR)|(CUDA|ROCR|HIP)_VISIBLE_DEVICES|SLURM_(JOBID|NNODES|PROCID|LOCALID)"
                             + "|(SSH_|TMUX|XDG_SESSION_|DBUS_|SUDO_|STOKER_|NVIDIA_VISIBLE_|SLURMD_).*"
                             + "|SLURM_(JOB_|NODE|TASKS_PER_|STEP|ARRAY_|SUBMIT_).*");
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
+import io.stoker.model.feature.SetupCommand;
 import io.stoker.spec.document.Damage;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.document.MalformedException;
@@ -159,6 +160,23 @@ class ImportMeaningTest {
 
     @TempDir private Path folder;
 
+    @Test
+    void hostPathsAreOfferedAsMounts() {
+        String text =
+                """
+                apiVersion: batch/v1
+                kind: Job
+                spec:
+                  template:
+                    spec:
+                      volumes: [{name: d, hostPath: {path: /data}}, {name: e, emptyDir: {}}]
+                      containers:
+                      - command: [train]
+                        volumeMounts: [{name: d, subPath: x, mountPath: /in, readOnly: true}, {name: e, mountPath: /e}]
+                """;
+        assertThat(read(ForeignSystem.K8S, text).toString()).contains("`mounts: [/data/x:/in:ro]`");
+    }
+
     private static Imported read(ForeignSystem system, String text) {
         return system.read(text, Path.of("/here"), Path.of("/home/ana"));
     }
@@ -228,6 +246,19 @@ class ImportMeaningTest {
                 .contains("envs.TOKEN");
         assertThat(job(ForeignSystem.SKYPILOT, "{workdir: ., run: a}").workingDirectory())
                 .contains("/here");
+    }
+
+    @Test
+    void skypilotsSetupIsCachedUnlessItsEffectEndsWithTheJob() throws IOException {
+        assertThat(SetupCommand.of(job(ForeignSystem.SKYPILOT, "{setup: 'a && b 2>&1', run: c}")))
+                .get()
+                .asString()
+                .contains("a && b 2>&1");
+        for (String setup : List.of("redis-server &", "wget -P /tmp x", "echo $SKYPILOT_TASK_ID")) {
+            JobSpec job = job(ForeignSystem.SKYPILOT, "{setup: '%s', run: c}".formatted(setup));
+            assertThat(SetupCommand.of(job)).isEmpty();
+            assertThat(job.workload().toString()).contains(setup);
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.stoker.spec.jobfile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.ArrayRules;
+import io.stoker.model.ArrayTask;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.DependencyRules.Condition;
 import io.stoker.model.DependencyRules.Kind;
@@ -10,12 +11,15 @@ import io.stoker.model.GpuRequest;
 import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
+import io.stoker.model.feature.JobFeature;
 import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.document.Mark;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.document.Suggestions;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -230,8 +234,59 @@ class JobFileTest {
     }
 
     @Test
+    void eachTaskOfAMatrixGetsOneCombinationAsItWasWritten() {
+        JobSpec sweep =
+                accepted(
+                        "run: x\nenv: {N: default}\narray: '%2'\nmatrix: {T: ['a,%2C', \"b\\n=\", ''], N: [1e-3, 007]}");
+
+        assertThat(sweep.array().orElseThrow().text()).isEqualTo("0-5%2");
+        assertThat(
+                        IntStream.range(0, 6)
+                                .mapToObj(place ->
+                                        JobFeature.forNodes(ArrayTask.specOf(sweep, 1, place))
+                                                .environment()
+                                                .toString()))
+                .containsExactly(
+                        "{N=1e-3, T=a,%2C}",
+                        "{N=007, T=a,%2C}",
+                        "{N=1e-3, T=b\n=}",
+                        "{N=007, T=b\n=}",
+                        "{N=1e-3, T=}",
+                        "{N=007, T=}");
+    }
+
+    @Test
+    void refusesAMatrixOrSetupThatCannotRun() {
+        String hundred = IntStream.range(0, 101).boxed().toList().toString();
+        Map.of(
+                        "matrix: {}",
+                        "1 to 32 names",
+                        "matrix: {A: []}",
+                        "at least one value for A",
+                        "matrix: {a-b: [1]}",
+                        "found a-b",
+                        "matrix: {STOKER_RANK: [1]}",
+                        "found STOKER_RANK",
+                        "matrix: {A: [[1]]}",
+                        "a list of texts",
+                        "matrix: {A: [1, 2]}\narray: 1-2",
+                        "indices from 0 to 1",
+                        "matrix: {A: [1]}\nsecrets: {A: a}",
+                        "in secrets too",
+                        "matrix: {A: %1$s, B: %1$s, C: %1$s}".formatted(hundred),
+                        "at most 1000000 combinations",
+                        "matrix: {A: %s}".formatted("x".repeat(40_000)),
+                        "at most 32768 characters",
+                        "setup: " + "x".repeat(140_000),
+                        "less than 128 KiB")
+                .forEach((keys, message) ->
+                        assertThat(problems("run: x\n" + keys).toString()).contains(message));
+        assertThat(problems("workload: sleep\nsetup: x").toString()).contains("needs run");
+    }
+
+    @Test
     void refusesKeysThatAreNotBuiltYetByName() {
-        assertThat(problems("run: x\nsetup: a\n"))
+        assertThat(problems("run: x\nenergy: a\n"))
                 .singleElement()
                 .satisfies(problem -> {
                     assertThat(problem.code()).isEqualTo("unsupported_field");

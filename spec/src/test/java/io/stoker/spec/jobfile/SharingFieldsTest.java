@@ -46,6 +46,15 @@ class SharingFieldsTest {
     }
 
     @Test
+    void stokerWarmIsAskedToSaveWithoutAKey() {
+        for (String run :
+                List.of("[python3, -m, stoker.warm, a.py]", "python -um stoker.warm a.py")) {
+            assertThat(((JobFile.Accepted) parse("run: " + run)).spec().stop())
+                    .isEqualTo(new StopRules("USR1", 60_000));
+        }
+    }
+
+    @Test
     void aJobThatSavesIsAskedByASignalAndHasAMinuteForIt() {
         assertThat(accepted("checkpoint: {lead: 2m}").stop())
                 .isEqualTo(new StopRules("USR1", 60_000, 120_000));

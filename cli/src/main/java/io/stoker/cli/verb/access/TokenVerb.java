@@ -15,14 +15,17 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.ListVerb;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Query;
 import io.stoker.client.RecordJson;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
+import io.stoker.client.clusters.NamedCluster;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -166,6 +169,11 @@ public final class TokenVerb {
     /// `stoker token show`: for calls without the `stoker` command.
     private static int show(Arguments arguments, Session session) {
         URI server = Servers.uri(arguments, session);
+        // A call renews a token that has expired.
+        ClusterOption.one(arguments, session)
+                .flatMap(NamedCluster::tokenFile)
+                .filter(file -> Files.exists(NamedCluster.refreshFile(file)))
+                .ifPresent(_ -> Servers.client(arguments, session).identity());
         session.out()
                 .println(
                         Servers.token(arguments, session, server)

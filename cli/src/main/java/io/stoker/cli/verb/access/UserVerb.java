@@ -29,7 +29,7 @@ public final class UserVerb {
         return Verb.group(
                 "user",
                 Verb.Group.NODES,
-                "List, disable and enable users.",
+                "List, disable, enable and delete users.",
                 List.of("stoker user list", "stoker user disable ada"),
                 () ->
                         List.of(
@@ -41,7 +41,35 @@ public final class UserVerb {
                                 change(
                                         "enable",
                                         "Enable disabled users; their tokens work again.",
-                                        Users::enable)));
+                                        Users::enable),
+                                deleteVerb()));
+    }
+
+    private static Verb deleteVerb() {
+        return Verb.of(
+                "delete",
+                "Delete users with their tokens, secrets, services and schedules. Ended jobs and usage stay.",
+                List.of("stoker user delete ada"),
+                spec -> {
+                    Options.words(spec, "USER...", "Names of users who have no jobs left.");
+                    Options.server(spec);
+                },
+                (arguments, session) -> {
+                    List<String> names = names(arguments);
+                    Users users = Servers.client(arguments, session).users();
+                    return EachName.run(
+                            "user",
+                            names,
+                            session,
+                            each -> {
+                                users.delete(each);
+                                session.out().printf("user %s was deleted%n", each);
+                            });
+                });
+    }
+
+    private static List<String> names(Arguments arguments) {
+        return arguments.names("user", "expected the name of a user; `stoker users` lists them");
     }
 
     public static Verb listVerb(String name) {
@@ -64,10 +92,7 @@ public final class UserVerb {
                     Options.outputAndServer(spec);
                 },
                 (arguments, session) -> {
-                    List<String> names =
-                            arguments.names(
-                                    "user",
-                                    "expected the name of a user; `stoker users` lists them");
+                    List<String> names = names(arguments);
                     Users users = Servers.client(arguments, session).users();
                     return EachName.run(
                             "user",

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
 
 /// Reads a token or secret, which must not be an argument: other users can list command lines.
 public final class HiddenInput {
@@ -43,6 +44,17 @@ public final class HiddenInput {
                     : text.replaceFirst("\\r?\\n\\z", "");
         } catch (CharacterCodingException binary) {
             throw CliFailure.usage(field + ": expected UTF-8 text; encode other data with base64");
+        }
+    }
+
+    public static boolean isTerminal(Session session) {
+        return LocalTerminal.isInput(session);
+    }
+
+    /// {@return the result of an action, during which a terminal shows nothing that is typed}
+    public static <T> T withoutEcho(Session session, Supplier<T> action) throws IOException {
+        try (var _ = isTerminal(session) ? LocalTerminal.with("-echo") : null) {
+            return action.get();
         }
     }
 

@@ -7,6 +7,7 @@ import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.Options;
 import io.stoker.client.RecordJson;
 import io.stoker.model.PriorityClass;
+import io.stoker.model.StopRules;
 import io.stoker.model.TimeRules;
 import io.stoker.model.reason.Plural;
 import io.stoker.spec.document.Quantities;
@@ -33,6 +34,11 @@ final class AdmissionOptions {
                 spec, "DURATION", "Time limit of jobs that set none; or none.", "--default-time");
         Options.text(spec, "DURATION", "Maximum time limit; or none.", "--max-time");
         Options.text(
+                spec,
+                "DURATION",
+                "Longest grace period, 1s to 24h; or none, which means 5m in a queue with a maximum time.",
+                "--max-grace");
+        Options.text(
                 spec, "SIZE", "Memory per GPU of jobs that set none; or none.", "--memory-per-gpu");
         Options.text(
                 spec, "CORES", "Cores per GPU of jobs that set none; or none.", "--cpus-per-gpu");
@@ -51,7 +57,8 @@ final class AdmissionOptions {
                         QueueOptions.amount(
                                 arguments, "--memory-per-gpu", "64Gi", Quantities::memoryMib),
                         QueueOptions.amount(arguments, "--cpus-per-gpu", "8", Quantities::cpuMilli),
-                        QueueOptions.jobs(arguments, "--max-waiting-per-user"));
+                        QueueOptions.jobs(arguments, "--max-waiting-per-user"),
+                        maxGrace(arguments));
         return RecordJson.write(change).fields().isEmpty() ? null : change;
     }
 
@@ -70,6 +77,19 @@ final class AdmissionOptions {
         return text.equals("any") ? List.of() : members;
     }
 
+    /// 0 would unset the bound, which is the opposite of what it says.
+    private static @Nullable Double maxGrace(Arguments arguments) {
+        Double seconds = seconds(arguments, "--max-grace");
+        String text = arguments.text("--max-grace").orElse("none");
+        if (seconds != null
+                && !text.equals("none")
+                && (seconds < 1 || seconds * 1_000 > StopRules.LONGEST_MILLIS)) {
+            throw CliFailure.usage(
+                    "--max-grace: expected 1s to 24h, or none; found %s".formatted(text));
+        }
+        return seconds;
+    }
+
     private static @Nullable Double seconds(Arguments arguments, String option) {
         Long millis = QueueOptions.amount(arguments, option, "8h", Quantities::durationMillis);
         return millis == null ? null : millis / 1_000.0;
@@ -83,14 +103,15 @@ final class AdmissionOptions {
                                 rules.maxPriority() == null
                                         ? ""
                                         : "priority " + PriorityClass.text(rules.maxPriority()),
-                                time(rules.maxTimeSeconds()),
+                                time("time", rules.maxTimeSeconds()),
+                                time("grace", rules.maxGraceSeconds()),
                                 rules.maxWaitingPerUser() == 0
                                         ? ""
                                         : Plural.of(rules.maxWaitingPerUser(), "waiting job")
                                                 + " per user"),
                         line(
                                 "defaults",
-                                time(rules.defaultTimeSeconds()),
+                                time("time", rules.defaultTimeSeconds()),
                                 rules.memoryMibPerGpu() == 0
                                         ? ""
                                         : rules.memoryMibPerGpu() + " MiB per GPU",
@@ -107,8 +128,8 @@ final class AdmissionOptions {
                 .toList();
     }
 
-    private static String time(double seconds) {
-        return seconds == 0 ? "" : "time " + TimeRules.limitText(Math.round(1_000 * seconds));
+    private static String time(String name, double seconds) {
+        return seconds == 0 ? "" : name + " " + TimeRules.limitText(Math.round(1_000 * seconds));
     }
 
     private static Optional<String> line(String title, String... parts) {

@@ -1,6 +1,7 @@
 package io.stoker.cli.verb.cluster;
 
 import io.stoker.api.access.CallerIdentity;
+import io.stoker.api.access.OidcToken;
 import io.stoker.cli.config.ClusterStore;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
@@ -36,15 +37,15 @@ public final class LoginVerb extends NamedVerb {
         super(
                 "login",
                 Group.CLUSTER,
-                "Check and store a cluster's address, certificate and your token.",
+                "Sign in with OpenID Connect or a token, and store the cluster's address and certificate.",
                 List.of(
-                        "stoker login https://head.example.org:8000 --ca ca.pem   # asks for the token",
+                        "stoker login https://head.example.org:8000 --ca ca.pem   # shows a code, or asks for a token",
                         "stoker login < new.token   # the default cluster again"));
     }
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "[URL,...]", "The controllers. The token is read from standard input.");
+        Options.words(spec, "[URL,...]", "The controllers. A token is read from standard input.");
         Options.text(spec, "FILE", "The cluster's CA certificate.", "--ca");
         Options.text(spec, "NAME", "Its name for --cluster; default its host and port.", "--name");
     }
@@ -56,18 +57,27 @@ public final class LoginVerb extends NamedVerb {
             NamedCluster cluster = cluster(arguments, session, store.read());
             Optional<String> ca =
                     cluster.ca().map(file -> ClustersVerb.certificates(file.toString(), session));
-            String token = NamedCluster.token(HiddenInput.read("token", session));
-            Map<URI, Optional<String>> servers = new LinkedHashMap<>();
-            cluster.controllers().forEach(url -> servers.put(url, Optional.of(token)));
-            CallerIdentity who =
-                    new StokerClient(
-                                    new ServerClient(
-                                            servers,
-                                            ClusterOption.transport(cluster),
-                                            session::say))
-                            .identity()
-                            .value();
-            store.signIn(cluster.name(), cluster.controllers(), token, ca);
+            boolean terminal = HiddenInput.isTerminal(session);
+            String piped = terminal ? "" : HiddenInput.read("token", session);
+            Optional<OidcToken> issued =
+                    piped.isBlank()
+                            ? new DeviceLogin(
+                                            client(cluster, Optional.empty(), session).oidc(),
+                                            session)
+                                    .run()
+                            : Optional.empty();
+            String token =
+                    NamedCluster.token(
+                            issued.isPresent()
+                                    ? issued.get().token()
+                                    : terminal ? HiddenInput.read("token", session) : piped);
+            CallerIdentity who = client(cluster, Optional.of(token), session).identity().value();
+            store.signIn(
+                    cluster.name(),
+                    cluster.controllers(),
+                    token,
+                    issued.map(OidcToken::refreshToken),
+                    ca);
             session.out()
                     .printf(
                             "Signed in as %s (%s). The default cluster is %s.%n",
@@ -85,6 +95,14 @@ public final class LoginVerb extends NamedVerb {
         } catch (IllegalArgumentException wrong) {
             throw CliFailure.usage(String.valueOf(wrong.getMessage()));
         }
+    }
+
+    private static StokerClient client(
+            NamedCluster cluster, Optional<String> token, Session session) {
+        Map<URI, Optional<String>> servers = new LinkedHashMap<>();
+        cluster.controllers().forEach(url -> servers.put(url, token));
+        return new StokerClient(
+                new ServerClient(servers, ClusterOption.transport(cluster), session::say));
     }
 
     private static NamedCluster cluster(Arguments arguments, Session session, ClusterFile file) {

@@ -78,9 +78,12 @@ public record NodeAction(boolean draining) implements Verb {
             return drainAt(client, node, arguments.text("--at").get(), arguments);
         }
         if (!draining) {
+            Node returned = client.nodes().undrain(node).value();
             return "node "
-                    + client.nodes().undrain(node).value().metadata().name()
-                    + " accepts jobs again";
+                    + returned.metadata().name()
+                    + ("NODE_TEST".equals(returned.status().drainSource())
+                            ? " accepts jobs once its node test has passed; undrain it again to skip the test"
+                            : " accepts jobs again");
         }
         Node changed = client.nodes().drain(node, arguments.textOrNull("--reason")).value();
         String name = changed.metadata().name();

@@ -13,6 +13,7 @@ import io.stoker.cli.verb.ListVerb;
 import io.stoker.client.StokerClient;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -72,7 +73,14 @@ public final class NodeLists {
                         left("ADDRESS", (Node node) -> node.spec().address()).onlyWide(),
                         left("LABELS", NodeLists::labels).onlyWide().lastInCsv(),
                         right("DISK-FREE", NodeLists::diskFree).onlyWide().lastInCsv(),
-                        left("REASON", node -> node.status().drainReason())));
+                        left("REASON", NodeLists::reason)));
+    }
+
+    private static String reason(Node node) {
+        Node.Status status = node.status();
+        return !status.drained() && "UP".equals(status.state())
+                ? status.stateReason()
+                : status.drainReason();
     }
 
     private static String diskFree(Node node) {
@@ -106,6 +114,9 @@ public final class NodeLists {
                         measured("XID", now -> now.xid() == 0 ? "" : Long.toString(now.xid())),
                         right("HELD", (Gpu gpu) -> gpu.heldMilli() / 10 + "%").onlyWide(),
                         left("UUID", Gpu::uuid).onlyWide(),
+                        left("VARIANT", (Gpu gpu) -> Objects.requireNonNullElse(gpu.variant(), ""))
+                                .onlyWide()
+                                .lastInCsv(),
                         left("JOB", NodeLists::jobs)));
     }
 

@@ -168,7 +168,7 @@ public final class StatusVerb extends NamedVerb {
         String virtual = gpus.virtual() > 0 ? " (" + gpus.virtual() + " virtual)" : "";
         return parts(
                 gpus.total() + ": ",
-                List.of("allocated", "idle", "draining", "faulted", "suspect", "down"),
+                List.of("allocated", "idle", "draining", "faulted", "suspect", "down", "notReady"),
                 gpus,
                 virtual);
     }
@@ -195,7 +195,10 @@ public final class StatusVerb extends NamedVerb {
         String joint = "";
         for (String name : names) {
             if (counts.at(name).whole() > 0) {
-                out.append(joint).append(counts.at(name).text()).append(' ').append(name);
+                out.append(joint)
+                        .append(counts.at(name).text())
+                        .append(' ')
+                        .append(name.replace("notReady", "not ready"));
                 joint = ", ";
             }
         }

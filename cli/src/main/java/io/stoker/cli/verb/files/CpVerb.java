@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.files;
 
+import io.stoker.api.array.TaskSummary;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -8,6 +9,8 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Query;
+import io.stoker.client.StokerClient;
+import io.stoker.client.wire.ClientException;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.reason.Plural;
 import io.stoker.protocol.files.ArchiveReader;
@@ -17,6 +20,7 @@ import io.stoker.protocol.files.PieceInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -24,6 +28,12 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker cp`: fetches a file or folder of a running or ended job.
 public final class CpVerb extends NamedVerb {
+    private static final List<ClientException.Kind> OF_ALL_TASKS =
+            List.of(
+                    ClientException.Kind.NOT_ALLOWED,
+                    ClientException.Kind.NO_CONTROLLER,
+                    ClientException.Kind.UNTRUSTED);
+
     public CpVerb() {
         super(
                 "cp",
@@ -31,7 +41,7 @@ public final class CpVerb extends NamedVerb {
                 "Copy a file or directory of a running or ended job to this machine.",
                 List.of(
                         "stoker cp 12:model.pt .",
-                        "stoker cp 12: results   # all of its outputs",
+                        "stoker cp 12: results   # all of its outputs; of an array, into results/INDEX",
                         "stoker cp 12:plots --rank 3 plots-3"));
     }
 
@@ -64,10 +74,71 @@ public final class CpVerb extends NamedVerb {
                         .with("path", source[1])
                         .with("rank", arguments.textOrNull("--rank"))
                         .with("attempt", arguments.textOrNull("--attempt"));
-        try (Frames frames =
-                Servers.client(arguments, session).jobs().tunnel(source[0], "files", query)) {
-            Path target =
-                    target(session.path(words.getLast()), words.getLast().endsWith("/"), source[1]);
+        StokerClient client = Servers.client(arguments, session);
+        Path local = session.path(words.getLast());
+        if (client.jobs().get(source[0]).value().status().tasks() != null) {
+            return copyTasks(client, source, query, local, session);
+        }
+        Copied copied = copy(client, source, query, local, words.getLast().endsWith("/"), session);
+        session.say(
+                "Copied %s (%s) to %s."
+                        .formatted(
+                                Plural.of(copied.files(), "file"),
+                                size(copied.bytes()),
+                                copied.target()));
+        return ExitCode.OK;
+    }
+
+    private record Copied(long files, long bytes, Path target) {}
+
+    /// Each task that has run gets the folder of its index. One that fails does not end the others.
+    private static int copyTasks(
+            StokerClient client, String[] source, Query query, Path local, Session session) {
+        List<TaskSummary> all = client.jobs().tasks(source[0], Integer.MAX_VALUE).values();
+        List<TaskSummary> ran = all.stream().filter(task -> task.attempt() > 0).toList();
+        List<Copied> copied = new ArrayList<>();
+        for (TaskSummary task : ran) {
+            try {
+                copied.add(
+                        copy(
+                                client,
+                                new String[] {task.name(), source[1]},
+                                query,
+                                local.resolve("" + task.index()),
+                                true,
+                                session));
+            } catch (CliFailure | ClientException failed) {
+                if (failed instanceof ClientException refused
+                        && OF_ALL_TASKS.contains(refused.kind())) {
+                    throw refused;
+                }
+                session.say("task %s: %s".formatted(task.name(), failed.getMessage()));
+            }
+        }
+        session.say(
+                "Copied %s (%s) of %d of %s to %s.%s"
+                        .formatted(
+                                Plural.of(copied.stream().mapToLong(Copied::files).sum(), "file"),
+                                size(copied.stream().mapToLong(Copied::bytes).sum()),
+                                copied.size(),
+                                Plural.of(all.size(), "task"),
+                                local,
+                                ran.size() < all.size()
+                                        ? " Not run, or no longer recorded: %d."
+                                                .formatted(all.size() - ran.size())
+                                        : ""));
+        return copied.isEmpty() || copied.size() < ran.size() ? ExitCode.FAILURE : ExitCode.OK;
+    }
+
+    private static Copied copy(
+            StokerClient client,
+            String[] source,
+            Query query,
+            Path local,
+            boolean folder,
+            Session session) {
+        try (Frames frames = client.jobs().tunnel(source[0], "files", query)) {
+            Path target = target(local, folder, source[1]);
             ArchiveReader.Totals totals =
                     new ArchiveReader(
                                     new PieceInput(() ->
@@ -79,13 +150,7 @@ public final class CpVerb extends NamedVerb {
             ChunkSender.expect(frames, Frames.Type.EXIT).words().stream()
                     .filter(path -> !path.isEmpty())
                     .forEach(path -> session.say(skipped(path)));
-            session.say(
-                    "Copied %s (%s) to %s."
-                            .formatted(
-                                    Plural.of(totals.files(), "file"),
-                                    size(totals.bytes()),
-                                    target));
-            return ExitCode.OK;
+            return new Copied(totals.files(), totals.bytes(), target);
         } catch (IOException failed) {
             throw new CliFailure(
                     ExitCode.FAILURE,

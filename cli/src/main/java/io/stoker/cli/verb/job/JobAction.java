@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// Verbs that change jobs: `cancel`, `hold`, `release`, `requeue`.
@@ -91,6 +90,7 @@ public record JobAction(Kind kind) implements Verb {
                     "Cancel all unfinished jobs of this user, instead of JOB.",
                     "-u",
                     "--user");
+            Options.flag(spec, "Kill workers now, also those of a job that has ended.", "--force");
         }
         Options.outputAndServer(spec);
     }
@@ -112,8 +112,7 @@ public record JobAction(Kind kind) implements Verb {
                 id -> {
                     Reply<Job> job =
                             switch (kind) {
-                                case CANCEL ->
-                                        cancel(jobs, id, arguments.textOrNull("--reason"), ofUser);
+                                case CANCEL -> cancel(jobs, id, arguments, ofUser);
                                 case REQUEUE -> jobs.requeue(id, arguments.textOrNull("--reason"));
                                 case HOLD -> jobs.hold(id);
                                 case RELEASE -> jobs.release(id);
@@ -138,10 +137,12 @@ public record JobAction(Kind kind) implements Verb {
     }
 
     /// @param listed whether it comes from a list, so that it may have ended since
-    private static Reply<Job> cancel(
-            Jobs jobs, String id, @Nullable String reason, boolean listed) {
+    private static Reply<Job> cancel(Jobs jobs, String id, Arguments arguments, boolean listed) {
+        String reason = arguments.textOrNull("--reason");
         try {
-            return jobs.cancel(id, reason);
+            return arguments.has("--force")
+                    ? jobs.forceCancel(id, reason)
+                    : jobs.cancel(id, reason);
         } catch (ClientException refused) {
             if (listed && CliFailure.of(refused).exitCode() == ExitCode.CONFLICT) {
                 return jobs.get(id);

@@ -78,8 +78,15 @@ final class JobColumns {
         return String.join(",", status.nodes()) + (more > 0 ? " +" + more : "");
     }
 
+    private static boolean isStopping(JobStatus status) {
+        return Cells.items(status.flags()).contains("STOPPING");
+    }
+
     /// {@return Slurm's letters for the state}
     private static String letters(Job job) {
+        if (isStopping(job.status())) {
+            return "CG";
+        }
         return switch (job.status().state()) {
             case "PENDING" -> "PD";
             case "SCHEDULED" -> "CF";
@@ -122,6 +129,9 @@ final class JobColumns {
         }
         if (state.equals("PENDING")) {
             return "(" + reason + ")";
+        }
+        if (isStopping(status)) {
+            return "(%s, stopping on %s)".formatted(state, nodes(status));
         }
         String cause = Cells.text(status.cause());
         String message = Cells.text(status.message());

@@ -81,6 +81,16 @@ public record JobRequest(
                 "Job array: indices and, after %%, the maximum running tasks: 0-99%%8.",
                 "-a",
                 "--array");
+        Options.texts(
+                spec,
+                "NAME=A,B",
+                "A variable's values: one task for each combination. Write \\, for a comma in a value.",
+                "--matrix");
+        Options.text(
+                spec,
+                "COMMAND",
+                "Fills $STOKER_SETUP_DIR once on each node, before the job starts.",
+                "--setup");
         Options.text(spec, "N", "Maximum retries after the job itself fails.", "--retries");
         Options.texts(
                 spec,
@@ -100,6 +110,11 @@ public record JobRequest(
                 "--node-selector");
         Options.text(spec, "REALM", "real or simulated.", "--realm");
         Options.text(spec, "NAME", "Run in a container of this image.", "--image");
+        Options.texts(
+                spec,
+                "SOURCE[:TARGET][:ro]",
+                "A file or folder of the node inside the image.",
+                "--mount");
         Options.text(spec, "DIR", "Working directory of the workers.", "--workdir");
         Options.text(
                 spec, "DIR", "Send this directory to every worker, and start there.", "--upload");
@@ -302,17 +317,17 @@ public record JobRequest(
         text(arguments, "-q", flags, "queue");
         text(arguments, "--dependency", flags, "dependencies");
         text(arguments, "--array", flags, "array");
+        pairs(arguments.texts("--matrix"), "--matrix", Map.of())
+                .ifPresent(lists -> flags.put("matrix", matrix(lists)));
+        text(arguments, "--setup", flags, "setup");
         text(arguments, "--reservation", flags, "reservation");
         arguments
                 .whole("--retries", 0, 1_000_000)
                 .ifPresent(retries -> flags.put("retries", Json.of(retries)));
         text(arguments, "--image", flags, "image");
+        texts(arguments, "--mount", flags, "mounts");
         text(arguments, "--idle-timeout", flags, "idleTimeout");
-        if (!arguments.texts("--port").isEmpty()) {
-            flags.put(
-                    "ports",
-                    new Json.Arr(arguments.texts("--port").stream().map(Json::of).toList()));
-        }
+        texts(arguments, "--port", flags, "ports");
         text(arguments, "--node-selector", flags, "nodeSelector");
         text(arguments, "--realm", flags, "realm");
         arguments
@@ -332,6 +347,20 @@ public record JobRequest(
         pairs(arguments.texts("-l"), "-l", Map.of())
                 .ifPresent(labels -> flags.put("labels", labels));
         return flags;
+    }
+
+    private static Json matrix(Json pairs) {
+        Map<String, Json> lists = new LinkedHashMap<>();
+        pairs.fields()
+                .forEach((name, values) ->
+                        lists.put(
+                                name,
+                                new Json.Arr(
+                                        Stream.of(values.text().split("(?<!\\\\),", -1))
+                                                .filter(_ -> !values.text().isEmpty())
+                                                .map(value -> Json.of(value.replace("\\,", ",")))
+                                                .toList())));
+        return new Json.Obj(lists);
     }
 
     private static Json exported(String names, Session session) {
@@ -405,6 +434,13 @@ public record JobRequest(
             return Json.of(text);
         } catch (IllegalArgumentException wrong) {
             throw CliFailure.usage(option + ": " + wrong.getMessage());
+        }
+    }
+
+    private static void texts(
+            Arguments arguments, String option, Map<String, Json> flags, String key) {
+        if (!arguments.texts(option).isEmpty()) {
+            flags.put(key, new Json.Arr(arguments.texts(option).stream().map(Json::of).toList()));
         }
     }
 

@@ -12,9 +12,11 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Ink;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
+import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.EventFilter;
+import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Table;
 import io.stoker.cli.verb.Servers;
@@ -23,21 +25,27 @@ import io.stoker.client.Query;
 import io.stoker.client.RecordJson;
 import io.stoker.client.Reply;
 import io.stoker.client.wire.ClientException;
+import io.stoker.model.HostList;
 import io.stoker.model.WholeNodes;
 import io.stoker.model.WorkerRetries;
 import io.stoker.model.files.JobFiles;
 import io.stoker.model.reason.Plural;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker job`: everything about one job.
 public final class JobVerb extends NamedVerb {
     private static final int MAX_EVENTS = 10;
+    private static final int MAX_RANKS = 64;
+    private static final int MAX_NODE_CHARS = 400;
 
     public JobVerb() {
         super(
@@ -67,7 +75,8 @@ public final class JobVerb extends NamedVerb {
                 reply,
                 () -> {
                     JobStatus status = reply.value().status();
-                    Printer printer = new Printer(session);
+                    Printer printer =
+                            new Printer(session, Listing.format(arguments) == OutputFormat.WIDE);
                     printer.summary(reply.value());
                     if (!Cells.items(status.workers()).isEmpty()
                             && "real".equals(reply.value().spec().realm())) {
@@ -99,7 +108,7 @@ public final class JobVerb extends NamedVerb {
     }
 
     /// Prints the sections.
-    private record Printer(Session session) {
+    private record Printer(Session session, boolean wide) {
 
         void summary(Job job) {
             JobSpecification spec = job.spec();
@@ -132,7 +141,7 @@ public final class JobVerb extends NamedVerb {
             line("waited", Spans.clock((long) status.waitSeconds()));
             line("ran", Spans.clock((long) status.runSeconds()));
             line("cost", cost(status.cost()));
-            line("nodes", JobColumns.nodes(status));
+            line("nodes", nodes(status));
             line("progress", CheckpointText.progress(status.progress()));
             if (status.checkpoint() != null) {
                 line("saved", CheckpointText.newest(status.checkpoint()));
@@ -140,7 +149,7 @@ public final class JobVerb extends NamedVerb {
             }
             line("cause", status.cause());
             line("exit code", status.exitCode());
-            line("message", status.message());
+            line("message", Table.printable(Cells.text(status.message())));
             GpuSeconds gpu = status.gpuSeconds();
             if (gpu.held() > 0) {
                 line(
@@ -211,7 +220,8 @@ public final class JobVerb extends NamedVerb {
                                             || one.holding())
                             .sorted(Comparator.comparingInt(JobStatus.Worker::rank))
                             .toList();
-            for (JobStatus.Worker worker : present) {
+            for (JobStatus.Worker worker :
+                    present.size() > MAX_RANKS && !wide ? summarize(present) : present) {
                 String gpus =
                         String.join(",", worker.gpus().stream().map(String::valueOf).toList());
                 table.row(
@@ -232,6 +242,41 @@ public final class JobVerb extends NamedVerb {
             table.print(session.out(), session.ink(), 0);
         }
 
+        /// Prints how many workers are in each state.
+        ///
+        /// @return some of each kind, the rarest first: a failed rank is usually one of those
+        private List<JobStatus.Worker> summarize(List<JobStatus.Worker> workers) {
+            Map<String, List<JobStatus.Worker>> kinds = new TreeMap<>();
+            workers.forEach(one ->
+                    kinds.computeIfAbsent(
+                                    one.state()
+                                            + (one.exitCode() == null
+                                                    ? ""
+                                                    : " with " + one.exitCode()),
+                                    _ -> new ArrayList<>())
+                            .add(one));
+            var counts = new StringJoiner(", ");
+            kinds.forEach((kind, some) -> counts.add(some.size() + " " + kind));
+            session.out().printf("  %s; -o wide lists all%n", counts);
+            return kinds.values().stream()
+                    .sorted(Comparator.comparingInt(List::size))
+                    .flatMap(some -> some.stream().limit(MAX_RANKS / 8))
+                    .limit(MAX_RANKS)
+                    .toList();
+        }
+
+        private String nodes(JobStatus status) {
+            if (status.nodeCount() <= MAX_RANKS || wide) {
+                return JobColumns.nodes(status);
+            }
+            String list = HostList.of(status.nodes().stream().sorted().toList());
+            return status.nodeCount()
+                    + ": "
+                    + (list.length() > MAX_NODE_CHARS
+                            ? list.substring(0, MAX_NODE_CHARS) + "..."
+                            : list);
+        }
+
         void attempts(List<JobStatus.Attempt> attempts) {
             if (attempts.size() < 2) {
                 return;
@@ -244,7 +289,9 @@ public final class JobVerb extends NamedVerb {
                                 attempt.number(),
                                 Cells.time(attempt.startedAt()),
                                 Objects.toString(attempt.cause(), "running"),
-                                attempt.message().isEmpty() ? "" : ": " + attempt.message());
+                                attempt.message().isEmpty()
+                                        ? ""
+                                        : ": " + Table.printable(attempt.message()));
             }
         }
 
@@ -272,7 +319,9 @@ public final class JobVerb extends NamedVerb {
                     .ifPresent(event -> {
                         section("Recovery");
                         session.out()
-                                .printf("  %s  %s%n", Cells.time(event.time()), event.message());
+                                .printf(
+                                        "  %s  %s%n",
+                                        Cells.time(event.time()), Table.printable(event.message()));
                     });
             section("Events");
             for (ClusterEvent event :

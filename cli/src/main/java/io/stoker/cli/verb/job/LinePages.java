@@ -5,11 +5,13 @@ import io.stoker.cli.core.Session;
 import io.stoker.client.Query;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
+import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -32,6 +34,7 @@ final class LinePages {
     private final LineChoice choice;
     private final Set<String> notes = new HashSet<>();
     private final Set<Integer> members = new HashSet<>();
+    private boolean ofTask;
     private String cursor = "";
     private boolean open;
     private boolean known;
@@ -46,6 +49,12 @@ final class LinePages {
         this.choice = choice;
         this.jobId = jobId;
         this.query = choice.query(attempt);
+    }
+
+    /// {@return these pages, whose lines now carry the name of their task}
+    LinePages ofTask() {
+        ofTask = true;
+        return this;
     }
 
     /// Prints what is new.
@@ -64,7 +73,7 @@ final class LinePages {
             reply.json()
                     .at("items")
                     .items()
-                    .forEach(line -> session.out().println(JsonWriter.line(line)));
+                    .forEach(line -> session.out().println(JsonWriter.line(named(line))));
         } else {
             page.items().forEach(line -> print(line, several));
         }
@@ -72,8 +81,14 @@ final class LinePages {
         for (LogLines.MissingRank one : page.missing()) {
             missing = one.message();
             silent++;
-            String note = "note: rank %s on %s: %s".formatted(one.rank(), one.node(), missing);
-            if (!page.items().isEmpty() || several) {
+            String note =
+                    "note: %srank %s on %s: %s"
+                            .formatted(
+                                    ofTask ? "task " + jobId + ", " : "",
+                                    one.rank(),
+                                    one.node(),
+                                    missing);
+            if (!page.items().isEmpty() || several || ofTask && !follow) {
                 say(note);
             }
         }
@@ -81,6 +96,15 @@ final class LinePages {
         cursor = page.cursor();
         more = page.more();
         return more || !page.items().isEmpty();
+    }
+
+    private Json named(Json line) {
+        if (!ofTask) {
+            return line;
+        }
+        var fields = new LinkedHashMap<>(line.fields());
+        fields.putFirst("task", Json.of(jobId));
+        return new Json.Obj(fields);
     }
 
     /// Prints what there is, and not what a running job goes on to print meanwhile.
@@ -128,9 +152,11 @@ final class LinePages {
             text = UNFIT_FOR_TERMINALS.matcher(text).replaceAll("\ufffd");
         }
         String time = choice.form() == LineChoice.Form.TIMED && !open ? time(line) : "";
-        if (several) {
-            String rank = rank(line.rank());
-            session.rawOut().println(time + rank + newestOfLine(text));
+        if (several || ofTask) {
+            String origin =
+                    (ofTask ? session.ink().dim("[" + jobId + "] ") : "")
+                            + (several ? rank(line.rank()) : "");
+            session.rawOut().println(time + origin + newestOfLine(text));
             return;
         }
         open = line.open();

@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.array.TaskSummary;
 import io.stoker.api.job.Job;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
@@ -7,7 +8,11 @@ import io.stoker.cli.verb.Reconnect;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Prints a job's log as it grows, attempt after attempt, until the job has ended.
 final class LogFollower {
@@ -41,6 +46,49 @@ final class LogFollower {
         }
     }
 
+    /// Follows an array. A task is read to its end once its attempt is over, and then no more.
+    private int followTasks(String id, LineChoice choice) throws IOException {
+        Map<String, Integer> attempts = new HashMap<>();
+        Map<String, LinePages> open = new HashMap<>();
+        while (!session.out().checkError()) {
+            Job array = reconnect.read(() -> client.jobs().get(id)).value();
+            for (TaskSummary task :
+                    reconnect.read(() -> client.jobs().tasks(id, Integer.MAX_VALUE)).values()) {
+                if (task.attempt() > attempts.getOrDefault(task.name(), 0)) {
+                    attempts.put(task.name(), task.attempt());
+                    drain(
+                            open.put(
+                                    task.name(),
+                                    new LinePages(
+                                                    client,
+                                                    session,
+                                                    task.name(),
+                                                    task.attempt(),
+                                                    choice)
+                                            .ofTask()),
+                            false);
+                }
+                boolean runs = List.of("SCHEDULED", "RUNNING").contains(task.state());
+                drain(runs ? open.get(task.name()) : open.remove(task.name()), runs);
+            }
+            if (JobWatch.ended(array)) {
+                session.out().flush();
+                return watch.exitCode(array);
+            }
+            watch.pause();
+        }
+        return ExitCode.OK;
+    }
+
+    private void drain(@Nullable LinePages pages, boolean follow) {
+        while (pages != null && next(pages, follow)) {
+            watch.quicken();
+            if (follow) {
+                return; // A task that prints without pause must not hide the others.
+            }
+        }
+    }
+
     /// Follows all ranks.
     ///
     /// @return the exit code for the job's end
@@ -57,6 +105,9 @@ final class LogFollower {
         Optional<LinePages> pages = Optional.empty();
         while (true) {
             Job job = reconnect.read(() -> client.jobs().get(id)).value();
+            if (job.status().tasks() != null) {
+                return followTasks(id, choice);
+            }
             long newest = job.status().attempt();
             boolean ended = JobWatch.ended(job);
             // What an earlier attempt left without an end gets none.

@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.array.TaskSummary;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -10,6 +11,7 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.StokerClient;
+import io.stoker.client.wire.ClientException;
 import io.stoker.spec.document.BeginTimes;
 import java.io.IOException;
 import java.time.Instant;
@@ -35,7 +37,7 @@ public final class LogsVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "JOB", "The job's id.");
+        Options.words(spec, "JOB", "The job's id; that of an array shows all its tasks.");
         Options.flag(spec, "Follow the output until the job ends.", "-f", "--follow");
         Options.text(
                 spec,
@@ -78,13 +80,39 @@ public final class LogsVerb extends NamedVerb {
         }
         long attempt = arguments.whole("--attempt", 1, 1_000_000).orElse(0L);
         LinePages pages = new LinePages(client, session, id, attempt, choice);
-        pages.printPast();
+        try {
+            pages.printPast();
+        } catch (ClientException refused) {
+            // An array has no log of its own.
+            if (refused.kind() == ClientException.Kind.INVALID
+                    && client.jobs().get(id).value().status().tasks() != null) {
+                return printTasks(client, session, id, attempt, choice);
+            }
+            throw refused;
+        }
         pages.finishLine();
         if (!pages.known()) {
             String why = pages.missing();
             throw new CliFailure(
                     ExitCode.NOT_FOUND,
                     "job %s has no log%s".formatted(id, why.isEmpty() ? " yet" : ": " + why));
+        }
+        return ExitCode.OK;
+    }
+
+    private static int printTasks(
+            StokerClient client, Session session, String id, long attempt, LineChoice choice) {
+        boolean known = false;
+        for (TaskSummary task : client.jobs().tasks(id, Integer.MAX_VALUE).values()) {
+            if (task.attempt() >= Math.max(1, attempt) && !session.out().checkError()) {
+                LinePages pages =
+                        new LinePages(client, session, task.name(), attempt, choice).ofTask();
+                pages.printPast();
+                known |= pages.known();
+            }
+        }
+        if (!known) {
+            throw new CliFailure(ExitCode.NOT_FOUND, "no task of array %s has a log".formatted(id));
         }
         return ExitCode.OK;
     }

@@ -20,7 +20,7 @@ final class OutlookText {
         session.out()
                 .println(
                         start.p50() == null
-                                ? "  no start is expected within a year; time limits on the jobs ahead would allow a forecast"
+                                ? "  no start is expected within a year; if it waits for other jobs, time limits would allow a forecast"
                                 : "  expected start %s (P10 %s, P90 %s)"
                                         .formatted(
                                                 time(start.p50()),

@@ -10,6 +10,7 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
+import io.stoker.cli.output.Table;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
 import java.io.PrintStream;
@@ -96,7 +97,7 @@ public final class WhyVerb extends NamedVerb {
 
     static void print(Why why, Session session) {
         PrintStream out = session.out();
-        out.println("  " + why.summary());
+        out.println("  " + Table.printable(why.summary()));
         if (why.position() != null) {
             out.println(
                     "  "

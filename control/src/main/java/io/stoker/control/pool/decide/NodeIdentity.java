@@ -123,7 +123,7 @@ public final class NodeIdentity {
                 events.add(
                         new Event.NodeSuspended(
                                 state.nextNodeId() + events.size(),
-                                shape.toBuilder().name(name).build()));
+                                state.locate(shape.toBuilder().name(name).build())));
             }
         }
         return events;

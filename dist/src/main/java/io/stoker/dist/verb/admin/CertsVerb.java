@@ -19,6 +19,7 @@ import io.stoker.cli.output.Spans;
 import io.stoker.dist.assembly.Faces;
 import io.stoker.model.edge.AtomicFile;
 import io.stoker.server.trust.Doorkeeper;
+import io.stoker.server.trust.RotationFiles;
 import io.stoker.spec.json.Json;
 import io.stoker.trust.Authority;
 import io.stoker.trust.Holder;
@@ -53,7 +54,7 @@ public final class CertsVerb {
         return Verb.group(
                 "certs",
                 Verb.Group.CLUSTER,
-                "Join machines to the cluster; list, renew and revoke certificates.",
+                "Join machines to the cluster; list, renew, revoke and rotate certificates.",
                 List.of(
                         "stoker certs join",
                         "stoker certs list",
@@ -90,6 +91,9 @@ public final class CertsVerb {
         RENEW(
                 "Renew this controller's key and certificate now. Renewal is otherwise automatic.",
                 List.of("stoker certs renew")),
+        ROTATE(
+                "Replace the cluster's certificate authority while jobs run.",
+                List.of("stoker certs rotate", "stoker certs rotate --force")),
         SCHEDULER(
                 "Write a key and client certificate, valid for 90 days, with which kube-scheduler calls Stoker.",
                 List.of("stoker certs scheduler scheduler.pem")),
@@ -157,6 +161,11 @@ public final class CertsVerb {
                             "--scheduler");
                 }
                 case SCHEDULER -> Options.words(spec, "FILE", "The file to write or replace.");
+                case ROTATE ->
+                        Options.flag(
+                                spec,
+                                "Do not wait for nodes that are away; they must join again.",
+                                "--force");
                 case RENEW, EXPORT_CA -> {}
             }
         }
@@ -207,8 +216,11 @@ public final class CertsVerb {
                                 .println(
                                         "renewed; the new certificate is valid until "
                                                 + Doorkeeper.renew(data).getNotAfter().toInstant());
+                case ROTATE ->
+                        new CertsRotation(authority, new RotationFiles(data), session)
+                                .run(arguments.has("--force"));
                 case SCHEDULER -> scheduler(arguments, session, authority);
-                case EXPORT_CA -> session.out().print(Authority.pem(authority.certificate()));
+                case EXPORT_CA -> session.out().print(authority.trust().authoritiesPem());
             }
             return ExitCode.OK;
         }
@@ -306,7 +318,9 @@ public final class CertsVerb {
                 throws IOException {
             Trust trust = authority.trust();
             List<Json> items = new ArrayList<>();
-            items.add(item("authority", "", authority.certificate(), "counts"));
+            for (X509Certificate one : trust.authorities()) {
+                items.add(item("authority", "", one, items.isEmpty() ? "counts" : "retiring"));
+            }
             List<X509Certificate> issued = new ArrayList<>(authority.issued());
             issued.sort(Comparator.comparing(one -> Holder.of(one).orElseThrow()));
             for (X509Certificate one : issued) {

@@ -1,5 +1,6 @@
 package io.stoker.dist.verb.admin;
 
+import io.stoker.chaos.journal.Group;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -84,7 +85,8 @@ public final class RestoreVerb extends NamedVerb {
         if (!Files.isDirectory(data)) {
             throw CliFailure.usage("--data-dir: %s is not a directory".formatted(data));
         }
-        try (DirectoryStream<Path> content = Files.newDirectoryStream(data)) {
+        // The directory may be the home of the controller's account, with its hidden files.
+        try (DirectoryStream<Path> content = Files.newDirectoryStream(data, "[!.]*")) {
             if (content.iterator().hasNext()) {
                 throw CliFailure.usage(
                         "--data-dir: expected an empty directory, found files in %s; nothing was changed"

@@ -14,7 +14,8 @@ import java.util.Optional;
 final class SimulatorTraining {
 
     /// Much work for a cluster with room, since most time is spent there; then one that is too
-    /// small, where jobs wait, gangs start and machines fail.
+    /// small, where jobs wait, gangs start and machines fail; then an overloaded one with
+    /// backfilling and preemption.
     private static final List<String> EXPERIMENTS =
             List.of(
                     """
@@ -26,6 +27,13 @@ final class SimulatorTraining {
                     workload: {generate: poisson, jobs: 5000, jobsPerMinute: 20, meanDuration: 600s, gpus: [1, 2, 4], workers: [1, 1, 2]}
                     order: priority
                     failures: octet
+                    """,
+                    """
+                    cluster: {nodes: 160, gpus: 8, type: H100, racks: 8}
+                    workload: {generate: poisson, jobs: 4000, load: 1.2, meanDuration: 1h, sigma: 1.3, sizes: [1, 1, 1, 1, 1, 1, 2, 4, 8, 8, 2x8, 8x8], priorities: [100, 500, 900]}
+                    order: priority
+                    backfill: easy
+                    preemption: priority
                     """);
 
     private SimulatorTraining() {}

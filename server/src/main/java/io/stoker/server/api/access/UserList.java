@@ -65,7 +65,10 @@ final class UserList {
     }
 
     List<String> names() {
-        return List.copyOf(uses.keySet());
+        return uses.keySet().stream()
+                .filter(name ->
+                        !views.user(name).deleted() && !views.user(User.hostOf(name)).deleted())
+                .toList();
     }
 
     ClusterUser shown(String name) {

@@ -7,6 +7,7 @@ import io.stoker.model.User;
 import io.stoker.model.UserCommand;
 import io.stoker.model.UserEvent;
 import io.stoker.server.access.Identity;
+import io.stoker.server.access.NotAllowedException;
 import io.stoker.server.access.UnixAccounts;
 import io.stoker.server.access.UserGroups;
 import io.stoker.server.api.resource.EventFamily;
@@ -54,7 +55,13 @@ public record UserRoutes(Asking asking, UserGroups groups) implements ResourceAp
                                 "Enables a disabled user",
                                 request -> setDisabled(request, false))
                         .needsClusterWide(AccessRole.ADMIN)
-                        .replies(ClusterUser.class));
+                        .replies(ClusterUser.class),
+                Route.delete(
+                                PATH + "/{name}",
+                                "access",
+                                "Deletes a user's tokens, keys, secrets, services, schedules and memberships",
+                                this::delete)
+                        .needsClusterWide(AccessRole.ADMIN));
     }
 
     @Override
@@ -71,6 +78,11 @@ public record UserRoutes(Asking asking, UserGroups groups) implements ResourceAp
                     case UserEvent.UserDisabled _ ->
                             EventText.of(
                                             "user %s was disabled by %s",
+                                            user.name(), user.disabledBy())
+                                    .by(user.disabledBy());
+                    case UserEvent.UserDeleted _ ->
+                            EventText.of(
+                                            "user %s was deleted by %s",
                                             user.name(), user.disabledBy())
                                     .by(user.disabledBy());
                     case UserEvent.UserEnabled e ->
@@ -99,18 +111,35 @@ public record UserRoutes(Asking asking, UserGroups groups) implements ResourceAp
     }
 
     private Reply setDisabled(Request request, boolean disabled) {
+        String name = knownName(request);
+        asking.requireFeatureLevel(FeatureLevel.TEAMS, "disabled users");
+        asking.ask(at -> new UserCommand.SetUserDisabled(at, name, disabled, Callers.by(request)));
+        return Reply.json(new UserList(asking.controller()).shown(name));
+    }
+
+    private Reply delete(Request request) {
+        String name = knownName(request);
+        if (User.hostOf(request.caller().user()).equals(name)) {
+            throw new NotAllowedException(
+                    "%s is your own name; ask another administrator to delete it".formatted(name));
+        }
+        asking.requireFeatureLevel(FeatureLevel.RELEASE_0_3, "deleted users");
+        asking.ask(at -> new UserCommand.DeleteUser(at, name, Callers.by(request)));
+        return Reply.empty(204);
+    }
+
+    private String knownName(Request request) {
         String name = request.pathValue("name");
-        var users = new UserList(asking.controller());
-        if (!users.names().contains(name) && !hasAccount(name)) {
+        if (!asking.controller().views().user(name).deleted()
+                && !new UserList(asking.controller()).names().contains(name)
+                && !hasAccount(name)) {
             throw new ProblemException(
                     Problem.of(
                             ProblemCode.UNKNOWN_USER,
                             "user %s is not known here and has no Unix account; `stoker users` lists the users"
                                     .formatted(name)));
         }
-        asking.requireFeatureLevel(FeatureLevel.TEAMS, "disabled users");
-        asking.ask(at -> new UserCommand.SetUserDisabled(at, name, disabled, Callers.by(request)));
-        return Reply.json(users.shown(name));
+        return name;
     }
 
     /// A local user may not have signed in yet. A failed lookup must not prevent disabling one.

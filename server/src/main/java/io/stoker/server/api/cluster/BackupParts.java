@@ -45,6 +45,7 @@ public final class BackupParts {
     public static Saved of(Path data, StateImage image, boolean authority) throws IOException {
         // `audit.log` comes first, before it can be rotated.
         var files = new ArrayList<>(filesIn(data.resolve(AUDIT)).reversed());
+        files.addAll(filesIn(data.resolve(CurveFile.NAME)));
         if (authority) {
             files.addAll(filesIn(data.resolve(AUTHORITY)));
             files.addAll(filesIn(data.resolve(AUTHORITY).resolve("members")));

@@ -23,11 +23,18 @@ import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.LeaderLookout;
 import io.stoker.server.view.Views;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /// `/api/v1/cluster`, `/api/v1/events`, and whether the server is well.
 public final class ClusterRoutes implements ResourceApi {
+    private static final DateTimeFormatter HTTP_DATE =
+            DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
+                    .withZone(ZoneOffset.UTC);
 
     private static final int MAX_EVENTS_PER_TICK = 200;
 
@@ -70,7 +77,10 @@ public final class ClusterRoutes implements ResourceApi {
                                 "/healthz",
                                 "health",
                                 "200 while the process is running",
-                                request -> Reply.json(new Health("ok")))
+                                // `stoker doctor` compares clocks by this header.
+                                request ->
+                                        Reply.json(new Health("ok"))
+                                                .with("Date", HTTP_DATE.format(Instant.now())))
                         .replies(Health.class)
                         .open(),
                 Route.get(

@@ -138,7 +138,8 @@ public final class ClusterShape {
                     gpus[NodeShape.GpuState.DOWN.ordinal()],
                     real.virtual + simulated.virtual,
                     heldMilli,
-                    total == 0 ? 0.0 : heldMilli / 1000.0 / total);
+                    total == 0 ? 0.0 : heldMilli / 1000.0 / total,
+                    gpus[NodeShape.GpuState.NOT_READY.ordinal()]);
         }
 
         Cluster.JobCounts jobs() {

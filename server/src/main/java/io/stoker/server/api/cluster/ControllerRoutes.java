@@ -6,6 +6,7 @@ import io.stoker.api.cluster.ControllerAdmission;
 import io.stoker.api.cluster.ControllerMember;
 import io.stoker.api.cluster.NewController;
 import io.stoker.model.AccessRole;
+import io.stoker.model.key.TokenScope;
 import io.stoker.raft.api.Admission;
 import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
@@ -53,6 +54,7 @@ public final class ControllerRoutes implements ResourceApi {
                                 "The controllers, the leader and each one's replication progress",
                                 this::list)
                         .needs(AccessRole.VIEWER)
+                        .admits(TokenScope.Kind.GATEWAY)
                         .paged()
                         .lists(ControllerMember.class),
                 Route.post(

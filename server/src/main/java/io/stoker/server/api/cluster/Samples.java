@@ -17,14 +17,16 @@ final class Samples<T> {
 
     synchronized void add(long at, T value) {
         recent.put(at, value);
-        while (recent.firstKey() < at - HOUR_MILLIS) {
+        // Stored values come after newer ones.
+        long newestAt = recent.lastKey();
+        while (recent.firstKey() < newestAt - HOUR_MILLIS) {
             Map.Entry<Long, T> oldest = recent.pollFirstEntry();
-            if (older.isEmpty()
-                    || older.lastKey() / MINUTE_MILLIS < oldest.getKey() / MINUTE_MILLIS) {
+            long minuteAt = oldest.getKey() / MINUTE_MILLIS * MINUTE_MILLIS;
+            if (older.subMap(minuteAt, minuteAt + MINUTE_MILLIS).isEmpty()) {
                 older.put(oldest.getKey(), oldest.getValue());
             }
         }
-        older.headMap(at - 24 * HOUR_MILLIS).clear();
+        older.headMap(newestAt - 24 * HOUR_MILLIS).clear();
     }
 
     /// {@return the values from a time on, oldest first}

@@ -6,19 +6,26 @@ import io.stoker.api.cluster.Cluster;
 import io.stoker.api.cluster.ClusterSeries;
 import io.stoker.api.job.GpuSeconds;
 import io.stoker.model.AccessRole;
+import io.stoker.server.access.LocalTokens;
+import io.stoker.server.access.NotAllowedException;
 import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.api.tunnel.TunnelRoutes;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
+import io.stoker.server.http.pipeline.OtherControllers;
 import io.stoker.server.port.Controller;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// `/api/v1/cluster/series`: the cluster's numbers of the last day, for charts. Soft state.
+/// `/api/v1/cluster/series`: the cluster's numbers of the last day, for charts.
 public final class SeriesRoutes implements ResourceApi, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SeriesRoutes.class);
     private static final long STEP_MILLIS = 5_000;
@@ -26,15 +33,28 @@ public final class SeriesRoutes implements ResourceApi, AutoCloseable {
 
     /// A sample reads every job and node, so the sampler rests this many times as long as it
     /// worked.
-    private static final int REST_FACTOR = 100;
+    static final int REST_FACTOR = 100;
 
     private final Controller controller;
     private final Supplier<Cluster> cluster;
     private final Samples<ClusterSeries.Sample> samples = new Samples<>();
+    private final Optional<CurveFile> file;
+    private final Thread keeper;
     private final Thread sampler = Thread.ofVirtual().name("stoker-series").unstarted(this::run);
 
     /// @param cluster the numbers of all queues
-    public SeriesRoutes(Controller controller, Supplier<Cluster> cluster) {
+    /// @param data absent where the controller keeps no files
+    public SeriesRoutes(
+            Controller controller,
+            Supplier<Cluster> cluster,
+            Optional<Path> data,
+            OtherControllers others) {
+        this.file = data.map(directory -> new CurveFile(directory, controller, samples, others));
+        this.keeper =
+                Thread.ofPlatform()
+                        .name("stoker-curves")
+                        .daemon()
+                        .unstarted(() -> file.ifPresent(CurveFile::run));
         this.controller = controller;
         this.cluster = cluster;
     }
@@ -50,11 +70,29 @@ public final class SeriesRoutes implements ResourceApi, AutoCloseable {
                         .needsClusterWide(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)
                         .query("minutes", "integer", "how far back, 1 to 1440, default 15")
-                        .replies(ClusterSeries.class));
+                        .replies(ClusterSeries.class),
+                Route.get(
+                                CurveFile.PATH,
+                                "cluster",
+                                "With `Upgrade: stoker-tunnel`: sends the charts' curves to another controller",
+                                this::curves)
+                        .needs(AccessRole.SUBMITTER)
+                        .from(Route.Source.SELF));
     }
 
     public void start() {
         sampler.start();
+        keeper.start();
+    }
+
+    private Reply curves(Request request) {
+        TunnelRoutes.requireUpgrade(request);
+        if (!LocalTokens.isController(request.caller()) && !request.caller().unlimited()) {
+            throw new NotAllowedException(
+                    "only controllers and administrators of the cluster may read all curves");
+        }
+        return new Reply.Served(
+                other -> file.ifPresentOrElse(one -> one.send(other), other::close));
     }
 
     private Reply series(Request request) {
@@ -78,7 +116,8 @@ public final class SeriesRoutes implements ResourceApi, AutoCloseable {
                 Thread.sleep(restMillis);
                 long begin = System.nanoTime();
                 try {
-                    samples.add(controller.now(), sample(cluster.get()));
+                    ClusterSeries.Sample sample = sample(cluster.get());
+                    samples.add(Instant.parse(sample.time()).toEpochMilli(), sample);
                 } catch (RuntimeException failure) {
                     LOG.warn("no sample for the charts: {}", failure.toString());
                 }
@@ -107,11 +146,13 @@ public final class SeriesRoutes implements ResourceApi, AutoCloseable {
                 now.telemetry().powerWatts(),
                 now.rates(),
                 now.openFaults(),
-                gpus.total() - gpus.down() - gpus.faulted() - gpus.suspect());
+                gpus.total() - gpus.down() - gpus.faulted() - gpus.suspect() - gpus.notReady());
     }
 
     @Override
     public void close() {
         sampler.interrupt();
+        file.ifPresent(CurveFile::close);
+        keeper.interrupt();
     }
 }

@@ -130,7 +130,7 @@ public final class ShortRoutes implements ResourceApi {
     private Reply submitted(Request request, JobSpec spec, boolean task) {
         Asking.Done done = jobs.submit(request, spec);
         long id = done.subject();
-        String status = views.job(id).map(JobShape::display).orElse("pending");
+        String status = views.anyJob(id).map(JobShape::display).orElse("pending");
         Reply.Full reply =
                 Reply.json(
                         task
@@ -174,9 +174,10 @@ public final class ShortRoutes implements ResourceApi {
         String taskId = request.pathValue("task_id");
         JobImage job =
                 views.jobByExternalId(taskId)
+                        .or(() -> views.olderJobs().flatMap(history -> history.jobByTaskId(taskId)))
                         .or(() ->
                                 taskId.matches("\\d{1,18}")
-                                        ? views.job(Long.parseLong(taskId))
+                                        ? views.anyJob(Long.parseLong(taskId))
                                         : Optional.empty())
                         .orElseThrow(() ->
                                 new ProblemException(

@@ -49,10 +49,7 @@ final class FullDisks {
     private static boolean suits(NodeImage node, JobSpec job) {
         GpuRequest wanted = job.worker().gpus();
         long matching =
-                node.spec().gpus().stream()
-                        .filter(gpu ->
-                                wanted.types().isEmpty() || wanted.types().contains(gpu.type()))
-                        .count();
+                node.spec().gpus().stream().filter(gpu -> gpu.isOneOf(wanted.types())).count();
         return node.spec().realm() == job.realm() && matching >= wanted.count();
     }
 }

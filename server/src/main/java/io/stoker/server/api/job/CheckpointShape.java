@@ -4,7 +4,7 @@ import static io.stoker.api.ApiVersion.V1;
 
 import io.stoker.api.job.JobStatus;
 import io.stoker.api.job.SeriesList;
-import io.stoker.control.loop.Slowest;
+import io.stoker.control.watch.Slowest;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Checkpoints;

@@ -66,6 +66,9 @@ final class JobEvents {
                             "%s changes %s: %s", job, e.size().changesFrom(e.before()), e.reason());
             case Event.RecoveryChosen e -> recovery(job, e);
             case PodEvent e -> PodEvents.describe(job, e, views);
+            case Event.GraceSkipped e ->
+                    EventText.of("%s is killed without a grace period by %s", job, e.by())
+                            .by(e.by());
             case Event.JobScaled e -> scaled(job, e);
             case Event.DependenciesChanged e -> dependencies(job, e);
             case Event.GangClaimed e -> claimed(job, e.workers());

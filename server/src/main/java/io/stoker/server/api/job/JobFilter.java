@@ -8,6 +8,7 @@ import io.stoker.server.http.Json;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.TimeRange;
+import io.stoker.server.view.Views;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -34,12 +35,18 @@ final class JobFilter {
 
     private JobFilter() {}
 
-    static JobFilter of(Request.Query query, TimeRange time) {
+    static JobFilter of(Request.Query query, TimeRange time, Views views) {
         JobFilter filter = new JobFilter();
         query.value("state")
                 .ifPresent(text -> {
                     List<JobState> wanted = states(text);
-                    filter.conditions.add(job -> wanted.contains(job.state()));
+                    boolean active = words(text).stream().anyMatch("active"::equalsIgnoreCase);
+                    filter.conditions.add(job ->
+                            wanted.contains(job.state())
+                                    || active
+                                            && (job.stopping()
+                                                    || query.flag("withoutTasks")
+                                                            && anyTaskStops(job, views)));
                     filter.wantsEnded = wanted.stream().anyMatch(JobState::terminal);
                     if (!Arrays.stream(JobState.values())
                             .filter(JobState::terminal)
@@ -85,6 +92,10 @@ final class JobFilter {
         query.value("fieldSelector").ifPresent(text -> filter.addFieldSelector(text));
         query.value("labelSelector").ifPresent(text -> filter.addLabelSelector(text));
         return filter;
+    }
+
+    private static boolean anyTaskStops(JobImage job, Views views) {
+        return job.tasks().isPresent() && views.tasksOf(job).anyMatch(JobImage::stopping);
     }
 
     private void add(Predicate<JobImage> condition, JobQuery narrowed) {

@@ -32,7 +32,9 @@ public final class JobList {
     public static final List<Route.Parameter> PARAMETERS =
             List.of(
                     new Route.Parameter(
-                            "state", "string", "active, finished, or states separated by commas"),
+                            "state",
+                            "string",
+                            "active (with ended jobs that still hold GPUs), finished, or states separated by commas"),
                     new Route.Parameter("queue", "string", "queues separated by commas"),
                     new Route.Parameter("user", "string", "users separated by commas"),
                     new Route.Parameter("realm", "string", "real or simulated"),
@@ -87,7 +89,7 @@ public final class JobList {
 
     /// {@return the page that the query asks for, of the state's jobs that `also` lets through}
     public Reply page(Request.Query query, Predicate<JobImage> also) {
-        JobFilter filter = JobFilter.of(query, TimeRange.of(query, now));
+        JobFilter filter = JobFilter.of(query, TimeRange.of(query, now), views);
         return page(
                 query,
                 new Source(
@@ -100,7 +102,7 @@ public final class JobList {
     /// {@return the page that the query asks for, of the jobs of the state and the history}
     Reply page(Request.Query query) {
         TimeRange time = TimeRange.of(query, now);
-        JobFilter filter = JobFilter.of(query, time);
+        JobFilter filter = JobFilter.of(query, time, views);
         Optional<HistoryReader> history =
                 views.olderJobs().filter(_ -> filter.stored().isPresent());
         try {

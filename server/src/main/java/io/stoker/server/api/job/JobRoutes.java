@@ -2,6 +2,7 @@ package io.stoker.server.api.job;
 
 import static io.stoker.api.ApiVersion.V1;
 
+import io.stoker.api.CancelRequest;
 import io.stoker.api.ReasonRequest;
 import io.stoker.api.cluster.EventList;
 import io.stoker.api.job.CheckpointRequest;
@@ -61,6 +62,7 @@ import io.stoker.spec.jobfile.ServiceFile;
 import io.stoker.spec.jobfile.WorkflowFile;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
@@ -168,7 +170,7 @@ public final class JobRoutes implements ResourceApi {
                         .replies(JobProfile.class),
                 Route.post("/api/v1/jobs/{id}/cancel", TAG, "Cancels a job", this::cancel)
                         .needs(AccessRole.SUBMITTER)
-                        .takes(ReasonRequest.class)
+                        .takes(CancelRequest.class)
                         .replies(Job.class),
                 Route.post(
                                 "/api/v1/jobs/{id}/hold",
@@ -403,7 +405,18 @@ public final class JobRoutes implements ResourceApi {
 
     private Reply cancel(Request request) {
         long id = JobNumbers.of(request, views);
-        String reason = reason(request);
+        CancelRequest body =
+                Bodies.fields(
+                        request,
+                        fields ->
+                                new CancelRequest(
+                                        fields.remark("reason").orElse(null),
+                                        fields.truth("force").orElse(null)));
+        String reason = Objects.requireNonNullElse(body.reason(), "");
+        if (Boolean.TRUE.equals(body.force())) {
+            asking.requireFeatureLevel(FeatureLevel.RELEASE_0_3, "forced cancellations");
+            return act(id, at -> new Command.ForceCancelJob(at, id, Callers.by(request), reason));
+        }
         return act(id, at -> new Command.CancelJob(at, id, Callers.by(request), reason));
     }
 

@@ -143,6 +143,9 @@ public final class JobShape {
         if (roster.isWaiting()) {
             flags.add("WAITING");
         }
+        if (job.stopping()) {
+            flags.add("STOPPING");
+        }
         if (job.checkpoints().asked().isPresent()) {
             flags.add("CHECKPOINTING");
         }
@@ -154,7 +157,7 @@ public final class JobShape {
         return new JobStatus.Reason(reason.code(), reason.message());
     }
 
-    private static @Nullable Integer exitCode(JobImage job) {
+    static @Nullable Integer exitCode(JobImage job) {
         boolean ran = !job.attempts().isEmpty() || job.tasks().isPresent();
         // Zero beside a time limit or a cancellation is nobody's exit code.
         boolean told = job.exitCode() != 0 || job.state() == JobState.COMPLETED;

@@ -26,8 +26,12 @@ import io.stoker.model.WorkerSize;
 import io.stoker.model.WorkerSplit;
 import io.stoker.model.Workload;
 import io.stoker.model.cost.WaitFor;
+import io.stoker.model.feature.BindMount;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.Matrix;
+import io.stoker.model.feature.NvlinkGang;
 import io.stoker.model.feature.ScriptImage;
+import io.stoker.model.feature.SetupCommand;
 import io.stoker.model.files.JobFiles;
 import io.stoker.model.interactive.Interactive;
 import io.stoker.model.interactive.Notification;
@@ -69,7 +73,7 @@ public final class JobSpecShape {
                 stop(spec.stop()),
                 elastic(spec.elastic()),
                 roles(spec),
-                topology(spec.topology()),
+                topology(spec),
                 checkpoint(spec.checkpoint()),
                 new JobSpecification.Preemption(
                         spec.preemption().preemptible(), spec.preemption().minRunMillis() / 1000.0),
@@ -97,7 +101,10 @@ public final class JobSpecShape {
                 worker.named().counts(),
                 OnePerNode.of(spec),
                 WholeNodes.of(spec).map(JobSpecShape::wholeNodes).orElse(null),
-                WorkerSplit.of(spec).map(WorkerSplit::divided).orElse(List.of()));
+                WorkerSplit.of(spec).map(WorkerSplit::divided).orElse(List.of()),
+                BindMount.of(spec.environment()).stream().map(BindMount::text).toList(),
+                SetupCommand.of(spec).orElse(null),
+                Matrix.of(spec).map(Matrix::lists).orElse(Map.of()));
     }
 
     private static JobSpecification.WholeNodes wholeNodes(WholeNodes whole) {
@@ -238,12 +245,15 @@ public final class JobSpecShape {
         return roles;
     }
 
-    private static JobSpecification.@Nullable Topology topology(TopologyRules rules) {
+    private static JobSpecification.@Nullable Topology topology(JobSpec spec) {
+        TopologyRules rules = spec.topology();
         if (rules.isNone()) {
             return null;
         }
         return new JobSpecification.Topology(
-                rules.required().map(Level::word).orElse(null),
+                NvlinkGang.is(spec)
+                        ? NvlinkGang.WORD
+                        : rules.required().map(Level::word).orElse(null),
                 rules.preferred().map(Level::word).orElse(null),
                 rules.preferredForMillis() / 1000.0,
                 rules.segmentWorkers(),

@@ -1,6 +1,7 @@
 package io.stoker.server.api.job;
 
 import io.stoker.model.PodEvent;
+import io.stoker.model.WarmStart;
 import io.stoker.model.feature.PodJob;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
@@ -25,6 +26,15 @@ final class PodEvents {
                     EventText.of("%s goes on without rank %d", job, e.rank())
                             .with("epoch", e.epoch())
                             .with("rank", e.rank());
+            case PodEvent.WorkerMoved e
+                    when views.job(e.jobId())
+                            .filter(one -> WarmStart.hasWarmSpares(one.spec()))
+                            .isPresent() ->
+                    EventText.of(
+                                    "%s keeps the failed worker's GPUs on node %s as its spare",
+                                    job, Names.node(views, e.to().nodeId()))
+                            .with("epoch", e.epoch())
+                            .with("rank", e.to().rank());
             case PodEvent.WorkerMoved e when e.fromNodeId() == e.to().nodeId() ->
                     EventText.of("rank %d of %s was resized with its pod", e.to().rank(), job)
                             .with("epoch", e.epoch())

@@ -4,7 +4,7 @@ import static io.stoker.api.ApiVersion.V1;
 
 import io.stoker.api.job.Efficiency;
 import io.stoker.api.job.JobProfile;
-import io.stoker.control.loop.Slowest;
+import io.stoker.control.watch.Slowest;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.CheckpointRules;
 import io.stoker.model.GpuSpec;

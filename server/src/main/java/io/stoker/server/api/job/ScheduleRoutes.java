@@ -11,6 +11,7 @@ import io.stoker.model.Event;
 import io.stoker.model.Rejection;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
+import io.stoker.model.feature.OperatorSetting;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
@@ -215,7 +216,15 @@ public final class ScheduleRoutes implements ResourceApi {
 
     private Reply pause(Request request, boolean paused) {
         ScheduleImage schedule = known(request);
-        if (schedule.spec().paused() != paused) {
+        // An operator's pause replaces the owner's, which the owner could end.
+        boolean takesOver =
+                paused
+                        && schedule.pausedBy().isEmpty()
+                        && OperatorSetting.isOperator(
+                                Callers.by(request),
+                                schedule.spec().job().user(),
+                                asking.controller().views().featureLevel());
+        if (schedule.spec().paused() != paused || takesOver) {
             asking.ask(command(request, schedule.spec().withPaused(paused), Optional.empty()));
         }
         return reply(200, known(request));

@@ -7,11 +7,13 @@ import io.stoker.model.Allocation;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.NodeLease;
+import io.stoker.model.NodeTestStatus;
 import io.stoker.model.PodEvent;
 import io.stoker.model.reason.Plural;
 import io.stoker.server.api.resource.EventShape;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
+import io.stoker.server.http.Json;
 import io.stoker.server.view.Views;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -30,6 +32,14 @@ final class NodeEvents {
                             .with("gpus", e.spec().gpus().size());
             case Event.NodeReturned e ->
                     of("node %s is back", e.spec().name()).with("gpus", e.spec().gpus().size());
+            case Event.NodeMoved e ->
+                    of(
+                                    "node %s is in rack '%s' of block '%s'",
+                                    node, e.spec().rack(), e.spec().block())
+                            .with("rack", e.spec().rack())
+                            .with("block", e.spec().block());
+            case Event.NodeTestChanged e -> test(node, e.test());
+            case Event.NodeTestRemoved _ -> of("node %s no longer has a test", node);
             case Event.NodeSuspected _ -> of("node %s is silent", node).warning(true);
             case Event.NodeCleared _ -> of("node %s is responding again", node);
             case Event.NodeLeaseChanged e -> lease(node, e.lease(), views);
@@ -54,6 +64,14 @@ final class NodeEvents {
                     of("suspended node %s was removed by %s", node, e.by()).by(e.by());
             case Event.NodeRemoved e -> of("node %s was removed by %s", node, e.by()).by(e.by());
         };
+    }
+
+    private static EventText test(String node, NodeTestStatus test) {
+        String state = Json.lower(test.state());
+        return of("test of node %s: %s%s", node, state, tail(test.message()))
+                .with("state", state)
+                .with("trigger", Json.lower(test.trigger()))
+                .error(test.state() == NodeTestStatus.State.FAILED);
     }
 
     private static EventText lease(String node, NodeLease lease, Views views) {

@@ -157,7 +157,7 @@ public final class NodeRoutes implements ResourceApi {
                         .query(
                                 "state",
                                 "string",
-                                "idle, allocated, draining, faulted, suspect or down, separated by commas")
+                                "idle, allocated, draining, faulted, not_ready, suspect or down, separated by commas")
                         .query("type", "string", "GPU types separated by commas")
                         .query("node", "string", "a node's number or name")
                         .query("realm", "string", "real or simulated")

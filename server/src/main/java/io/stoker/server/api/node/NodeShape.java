@@ -11,6 +11,9 @@ import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.SuspendedNode;
+import io.stoker.model.feature.NodeHardware;
+import io.stoker.model.reason.NotReady;
+import io.stoker.model.reason.Plural;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.Views.GpuReading;
@@ -19,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -37,15 +41,15 @@ public final class NodeShape {
         this.version = Long.toString(views.index());
     }
 
-    /// Where a GPU stands, from the worst down. The order of the constants is the code in the
-    /// heatmap.
+    /// Where a GPU stands. The order of the constants is the code in the heatmap.
     public enum GpuState {
         IDLE,
         ALLOCATED,
         DRAINING,
         FAULTED,
         SUSPECT,
-        DOWN
+        DOWN,
+        NOT_READY
     }
 
     public static GpuState gpuState(NodeImage node, int gpu) {
@@ -61,7 +65,29 @@ public final class NodeShape {
         if (heldMilli(node, gpu) > 0) {
             return GpuState.ALLOCATED;
         }
+        if ((NodeHardware.notReady(node.spec()) >>> gpu & 1) != 0) {
+            return GpuState.NOT_READY;
+        }
         return node.drained() ? GpuState.DRAINING : GpuState.IDLE;
+    }
+
+    /// {@return why the node is not up, or else what its hardware cannot do now}
+    public static String stateReason(NodeImage node) {
+        if (node.state() != NodeState.UP) {
+            return node.stateReason();
+        }
+        var reasons = new StringJoiner("; ");
+        NodeHardware.causes(node.spec())
+                .forEach((cause, gpus) -> {
+                    int count = Long.bitCount(gpus & ~node.faultyGpus());
+                    if (count > 0) {
+                        reasons.add(Plural.of(count, "GPU") + " not ready: " + cause.message());
+                    }
+                });
+        if (node.spec().labels().get(NodeHardware.PORTS_DOWN) instanceof String ports) {
+            reasons.add("RDMA ports down: " + ports);
+        }
+        return reasons.toString();
     }
 
     public static int heldMilli(NodeImage node, int gpu) {
@@ -119,7 +145,7 @@ public final class NodeShape {
                 SuspendedNode.is(image) ? "SUSPENDED" : image.state().name(),
                 display(image),
                 Json.time(image.stateSince()),
-                image.stateReason(),
+                stateReason(image),
                 image.drained(),
                 image.drainReason(),
                 Json.time(heardAt),
@@ -215,7 +241,9 @@ public final class NodeShape {
                         .map(slice -> new Gpu.Slice(slice.uuid(), slice.profile(), slice.start()))
                         .toList(),
                 jobs,
-                reading.filter(GpuReading::available).map(NodeShape::telemetry).orElse(null));
+                reading.filter(GpuReading::available).map(NodeShape::telemetry).orElse(null),
+                gpu.variant().isEmpty() ? null : gpu.variant(),
+                NodeHardware.cause(image.spec(), index).map(NotReady::code).orElse(null));
     }
 
     private static Gpu.Telemetry telemetry(GpuReading values) {

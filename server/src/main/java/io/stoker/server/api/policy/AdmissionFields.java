@@ -3,6 +3,7 @@ package io.stoker.server.api.policy;
 import io.stoker.api.policy.AdmissionRules;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.StopRules;
 import io.stoker.model.TimeRules;
 import io.stoker.model.User;
 import io.stoker.server.access.IssuerConfig;
@@ -26,7 +27,8 @@ record AdmissionFields(Views views, Optional<IssuerConfig> issuer) {
                 rules.maxTimeMillis() / 1_000.0,
                 rules.memoryMibPerGpu(),
                 rules.cpuMilliPerGpu(),
-                rules.maxWaitingPerUser());
+                rules.maxWaitingPerUser(),
+                rules.maxGraceMillis() / 1_000.0);
     }
 
     /// Fields that the body leaves out stay as they are.
@@ -57,6 +59,9 @@ record AdmissionFields(Views views, Optional<IssuerConfig> issuer) {
                 (int)
                         fields.whole("maxWaitingPerUser", 0, QueueSpec.MAX_JOBS)
                                 .orElse(known.maxWaitingPerUser());
+        long maxGrace =
+                fields.thousandths("maxGraceSeconds", 0, StopRules.LONGEST_MILLIS)
+                        .orElse(known.maxGraceMillis());
         fields.finish();
 
         int slash = queue.name().lastIndexOf('/');
@@ -84,7 +89,8 @@ record AdmissionFields(Views views, Optional<IssuerConfig> issuer) {
                                         maxTime,
                                         memory,
                                         cpu,
-                                        waiting));
+                                        waiting,
+                                        maxGrace));
         rules.groups().stream()
                 .filter(group -> !known.groups().contains(group))
                 .forEach(group -> requireGroup(fields, group));

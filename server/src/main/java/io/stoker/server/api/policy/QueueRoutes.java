@@ -258,7 +258,11 @@ public final class QueueRoutes implements ResourceApi {
 
     private Reply change(Request request, QueueSpec queue) {
         if (!queue.admission().isOpen()) {
-            asking.requireFeatureLevel(FeatureLevel.TEAMS, "admission rules of queues");
+            asking.requireFeatureLevel(
+                    queue.admission().maxGraceMillis() > 0
+                            ? FeatureLevel.RELEASE_0_3
+                            : FeatureLevel.TEAMS,
+                    "admission rules of queues");
         }
         if (queue.limits().any()) {
             asking.requireFeatureLevel(

@@ -47,6 +47,13 @@ final class QueueWords {
                             "max time",
                             queue -> TimeRules.limitText(queue.admission().maxTimeMillis())),
                     new Part(
+                            "max grace",
+                            queue ->
+                                    queue.admission().maxGraceMillis() == 0
+                                            ? "default"
+                                            : TimeRules.limitText(
+                                                    queue.admission().maxGraceMillis())),
+                    new Part(
                             "memory per GPU",
                             queue -> queue.admission().memoryMibPerGpu() + " MiB"),
                     new Part(

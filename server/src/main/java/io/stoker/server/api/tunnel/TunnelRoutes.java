@@ -42,6 +42,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Upgrades a request to a tunnel to a worker's agent. The agent does the rest.
@@ -58,6 +59,8 @@ public final class TunnelRoutes implements ResourceApi {
 
     private final Controller controller;
     private final Predicate<Identity> stillLetsIn;
+    private final Consoles consoles =
+            new Consoles(request -> connect(request.caller(), target(request, "exec")));
     private final Map<String, Integer> open = new HashMap<>();
 
     /// @param stillLetsIn whether a token has neither expired nor been revoked
@@ -68,6 +71,10 @@ public final class TunnelRoutes implements ResourceApi {
 
     @Override
     public List<Route> routes() {
+        return Stream.concat(tunnels().stream(), consoles.routes().stream()).toList();
+    }
+
+    private List<Route> tunnels() {
         return List.of(
                 route("exec", "runs a command in a worker"),
                 route("stdin", "writes the standard input of a job that waits for it"),
@@ -137,7 +144,7 @@ public final class TunnelRoutes implements ResourceApi {
                 .query("rank", "string", "a rank, or a member such as m4; default the first");
     }
 
-    static void requireUpgrade(Request request) {
+    public static void requireUpgrade(Request request) {
         if (request.header("upgrade").filter(Frames.PROTOCOL::equals).isEmpty()) {
             throw new ProblemException(
                     Problem.of(

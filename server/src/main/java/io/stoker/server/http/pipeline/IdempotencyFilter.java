@@ -9,6 +9,7 @@ import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.metrics.HttpMetrics;
+import io.stoker.server.view.HeapUse;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,8 @@ final class IdempotencyFilter implements Filter {
     private static final Logger LOG = LoggerFactory.getLogger(IdempotencyFilter.class);
 
     private final HttpMetrics metrics;
-    private final Replays replays = new Replays();
+    private final Replays replays =
+            new Replays(HeapUse.limit(Runtime.getRuntime().maxMemory() / 32));
     private final AtomicLong misusedInMinute = new AtomicLong(Long.MIN_VALUE);
 
     IdempotencyFilter(HttpMetrics metrics) {

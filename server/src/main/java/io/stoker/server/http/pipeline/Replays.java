@@ -1,14 +1,18 @@
 package io.stoker.server.http.pipeline;
 
+import io.stoker.control.bounds.UserBytes;
+import io.stoker.control.state.KeyTable;
 import io.stoker.server.http.Reply;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 
 /// Soft state: replies that were given under an `Idempotency-Key`, for POSTs that make no job. A
 /// restart forgets them. (Keys of job submissions are part of the journal.) Safe for any thread.
@@ -21,6 +25,15 @@ final class Replays {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<String, Kept> byKey = new LinkedHashMap<>();
+    private final UserBytes<Kept> sizes =
+            new UserBytes<>(Comparator.comparingLong(Kept::at).thenComparing(Kept::key));
+
+    private final LongSupplier maxBytes;
+
+    /// @param maxBytes of all replies; one can hold a whole job
+    Replays(LongSupplier maxBytes) {
+        this.maxBytes = maxBytes;
+    }
 
     /// What is known of a key.
     sealed interface Claim {}
@@ -35,7 +48,8 @@ final class Replays {
     record Misused() implements Claim {}
 
     /// @param body SHA-256 of the request's body, which may be large
-    private record Kept(String target, byte[] body, long at, CompletableFuture<Reply.Full> reply) {}
+    private record Kept(
+            String key, String target, byte[] body, long at, CompletableFuture<Reply.Full> reply) {}
 
     /// {@return what to do with a request under this key}
     Claim claim(String key, String target, byte[] body, long now) {
@@ -47,10 +61,10 @@ final class Replays {
                 boolean same = known.target().equals(target) && Arrays.equals(known.body(), hash);
                 return same ? new Known(known.reply()) : new Misused();
             }
-            byKey.remove(key);
-            byKey.put(key, new Kept(target, hash, now, new CompletableFuture<>()));
+            remove(key);
+            byKey.put(key, new Kept(key, target, hash, now, new CompletableFuture<>()));
             if (byKey.size() > MOST) {
-                byKey.remove(byKey.keySet().iterator().next());
+                remove(byKey.keySet().iterator().next());
             }
             return new Fresh();
         } finally {
@@ -68,7 +82,24 @@ final class Replays {
 
     /// Remembers the answer to a fresh key.
     void keep(String key, Reply.Full reply) {
-        of(key).ifPresent(kept -> kept.reply().complete(reply));
+        lock.lock();
+        try {
+            if (byKey.get(key) instanceof Kept kept) {
+                kept.reply().complete(reply);
+                sizes.set(KeyTable.userOf(key), kept, reply.body().length);
+            }
+            while (sizes.surplus(maxBytes.getAsLong()).orElse(null) instanceof Kept old) {
+                remove(old.key());
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void remove(String key) {
+        if (byKey.remove(key) instanceof Kept kept) {
+            sizes.set(KeyTable.userOf(key), kept, 0);
+        }
     }
 
     /// Lets a key be used again, because its request was not carried out.
@@ -76,7 +107,7 @@ final class Replays {
         Optional<Kept> kept = of(key);
         lock.lock();
         try {
-            byKey.remove(key);
+            remove(key);
         } finally {
             lock.unlock();
         }

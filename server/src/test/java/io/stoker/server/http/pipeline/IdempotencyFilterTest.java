@@ -59,6 +59,10 @@ class IdempotencyFilterTest {
                 .containsExactlyInAnyOrder(
                         "/api/v1/tokens",
                         "/api/v1/sessions",
+                        "/api/v1/oidc/device-codes",
+                        "/api/v1/oidc/tokens",
+                        "/api/v1/jobs/{id}/console",
+                        "/api/v1/consoles/{id}",
                         "/api/v1/routing/caller",
                         "/api/v1/keys",
                         "/api/v1/gateways/{name}/usage");
@@ -77,5 +81,19 @@ class IdempotencyFilterTest {
                 .filter(route -> route.method().equals("POST") && route.idempotency() == how)
                 .map(Route::template)
                 .toList();
+    }
+
+    @Test
+    void largeRepliesDisplaceThoseOfTheirUser() {
+        var replays = new Replays(() -> 32 << 20);
+        var reply = new Reply.Full(200, "text/plain", new byte[1 << 20], Map.of());
+        for (int i = 0; i < 40; i++) {
+            String key = (i == 0 ? "bo/" : "ada/") + i;
+            replays.claim(key, "/", new byte[0], i);
+            replays.keep(key, reply);
+        }
+        assertThat(replays.claim("bo/0", "/", new byte[0], 40)).isInstanceOf(Replays.Known.class);
+        assertThat(replays.claim("ada/9", "/", new byte[0], 40)).isInstanceOf(Replays.Known.class);
+        assertThat(replays.claim("ada/8", "/", new byte[0], 40)).isInstanceOf(Replays.Fresh.class);
     }
 }

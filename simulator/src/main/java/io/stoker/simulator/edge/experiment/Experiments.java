@@ -69,6 +69,8 @@ public final class Experiments {
                     "overhead",
                     "slowdown",
                     "cluster",
+                    "nodeLabels",
+                    "nodeSelectors",
                     "shuffleNodes",
                     "workload",
                     "services",
@@ -185,13 +187,16 @@ public final class Experiments {
                         : new ClusterReader(traces, folder)
                                 .read(required(fields, "cluster"), notices);
         List<NodeSpec> nodes =
-                PoolReader.withNodes(fields, pools, fixed).stream()
+                PoolReader.withNodes(fields, pools, LabelReader.labelled(fields, fixed)).stream()
                         .map(node -> node.withLease(failures.leaseMillis()))
                         .toList();
         ArrivalSource workload =
                 PricesReader.waiting(
                         fields,
-                        RetriesReader.read(fields, workload(fields, folder, nodes, notices)));
+                        RetriesReader.read(
+                                fields,
+                                LabelReader.selecting(
+                                        fields, nodes, workload(fields, folder, nodes, notices))));
         List<QueueSpec> queues = QueueReader.read(fields.tree("queues"));
         if (!queues.isEmpty() && fields.text("engine").filter("repack"::equals).isPresent()) {
             throw new ExperimentException(

@@ -39,6 +39,8 @@ record RepackKeys(Overhead overhead, int slowdownMilli) {
                     "stop",
                     "commitDelay",
                     "pools",
+                    "nodeLabels",
+                    "nodeSelectors",
                     "prices");
 
     /// {@return the keys, when the engine is `repack`}

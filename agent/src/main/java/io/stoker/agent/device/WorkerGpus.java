@@ -1,0 +1,153 @@
+package io.stoker.agent.device;
+
+import io.stoker.agent.gpu.GpuDevice;
+import io.stoker.agent.gpu.GpuDevice.Vendor;
+import io.stoker.model.Allocation;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// What one worker gets of the node's GPUs, and the names by which it finds them.
+public final class WorkerGpus {
+    /// Marks a worker whose GPUs are in [#ROCR]. `CUDA_VISIBLE_DEVICES` then counts within that
+    /// list.
+    public static final String VENDOR = "STOKER_GPU_VENDOR";
+
+    public static final String ROCR = "ROCR_VISIBLE_DEVICES";
+    public static final String CUDA = "CUDA_VISIBLE_DEVICES";
+
+    /// Which GPUs the worker can open.
+    enum Scope {
+        /// All: nothing closes the others.
+        NODE,
+        /// Its own, which it counts from 0.
+        WORKER,
+        /// Those of its job, whose indexes shift as workers come and go.
+        JOB
+    }
+
+    final GpuFiles gpus;
+    final Allocation holds;
+    final Scope scope;
+
+    /// The GPUs that other workers of its job have here, or may get.
+    final long peers;
+
+    final List<DeviceFile> channels;
+    final Optional<Path> mps;
+
+    WorkerGpus(
+            GpuFiles gpus,
+            Allocation holds,
+            Scope scope,
+            long peers,
+            List<DeviceFile> channels,
+            Optional<Path> mps) {
+        this.gpus = gpus;
+        this.holds = holds;
+        this.scope = scope;
+        this.peers = peers;
+        this.channels = channels;
+        this.mps = mps;
+    }
+
+    List<GpuDevice> own() {
+        return gpus.within(holds.gpuMask());
+    }
+
+    /// ROCm knows no id for a partition.
+    static boolean hasId(GpuDevice gpu) {
+        return gpu.vendor() != Vendor.AMD || gpu.spec().uuid().startsWith("GPU-");
+    }
+
+    /// {@return whether NCCL would try to map a peer's GPU that the worker cannot open}
+    boolean lacksPeers() {
+        return scope == Scope.WORKER && !own().isEmpty() && !gpus.within(peers).isEmpty();
+    }
+
+    /// {@return the variables that replace those made of the node's indexes}
+    Map<String, String> variables() {
+        Map<String, String> all = new TreeMap<>();
+        List<GpuDevice> own = own();
+        String counted =
+                IntStream.range(0, own.size())
+                        .mapToObj(Integer::toString)
+                        .collect(Collectors.joining(","));
+        String ids = names(this::id);
+        if (gpus.has(Vendor.AMD) && own.stream().allMatch(gpu -> gpu.vendor() == Vendor.AMD)) {
+            String indexes = scope == Scope.NODE ? names(gpu -> "" + gpu.driverIndex()) : counted;
+            all.put(ROCR, own.stream().allMatch(WorkerGpus::hasId) ? ids : indexes);
+            all.put(CUDA, counted);
+            all.put(VENDOR, "amd");
+        } else if (!own.isEmpty() && needsIds()) {
+            all.put(CUDA, ids);
+        } else if (!own.isEmpty() && scope == Scope.WORKER) {
+            all.put(CUDA, counted);
+        }
+        if (lacksPeers()) {
+            all.put("NCCL_P2P_DISABLE", "1");
+        }
+        mps.ifPresent(pipes -> all.put(MpsDaemons.VARIABLE, pipes.toString()));
+        return all;
+    }
+
+    /// {@return a job's own `CUDA_VISIBLE_DEVICES`, whose indexes count the worker's GPUs and not
+    /// its peers'}
+    String translated(String list) {
+        List<GpuDevice> own = own();
+        if (scope != Scope.JOB || gpus.has(Vendor.AMD) || !list.matches("[\\d,]{1,256}")) {
+            return list;
+        }
+        // CUDA too stops at the first index that it lacks.
+        return Stream.of(list.split(","))
+                .takeWhile(one -> one.matches("\\d{1,2}") && Integer.parseInt(one) < own.size())
+                .map(one -> id(own.get(Integer.parseInt(one))))
+                .collect(Collectors.joining(","));
+    }
+
+    private String id(GpuDevice gpu) {
+        return GpuFiles.slice(gpu, holds.migSlices()).orElse(gpu.spec().uuid());
+    }
+
+    /// An MPS daemon numbers the GPUs anew.
+    private boolean needsIds() {
+        return holds.migSlices() != 0
+                || mps.isPresent()
+                || switch (scope) {
+                    case JOB -> true;
+                    case WORKER -> !own().stream().allMatch(gpus::present);
+                    case NODE ->
+                            own().stream()
+                                    .anyMatch(gpu ->
+                                            gpu.driverIndex()
+                                                    != gpus.inventory().devices().indexOf(gpu));
+                };
+    }
+
+    private String names(Function<GpuDevice, String> name) {
+        return own().stream().map(name).collect(Collectors.joining(","));
+    }
+
+    /// {@return the variables that select some entries of a worker's or step's
+    /// `CUDA_VISIBLE_DEVICES`}
+    public static Map<String, String> narrowed(Map<String, String> variables, List<String> some) {
+        List<String> ids = List.of(variables.getOrDefault(ROCR, "").split(","));
+        List<String> counted = IntStream.range(0, ids.size()).mapToObj(Integer::toString).toList();
+        if (!variables.containsKey(VENDOR) || !counted.containsAll(some)) {
+            return Map.of(CUDA, String.join(",", some));
+        }
+        List<String> chosen =
+                some.stream().distinct().map(one -> ids.get(counted.indexOf(one))).toList();
+        return Map.of(
+                ROCR,
+                String.join(",", chosen),
+                CUDA,
+                String.join(",", counted.subList(0, chosen.size())));
+    }
+}

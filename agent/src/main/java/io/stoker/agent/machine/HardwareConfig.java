@@ -1,0 +1,28 @@
+package io.stoker.agent.machine;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalInt;
+
+/// What the operator says about this node's hardware.
+///
+/// @param root the folder that holds the machine's `sys`, `proc` and `dev`
+/// @param expectedGpus empty to expect those on the PCI bus
+/// @param expectedPorts active RDMA ports; empty to expect those that were active before
+/// @param excludedGpus indexes, UUIDs and types of the GPUs that are not offered
+/// @param resetCommand resets GPUs on a drained, idle node; empty for none
+/// @param virtualGpusRequested whether the number of virtual GPUs is the operator's, not a default
+public record HardwareConfig(
+        Path root,
+        OptionalInt expectedGpus,
+        OptionalInt expectedPorts,
+        List<String> excludedGpus,
+        String resetCommand,
+        boolean virtualGpusRequested) {
+    public static final HardwareConfig DEFAULT = below(Path.of("/"));
+
+    public static HardwareConfig below(Path root) {
+        return new HardwareConfig(
+                root, OptionalInt.empty(), OptionalInt.empty(), List.of(), "", false);
+    }
+}

@@ -1,0 +1,120 @@
+package io.stoker.agent.process;
+
+import io.stoker.agent.cgroup.Cell;
+import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.device.WorkerGpus;
+import io.stoker.agent.launch.HostFile;
+import io.stoker.agent.launch.LongVariables;
+import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.sandbox.ApiToken;
+import io.stoker.agent.sandbox.WorkerEnvironment;
+import io.stoker.agent.workdir.NoticeFile;
+import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.CheckpointInterval;
+import io.stoker.model.Order;
+import io.stoker.model.edge.AtomicFile;
+import io.stoker.model.feature.ImexChannel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+
+/// Makes the program of a spare a worker. Its directory gets the worker's name, and the old name
+/// stays as a link, because its processes know that one.
+///
+/// @param spare the order with which the program was started
+record Promotion(WorkerLaunch launch, Order.StartWorker spare, LiveWorker program) {
+    /// Names the file for which the program waits.
+    static final String VARIABLE = "STOKER_SPARE_FILE";
+
+    static Path file(WorkerDirectory directory) {
+        return directory.path().resolve("promoted");
+    }
+
+    LiveWorker to(WorkerKey key, Order.StartWorker order) throws IOException {
+        Path old = program.directory().path();
+        WorkerDirectory directory = WorkerDirectory.of(launch.directories().workers(), key);
+        directory.deleteLeftover();
+        Files.move(old, directory.path());
+        Files.createSymbolicLink(old, directory.path().getFileName());
+        directory.spareName(old.getFileName().toString());
+        long intervalMillis =
+                CheckpointInterval.advise(
+                        order.recovery().saveMillis(), order.recovery().failureMillis());
+        NoticeFile.advise(directory, intervalMillis);
+        launch.gangs().know(key, order.gang());
+        launch.gangs().write(key);
+        launch.attachments().adopt(key, directory);
+
+        var places =
+                new WorkerEnvironment.Places(
+                        old, old, "", intervalMillis, launch.directories().tools());
+        long now = System.currentTimeMillis();
+        SortedMap<String, String> variables = launch.environment().of(order, places, now);
+        launch.outputs(order, directory, variables);
+        HostFile.write(order, old, variables);
+        WorkerGpus gpus = launch.devices().prepare(key, order, variables);
+        // Only what differs, which leaves out the secrets and the token.
+        variables.entrySet().removeAll(launch.environment().of(spare, places, now).entrySet());
+        variables.remove(ApiToken.VARIABLE);
+        variables
+                .keySet()
+                .removeIf(name ->
+                        order.spec().environment().containsKey(name)
+                                && !name.equals(ImexChannel.VARIABLE));
+        // The spare has a short list of its own.
+        LongVariables.moveToFiles(variables, old).forEach(name -> variables.put(name, ""));
+
+        // The spare's cores and memory are the worker's.
+        launch.cgroups().release(old.getFileName().toString());
+        Cell cell = launch.cgroups().create(key.directoryName(), launch.enclosure().limits(order));
+        launch.devices().enforce(key, gpus);
+        moveProcesses(cell);
+        directory.explain("it takes over the program of a warm spare");
+        AtomicFile.of(file(directory)).write(text(variables, order));
+        return new LiveWorker(directory, program.spec(), cell, program.shim(), program.child());
+    }
+
+    /// An import may start a process meanwhile, which the next round finds.
+    private void moveProcesses(Cell cell) throws IOException {
+        var moved = new HashSet<Long>();
+        for (List<Long> pids = program.cell().members();
+                moved.addAll(pids);
+                pids = program.cell().members()) {
+            for (long pid : pids) {
+                for (Path join : cell.joins()) {
+                    try {
+                        Files.writeString(join, Long.toString(pid));
+                    } catch (IOException failed) {
+                        if (ProcessStat.of(pid).filter(ProcessStat::alive).isPresent()) {
+                            throw failed;
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    /// {@return entries `INDEX:NAME=VALUE`, each ended by NUL} Without an index, one is for all
+    /// ranks.
+    private String text(Map<String, String> variables, Order.StartWorker order) {
+        var text = new StringBuilder();
+        variables.forEach((name, value) -> text.append(":%s=%s\0".formatted(name, value)));
+        int index = 0;
+        for (Map<String, String> rank : launch.environment().ranks(order).values()) {
+            for (Map.Entry<String, String> variable : rank.entrySet()) {
+                text.append(index)
+                        .append(':')
+                        .append(variable.getKey())
+                        .append('=')
+                        .append(variable.getValue())
+                        .append('\0');
+            }
+            index++;
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,254 @@
+package io.stoker.agent.process;
+
+import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.launch.MasterPort;
+import io.stoker.agent.os.Trees;
+import io.stoker.agent.sandbox.Program;
+import io.stoker.agent.sandbox.ShortTmp;
+import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.Order;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The programs that wait in this node's spares. Each is started like a worker, under a member
+/// number that no worker has, and becomes the worker that gets its GPUs. The agent's core and
+/// journal know none of them: a new agent ends them, and the leader orders them again. Safe for any
+/// thread.
+public final class WarmSpares {
+    private static final Logger LOG = LoggerFactory.getLogger(WarmSpares.class);
+    private static final int FIRST_NUMBER = 1_000_000;
+    private static final Pattern NAME = Pattern.compile("(\\d{1,18})\\.(\\d{1,18})\\.(\\d{7})");
+
+    /// A spare is released just before the start of the worker that takes it over.
+    private static final long LINGER_SECONDS = 15;
+
+    private static final class Spare {
+        final WorkerKey key;
+        final Order.StartWorker order;
+        @Nullable LiveWorker program;
+        @Nullable Future<?> end;
+        boolean claimed;
+
+        Spare(WorkerKey key, Order.StartWorker order) {
+            this.key = key;
+            this.order = order;
+        }
+
+        boolean isFor(Order.StartWorker other) {
+            return other.jobId() == key.jobId()
+                    && other.epoch() == key.epoch()
+                    && other.allocation().withRank(key.rank()).equals(order.allocation());
+        }
+    }
+
+    private final WorkerLaunch launch;
+    private final Leftovers leftovers;
+    private final ScheduledExecutorService timer;
+    private final List<Spare> spares = new ArrayList<>();
+    private int nextNumber = FIRST_NUMBER;
+
+    WarmSpares(WorkerLaunch launch, Leftovers leftovers, ScheduledExecutorService timer) {
+        this.launch = launch;
+        this.leftovers = leftovers;
+        this.timer = timer;
+    }
+
+    public static boolean isName(String directory) {
+        return NAME.matcher(directory).matches();
+    }
+
+    /// Ends those of an earlier agent.
+    synchronized void endInherited(Adoption adoption) {
+        try (var entries = Files.newDirectoryStream(launch.directories().workers())) {
+            for (Path entry : entries) {
+                Matcher name = NAME.matcher(entry.getFileName().toString());
+                if (name.matches()) {
+                    var key =
+                            new WorkerKey(
+                                    Long.parseLong(name.group(1)),
+                                    Long.parseLong(name.group(2)),
+                                    Integer.parseInt(name.group(3)));
+                    nextNumber = Math.max(nextNumber, key.rank() + 1);
+                    if (!Files.isSymbolicLink(entry)) {
+                        delete(
+                                key,
+                                adoption.look(key) instanceof Adoption.Fate.Alive(LiveWorker found)
+                                        ? found
+                                        : null);
+                    }
+                }
+            }
+        } catch (IOException failed) {
+            LOG.warn("the spares of the last agent were not ended: {}", failed.toString());
+        }
+    }
+
+    /// Starts a spare's program once its files are there, unless it runs.
+    public synchronized void keep(Order.StartWorker order, CompletableFuture<?> files) {
+        Optional<Spare> known = find(order);
+        if (known.isPresent() && (known.get().program == null || known.get().program.alive())) {
+            stay(known.get());
+            return;
+        }
+        known.ifPresent(this::end);
+        var key = new WorkerKey(order.jobId(), order.epoch(), nextNumber++);
+        var variables = new TreeMap<>(order.spec().environment());
+        variables.put(
+                Promotion.VARIABLE,
+                Promotion.file(WorkerDirectory.of(launch.directories().workers(), key)).toString());
+        var alone =
+                new Order.Gang(
+                        List.of(launch.environment().nodeName()),
+                        launch.environment().address(),
+                        0,
+                        List.of(key.rank()));
+        var spare =
+                new Spare(
+                        key,
+                        new Order.StartWorker(
+                                order.nodeId(),
+                                key.jobId(),
+                                order.attempt(),
+                                key.epoch(),
+                                order.allocation().withRank(key.rank()),
+                                order.spec().withEnvironment(variables),
+                                alone));
+        spares.add(spare);
+        files.whenComplete((_, _) ->
+                Thread.ofPlatform().daemon().name("stoker-spare").start(() -> start(spare)));
+    }
+
+    private void start(Spare spare) {
+        LiveWorker program = null;
+        try {
+            program = launch.start(spare.key, spare.order, Optional.empty());
+        } catch (IOException | RuntimeException | Program.NotRunnable | MasterPort.Taken failed) {
+            LOG.warn("a spare of job {} stays cold: {}", spare.key.jobId(), failed.toString());
+        }
+        synchronized (this) {
+            spare.program = program;
+            if (program == null || !spares.contains(spare)) {
+                spares.remove(spare);
+                delete(spare.key, program);
+            }
+        }
+    }
+
+    public synchronized void release(Order.StartWorker order) {
+        find(order).ifPresent(this::endSoon);
+    }
+
+    /// A release may have been lost with the last stream. The leader repeats the spares that stay.
+    public synchronized void releaseAll() {
+        spares.forEach(this::endSoon);
+    }
+
+    /// Keeps the spare for a worker that is being prepared, and ends other jobs' spares on its
+    /// GPUs.
+    public synchronized void ordered(Order.StartWorker order) {
+        for (Spare spare : List.copyOf(spares)) {
+            if (spare.isFor(order) && order.joinsSurvivors()) {
+                stay(spare);
+                spare.claimed = true;
+            } else if (spare.end != null
+                    && (spare.order.allocation().gpuMask() & order.allocation().gpuMask()) != 0) {
+                end(spare);
+            }
+        }
+    }
+
+    /// The worker for which a spare may have been kept has not started.
+    synchronized void refused(WorkerKey key) {
+        List.copyOf(spares).stream()
+                .filter(one -> one.claimed && one.key.epoch() == key.epoch())
+                .forEach(this::end);
+    }
+
+    /// {@return the spare's program as this worker; empty if it must start cold}
+    synchronized Optional<LiveWorker> promote(WorkerKey key, Order.StartWorker order)
+            throws IOException {
+        Spare spare = find(order).filter(one -> one.claimed).orElse(null);
+        if (spare == null) {
+            return Optional.empty();
+        }
+        LiveWorker program = spare.program;
+        // A checkpoint has been restored into the worker's own directory.
+        if (program == null || !runs(program) || !order.recovery().path().isEmpty()) {
+            end(spare);
+            return Optional.empty();
+        }
+        try {
+            LiveWorker worker = new Promotion(launch, spare.order, program).to(key, order);
+            spares.remove(spare);
+            forget(spare.key);
+            return Optional.of(worker);
+        } catch (IOException | RuntimeException failed) {
+            end(spare);
+            throw failed;
+        }
+    }
+
+    /// A shim that has not started its program may still join the old control groups.
+    private static boolean runs(LiveWorker program) {
+        return program.alive()
+                && (program.cell().directories().isEmpty() || program.cell().members().size() > 1);
+    }
+
+    synchronized void endAll() {
+        List.copyOf(spares).forEach(this::end);
+    }
+
+    private Optional<Spare> find(Order.StartWorker order) {
+        return spares.stream().filter(one -> one.isFor(order)).findFirst();
+    }
+
+    private static void stay(Spare spare) {
+        if (spare.end != null) {
+            spare.end.cancel(false);
+            spare.end = null;
+        }
+    }
+
+    private void endSoon(Spare spare) {
+        if (spare.end == null && !spare.claimed && !timer.isShutdown()) {
+            spare.end = timer.schedule(() -> end(spare), LINGER_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    private synchronized void end(Spare spare) {
+        if (spares.remove(spare) && spare.program != null) {
+            delete(spare.key, spare.program);
+        }
+    }
+
+    private void delete(WorkerKey key, @Nullable LiveWorker program) {
+        WorkerDirectory directory = WorkerDirectory.of(launch.directories().workers(), key);
+        if (program != null) {
+            leftovers.sweep(program, List.of(program.shim()));
+        }
+        new ShortTmp(directory).remove();
+        forget(key);
+        Trees.deleteIfPossible(directory.path());
+    }
+
+    private void forget(WorkerKey key) {
+        launch.attachments().forget(key);
+        launch.devices().release(key);
+        leftovers.remove(launch.cgroups().find(key.directoryName()));
+        launch.cgroups().release(key.directoryName());
+    }
+}

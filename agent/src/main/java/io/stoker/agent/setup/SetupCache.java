@@ -1,0 +1,176 @@
+package io.stoker.agent.setup;
+
+import io.stoker.agent.os.Trees;
+import io.stoker.agent.workdir.Directories;
+import io.stoker.agent.workdir.Notifier;
+import io.stoker.agent.workdir.OutputSpace;
+import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.JobSpec;
+import io.stoker.model.feature.SetupCommand;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// The results of jobs' `setup` on this node, one entry for each [SetupKey]. `setup.sh` fills an
+/// entry with the job's rights, and needs no agent meanwhile. An entry's time of change is its last
+/// use. Safe for any thread.
+public final class SetupCache {
+    /// Names the folder that `setup` fills, inside its entry.
+    public static final String DIRECTORY = "STOKER_SETUP_DIR";
+
+    private static final String SCRIPT = "stoker-setup";
+    private static final String LINK = "setup";
+    private static final String REMOVED = "removed-";
+
+    private final Directories directories;
+    private final Path top;
+
+    public SetupCache(Directories directories) {
+        this.directories = directories;
+        this.top = directories.workers().resolveSibling("setup");
+    }
+
+    /// Links a worker to the entry of its job's `setup`, if it has one, and names that in its
+    /// variables.
+    ///
+    /// @param image its root file system; empty for none
+    /// @return the entry, which its user must be able to write to
+    public Optional<Path> open(
+            JobSpec job,
+            WorkerDirectory worker,
+            Path work,
+            String image,
+            Map<String, String> variables)
+            throws IOException {
+        Optional<String> command = SetupCommand.of(job);
+        if (command.isEmpty()) {
+            return Optional.empty();
+        }
+        Path entry =
+                top.resolve(new SetupKey(job, worker.files(), work).compute(command.get(), image));
+        link(worker, entry);
+        variables.put(DIRECTORY, entry.resolve("files").toString());
+        return Optional.of(entry);
+    }
+
+    private synchronized void link(WorkerDirectory worker, Path entry) throws IOException {
+        try (InputStream script =
+                Objects.requireNonNull(SetupCache.class.getResourceAsStream("setup.sh"))) {
+            Notifier.install(
+                    directories.tools(),
+                    SCRIPT,
+                    new String(script.readAllBytes(), StandardCharsets.UTF_8));
+        }
+        Files.setLastModifiedTime(
+                directories.create(entry), FileTime.fromMillis(System.currentTimeMillis()));
+        Files.setPosixFilePermissions(top, PosixFilePermissions.fromString("rwx--x--x"));
+        Files.createSymbolicLink(worker.path().resolve(LINK), entry);
+    }
+
+    /// {@return the entry that a worker uses}
+    public static Optional<Path> entry(WorkerDirectory worker) {
+        try {
+            return Optional.of(Files.readSymbolicLink(worker.path().resolve(LINK)));
+        } catch (IOException none) {
+            return Optional.empty();
+        }
+    }
+
+    /// {@return the command that runs `argv` once its worker's `setup`, if any, has succeeded}
+    public static List<String> command(WorkerDirectory worker, List<String> argv) {
+        return entry(worker)
+                .map(entry -> entry.resolveSibling("").resolveSibling("bin").resolve(SCRIPT))
+                .map(script -> Stream.concat(Stream.of(script.toString()), argv.stream()).toList())
+                .orElse(argv);
+    }
+
+    /// Puts the programs that a worker's `setup` installs on its `PATH`, after the agent's own.
+    public static void addToPath(WorkerDirectory worker, Map<String, String> variables) {
+        entry(worker)
+                .ifPresent(entry ->
+                        variables.computeIfPresent(
+                                "PATH",
+                                (_, path) -> {
+                                    int end = path.indexOf(':') + 1;
+                                    return path.substring(0, end)
+                                            + entry.resolve("files/bin")
+                                            + ":"
+                                            + path.substring(end);
+                                }));
+    }
+
+    /// {@return whether a worker has ended before its `setup` succeeded}
+    public static boolean unfinished(WorkerDirectory worker) {
+        return Files.exists(
+                worker.temporary().resolve(".in-setup"), java.nio.file.LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /// Deletes entries that no worker uses: those that are too old, and the least recently used
+    /// while all are too large.
+    ///
+    /// @param runs whether the worker with this directory name starts or runs, at the time of the
+    ///   call
+    public void prune(OutputSpace space, long now, Predicate<String> runs) throws IOException {
+        if (!Files.isDirectory(top)) {
+            return;
+        }
+        for (Path used : inUse(runs)) {
+            used.toFile().setLastModified(now);
+        }
+        long excessBytes =
+                Trees.bytes(top) - space.mostBytes(Files.getFileStore(top).getTotalSpace());
+        for (Path entry :
+                list(top).stream()
+                        .sorted(Comparator.comparing(Entry::usedAt))
+                        .map(Entry::path)
+                        .toList()) {
+            boolean due =
+                    excessBytes > 0
+                            || now - entry.toFile().lastModified() > space.keepMillis()
+                            || entry.getFileName().toString().startsWith(REMOVED);
+            // Moved first, so that no worker finds a part of it.
+            Path removed = top.resolve(REMOVED + UUID.randomUUID());
+            if (due && moveIfUnused(entry, removed, runs)) {
+                excessBytes -= Trees.bytes(removed);
+                Trees.deleteIfPossible(removed);
+            }
+        }
+    }
+
+    private synchronized boolean moveIfUnused(Path entry, Path to, Predicate<String> runs)
+            throws IOException {
+        if (inUse(runs).contains(entry)) {
+            return false;
+        }
+        Files.move(entry, to);
+        return true;
+    }
+
+    private List<Path> inUse(Predicate<String> runs) throws IOException {
+        try (Stream<Path> workers = Files.list(directories.workers())) {
+            return workers.filter(one -> runs.test(one.getFileName().toString()))
+                    .flatMap(one -> entry(new WorkerDirectory(one)).stream())
+                    .toList();
+        }
+    }
+
+    private record Entry(Path path, long usedAt) {}
+
+    private static List<Entry> list(Path folder) throws IOException {
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries.map(one -> new Entry(one, one.toFile().lastModified())).toList();
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package io.stoker.agent.setup;
+
+import static io.stoker.agent.TestWaits.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.agent.workdir.Directories;
+import io.stoker.agent.workdir.OutputSpace;
+import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Workload;
+import io.stoker.model.feature.SetupCommand;
+import io.stoker.model.files.JobFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The cache of `setup`, with its script in a real shell.
+class SetupCacheTest {
+    private static final long DAY_MILLIS = 86_400_000;
+
+    @TempDir Path data;
+    private Directories directories;
+    private SetupCache cache;
+    private final List<Process> started = new ArrayList<>();
+    private int jobs;
+
+    private record Worker(WorkerDirectory directory, Path entry, Map<String, String> variables) {
+        String log() throws IOException {
+            return Files.readString(directory.log());
+        }
+    }
+
+    @BeforeEach
+    void create() throws IOException {
+        directories = Directories.below(data, "");
+        cache = new SetupCache(directories);
+    }
+
+    @AfterEach
+    void stop() {
+        started.forEach(SetupCacheTest::kill);
+    }
+
+    private static void kill(Process process) {
+        List<ProcessHandle> descendants = process.descendants().toList();
+        process.destroyForcibly();
+        descendants.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    private Worker worker(String user, String setup, Map<String, String> own) throws IOException {
+        var directory = new WorkerDirectory(directories.workers().resolve(++jobs + ".1.0"));
+        Files.createDirectories(directory.temporary());
+        var variables = new TreeMap<>(own);
+        variables.put(SetupCommand.VARIABLE, setup);
+        JobSpec job =
+                JobSpec.named("job")
+                        .withUser(user)
+                        .withWorkload(new Workload.Exec(List.of("x")))
+                        .withEnvironment(variables);
+        Path entry = cache.open(job, directory, data, "", variables).orElseThrow();
+        variables.put("STOKER_JOB_ID", "" + jobs);
+        variables.put("STOKER_TMPDIR", directory.temporary().toString());
+        variables.put("STOKER_NOTIFY", directory.notifications().toString());
+        return new Worker(directory, entry, variables);
+    }
+
+    private Worker worker(String setup) throws IOException {
+        return worker("ada", setup, Map.of());
+    }
+
+    private Process start(Worker worker) throws IOException {
+        var builder =
+                new ProcessBuilder(
+                                SetupCache.command(
+                                        worker.directory(),
+                                        List.of(
+                                                "sh",
+                                                "-c",
+                                                "echo has $(ls \"$STOKER_SETUP_DIR\")")))
+                        .directory(data.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(worker.directory().log().toFile());
+        builder.environment().putAll(worker.variables());
+        started.add(builder.start());
+        return started.getLast();
+    }
+
+    @Test
+    void runsOnceForJobsThatStartTogether() throws Exception {
+        List<Worker> workers = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            workers.add(worker("echo run >>count; sleep 0.3; touch \"$STOKER_SETUP_DIR/tool\""));
+        }
+        for (Worker worker : workers) {
+            start(worker);
+        }
+
+        for (int i = 0; i < workers.size(); i++) {
+            assertThat(started.get(i).waitFor()).isZero();
+            assertThat(workers.get(i).log()).endsWith("has tool\n");
+        }
+        assertThat(data.resolve("count")).hasContent("run");
+    }
+
+    @Test
+    void aWaiterStartsFromNothingWhenTheSetupIsKilled() throws Exception {
+        String setup =
+                "touch \"$STOKER_SETUP_DIR/of-$STOKER_JOB_ID\"; echo begun; [ $STOKER_JOB_ID = 2 ] || sleep 600";
+        Worker first = worker(setup);
+        Worker second = worker(setup);
+        Process hanging = start(first);
+        await().until(() -> first.log().contains("begun"));
+        Process waiting = start(second);
+        await().until(() -> second.log().contains("job 1 began the same setup"));
+
+        kill(hanging);
+
+        assertThat(waiting.waitFor()).isZero();
+        assertThat(second.log()).endsWith("has of-2\n");
+        assertThat(SetupCache.unfinished(first.directory())).isTrue();
+        assertThat(SetupCache.unfinished(second.directory())).isFalse();
+    }
+
+    @Test
+    void aFailedLineEndsTheJobAndCachesNothing() throws Exception {
+        for (int i = 0; i < 2; i++) {
+            Worker worker = worker("(exit 3)\ntrue");
+            assertThat(start(worker).waitFor()).isEqualTo(3);
+            assertThat(worker.log()).contains("failed with exit code 3").doesNotContain("\nhas");
+        }
+    }
+
+    @Test
+    void dependsOnWhatItNamesAndOnNothingElse() throws IOException {
+        String setup = ". \"$STOKER_SETUP_DIR/activate\"; sh install.sh >> out.log";
+        Files.writeString(data.resolve("install.sh"), "pip install -r needs.txt torch==$VERSION");
+        Files.writeString(data.resolve("needs.txt"), "numpy");
+        Path entry = worker("ada", setup, Map.of("VERSION", "2")).entry();
+        Files.writeString(data.resolve("out.log"), "more");
+        Map<String, String> edited = Map.of("VERSION", "2", "LR", "1", JobFiles.UPLOAD, "other");
+
+        assertThat(worker("ada", setup, edited).entry()).isEqualTo(entry);
+        assertThat(worker("bob", setup, edited).entry()).isNotEqualTo(entry);
+        assertThat(worker("ada", setup, Map.of("VERSION", "3")).entry()).isNotEqualTo(entry);
+        assertThat(worker("ada", "pip install .", edited).entry())
+                .isNotEqualTo(
+                        worker("ada", "pip install .", Map.of(JobFiles.UPLOAD, "one")).entry());
+        Files.writeString(data.resolve("needs.txt"), "scipy");
+        assertThat(worker("ada", setup, edited).entry()).isNotEqualTo(entry);
+    }
+
+    @Test
+    void prunesByAgeAndSizeButNeverWhatIsInUse() throws IOException {
+        List<Path> entries = new ArrayList<>();
+        long now = System.currentTimeMillis();
+        for (int days : new int[] {50, 40, 20, 10}) {
+            entries.add(worker("echo " + days).entry());
+            Files.write(entries.getLast().resolve("big"), new byte[1_000]);
+            entries.getLast().toFile().setLastModified(now - days * DAY_MILLIS);
+        }
+
+        cache.prune(new OutputSpace("", 30 * DAY_MILLIS, 9_000), now, "1.1.0"::equals);
+        assertThat(entries).map(Files::exists).containsExactly(true, false, true, true);
+        cache.prune(new OutputSpace("", 30 * DAY_MILLIS, 2_500), now, _ -> false);
+        assertThat(entries).map(Files::exists).containsExactly(true, false, false, true);
+        cache.prune(new OutputSpace("", 30 * DAY_MILLIS, 1), now, "4.1.0"::equals);
+        assertThat(entries).map(Files::exists).containsExactly(false, false, false, true);
+    }
+}

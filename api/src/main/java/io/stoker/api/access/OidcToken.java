@@ -1,0 +1,8 @@
+package io.stoker.api.access;
+
+import io.stoker.api.schema.Doc;
+import org.jspecify.annotations.Nullable;
+
+@Doc("A token for this cluster, which expires with the issuer's.")
+public record OidcToken(
+        String apiVersion, String kind, String token, @Nullable String refreshToken) {}

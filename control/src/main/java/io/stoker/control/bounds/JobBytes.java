@@ -1,0 +1,92 @@
+package io.stoker.control.bounds;
+
+import io.stoker.model.ArrayRules;
+import io.stoker.model.AttemptImage;
+import io.stoker.model.FailureRules;
+import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
+import io.stoker.model.WorkerImage;
+import io.stoker.model.Workload;
+import java.util.Collection;
+import java.util.Map;
+
+/// Estimates of the heap that a job takes. Replicas decide by them, so a change needs a feature
+/// level, and the wording of messages does not count.
+public final class JobBytes {
+
+    /// A job without its text and workers.
+    public static final int JOB = 1_024;
+
+    /// One worker of one attempt, in the state and in its view.
+    public static final int WORKER = 256;
+
+    private static final int MESSAGE = 256;
+    private static final int ENTRY = 48;
+
+    private JobBytes() {}
+
+    /// {@return the bytes of a job that has not run; a task shares its array's text}
+    public static long of(JobSpec job) {
+        if (job.task().isPresent()) {
+            return JOB;
+        }
+        long entries =
+                job.dependencies().conditions().size()
+                        + job.roles().size()
+                        + job.inputs().size()
+                        + job.array().map(array -> array.ranges().size()).orElse(0);
+        for (FailureRules.Rule rule : job.failures().rules()) {
+            entries += 1 + rule.exitCodes().size();
+        }
+        return JOB
+                + of(job.workload())
+                + of(job.environment())
+                + of(job.labels())
+                + of(job.results().promised())
+                + job.workingDirectory().orElse("").length()
+                + job.output().file().length()
+                + job.checkpoint().path().length()
+                + ENTRY * entries;
+    }
+
+    public static long of(JobImage job) {
+        // An array has up to three bits for each task, in the state and in its view.
+        long sum =
+                of(job.spec())
+                        + job.spec().array().map(ArrayRules::count).orElse(0) * 6L / Byte.SIZE;
+        for (AttemptImage attempt : job.attempts()) {
+            sum += of(attempt);
+        }
+        return sum + (long) MESSAGE * job.checkpoints().heard().size();
+    }
+
+    public static long of(AttemptImage attempt) {
+        long sum = (long) WORKER * (attempt.workers().size() + attempt.roster().closed().size());
+        for (WorkerImage worker : attempt.workers()) {
+            if (worker.exit().filter(exit -> !exit.message().isEmpty()).isPresent()) {
+                sum += MESSAGE;
+            }
+        }
+        return sum;
+    }
+
+    static long of(Workload workload) {
+        return switch (workload) {
+            case Workload.Exec exec -> of(exec.argv());
+            case Workload.Script script -> script.text().length() + of(script.arguments());
+            case Workload.Builtin builtin -> of(builtin.parameters());
+        };
+    }
+
+    static long of(Map<?, ?> texts) {
+        return texts.isEmpty() ? 0 : of(texts.keySet()) + of(texts.values());
+    }
+
+    private static long of(Collection<?> texts) {
+        long sum = 0;
+        for (Object text : texts) {
+            sum += ENTRY + text.toString().length();
+        }
+        return sum;
+    }
+}

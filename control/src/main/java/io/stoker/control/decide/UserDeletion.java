@@ -1,0 +1,134 @@
+package io.stoker.control.decide;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.Event;
+import io.stoker.model.QueueAdmission;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.Rejection;
+import io.stoker.model.ReservationImage;
+import io.stoker.model.ReservationSpec;
+import io.stoker.model.SecretEvent;
+import io.stoker.model.ServiceEvent;
+import io.stoker.model.User;
+import io.stoker.model.UserCommand;
+import io.stoker.model.UserEvent;
+import io.stoker.model.reason.Plural;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Deletes a user in one step, or nothing. The link to an issuer's person stays, so that another
+/// person of that name cannot read the ended jobs.
+record UserDeletion(ClusterState state, UserCommand.DeleteUser command) {
+
+    Decision decide() {
+        Optional<String> obstacle = unfinishedJobs().or(this::soleMembership);
+        if (obstacle.isPresent()) {
+            return Decision.refused(new Rejection.UpdateRefused(obstacle.get()));
+        }
+        String by = command.by();
+        List<Event> events = new ArrayList<>();
+        state.schedules().values().stream()
+                .filter(one -> owns(one.spec().job().user()))
+                .forEach(one -> events.add(new Event.ScheduleDeleted(one.spec().name(), by)));
+        state.services().values().stream()
+                .filter(one -> owns(one.owner()))
+                .forEach(one -> events.add(new ServiceEvent.ServiceDeleted(one, by)));
+        state.secrets().values().stream()
+                .filter(one -> owns(one.owner()))
+                .forEach(one ->
+                        events.add(new SecretEvent.SecretDeleted(one.owner(), one.name(), by)));
+        state.tokens().values().stream()
+                .filter(one -> owns(one.user()))
+                .forEach(one -> events.add(new Event.TokenRevoked(one.id(), one.user(), by)));
+        state.queues().values().stream()
+                .filter(queue -> namesUser(queue.admission().members()))
+                .map(this::leave)
+                .forEach(events::add);
+        state.reservations().values().stream()
+                .filter(one -> namesUser(one.spec().users()))
+                .map(this::leave)
+                .forEach(events::add);
+        state.users().values().stream()
+                .filter(guest -> owns(guest.name()) && !guest.name().equals(command.name()))
+                .forEach(guest -> events.add(deleted(guest.name())));
+        events.add(deleted(command.name()));
+        return Decision.done(events, 0);
+    }
+
+    private Event deleted(String name) {
+        return new UserEvent.UserDeleted(new User(name, List.of(), List.of(), command.by(), true));
+    }
+
+    private boolean owns(String user) {
+        return user.equals(command.name()) || User.hostOf(user).equals(command.name());
+    }
+
+    private boolean namesUser(List<String> names) {
+        return names.stream().anyMatch(this::owns);
+    }
+
+    private List<String> others(List<String> names) {
+        return names.stream().filter(name -> !owns(name)).toList();
+    }
+
+    private Optional<String> unfinishedJobs() {
+        List<String> users = new ArrayList<>();
+        state.jobs()
+                .forEach(job -> {
+                    if (!job.state().terminal() && owns(job.spec().user())) {
+                        users.add(job.spec().user());
+                    }
+                });
+        return users.stream()
+                .findFirst()
+                .map(user ->
+                        "%s has %s left; wait, or run `stoker user disable %s` and `stoker cancel --user %1$s`"
+                                .formatted(
+                                        user,
+                                        Plural.of(
+                                                users.stream().filter(user::equals).count(), "job"),
+                                        command.name()));
+    }
+
+    /// A queue without members is open to everybody.
+    private Optional<String> soleMembership() {
+        return state.queues().values().stream()
+                .filter(queue ->
+                        namesUser(queue.admission().members())
+                                && others(queue.admission().members()).isEmpty())
+                .findFirst()
+                .map(queue ->
+                        "%s is the only member of the queue %s; delete it, or run `stoker queue set %2$s --members NAME`"
+                                .formatted(command.name(), queue.name()));
+    }
+
+    private Event leave(QueueSpec queue) {
+        QueueAdmission rules = queue.admission();
+        QueueSpec changed =
+                queue.toBuilder().admission(rules.withMembers(others(rules.members()))).build();
+        return new Event.QueueChanged(changed, Optional.of(queue), command.by());
+    }
+
+    private Event leave(ReservationImage now) {
+        ReservationSpec spec = now.spec();
+        List<String> users = others(spec.users());
+        if (users.isEmpty() && spec.queues().isEmpty() && !spec.maintenance()) {
+            return new Event.ReservationEnded(spec.name(), command.by());
+        }
+        var changed =
+                new ReservationSpec(
+                        spec.name(),
+                        spec.maintenance(),
+                        spec.startAt(),
+                        spec.durationMillis(),
+                        spec.cron(),
+                        spec.place(),
+                        spec.queues(),
+                        users,
+                        spec.note());
+        return new Event.ReservationChanged(
+                new ReservationImage(changed, now.startAt(), now.open(), now.nodes()),
+                command.by());
+    }
+}

@@ -1,0 +1,5 @@
+/// What jobs share within an NVLink domain.
+@NullMarked
+package io.stoker.control.fabric;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,46 @@
+package io.stoker.protocol;
+
+import io.stoker.model.Command;
+import io.stoker.model.NodeLocations;
+import io.stoker.model.NodeTestCommand;
+import io.stoker.model.NodeTestStatus;
+import io.stoker.model.Resource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.TreeMap;
+
+/// Node tests and the topology file.
+final class NodeExamples {
+    private static final NodeTestStatus.Result RESULT =
+            new NodeTestStatus.Result("n2", "timeout", OptionalDouble.of(1.5));
+    private static final NodeTestStatus WAITING =
+            NodeTestStatus.waiting(1, "a", NodeTestStatus.Trigger.REPAIR, 5, 9);
+    private static final NodeLocations FILE =
+            new NodeLocations(
+                    new TreeMap<>(
+                            Map.of(
+                                    "n1",
+                                    new NodeLocations.Location("r", "b", "w"),
+                                    "n2",
+                                    new NodeLocations.Location("", "b", ""))));
+    static final List<Resource> RESOURCES =
+            List.of(
+                    FILE,
+                    WAITING.withState(NodeTestStatus.State.FAILED, "slow"),
+                    WAITING.withResult(RESULT)
+                            .withDueTest("b")
+                            .withRun(new NodeTestStatus.Run(12, 2, 1, Optional.of(RESULT))));
+
+    private NodeExamples() {}
+
+    static void addCommands(long at, Map<String, Command> all) {
+        all.put("SetTopology", new Command.SetTopology(at, FILE, "ada"));
+        all.put("RequestNodeTest", new NodeTestCommand.RequestNodeTest(at, List.of(0, 2), true));
+        all.put(
+                "ReportNodeTest",
+                new NodeTestCommand.ReportNodeTest(at, 2, 12, "timeout", OptionalDouble.of(1.5)));
+        all.put("FreeMemory", new Command.FreeMemory(at));
+    }
+}

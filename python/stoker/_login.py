@@ -1,0 +1,37 @@
+"""Renews the OpenID Connect sign-in of `stoker login`, as the CLI's `RenewingTransport` does."""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import tempfile
+import threading
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+from ._config import read_text
+from ._discovery import Server
+
+_THREADS = threading.Lock()  # A file lock excludes only other processes.
+
+
+def renew(refused: Server, post: Callable[[dict[str, str]], Any]) -> None:
+    """Replaces the refused token in its file, unless another program has: a refresh token may work only once."""
+    token_file = refused.token_file
+    if token_file is None or not (refresh_file := Path(f"{token_file}.refresh")).exists():
+        return
+    with _THREADS, open(token_file.with_name(".lock"), "a") as lock:
+        fcntl.lockf(lock, fcntl.LOCK_EX)
+        if read_text(token_file).strip() == refused.token:
+            reply = post({"refreshToken": read_text(refresh_file).strip()})
+            _write(refresh_file, reply["refreshToken"])
+            _write(token_file, reply["token"])
+
+
+def _write(path: Path, secret: str) -> None:
+    descriptor, name = tempfile.mkstemp(dir=path.parent, prefix=".")
+    with open(descriptor, "w") as file:
+        print(secret, file=file, flush=True)
+        os.fsync(descriptor)
+    os.replace(name, path)

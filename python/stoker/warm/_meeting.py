@@ -1,0 +1,243 @@
+"""How the supervisors agree on the next round, which is one start of the script in every rank.
+
+The oldest worker coordinates. It needs only what the waiting supervisors tell it, so the next oldest can take over.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import threading
+import time
+import uuid
+from dataclasses import asdict, dataclass, field
+from typing import Any
+
+from .. import worker
+from .._rendezvous import members, peers
+from .._rpc import attempt
+
+KILLED, FAILED, DONE, STOPPED = "killed", "failed", "done", "stopped"
+SAVE_AFTER_SECONDS = 3
+_HOLD_SECONDS = 0.5
+_WATCH_SECONDS = 5
+_MAX_FAULTS = 3
+
+
+@dataclass
+class Entry:
+    """A waiting supervisor. Its number is `member * ranks per worker + index in the worker`."""
+
+    process: int
+    store: list[Any]  # The fields of the Peer that serves its snapshot and records.
+    master_port: int = 0
+    view: str = ""
+    round: str = ""  # The last one that it ran in, and how its script ended there.
+    round_view: str = ""
+    outcome: str = ""
+    began: int = 0  # The serial of the snapshot that this round began with, and the faults in a row since.
+    faults: int = 0
+    snapshot: list[int] = field(default_factory=lambda: [0, 0, 0])  # Serial, step and bytes. Serial 0 is none.
+    records: list[int] = field(default_factory=list)  # The ranks whose generators it has.
+    needs_state: bool = False  # A start from the top of the script would lose work.
+    refusal: str = ""
+    stopping: bool = False
+    saved: int = 0
+
+
+@dataclass
+class Plan:
+    """What one supervisor does next. The action is `wait`, `save`, `exit`, `fail`, `finish` or `run`."""
+
+    action: str
+    reason: str = ""
+    round: str = ""
+    faults: int = 0
+    master: list[Any] = field(default_factory=list)
+    snapshot: list[int] = field(default_factory=lambda: [0, 0, 0])
+    source: list[Any] = field(default_factory=list)
+    stores: list[list[Any]] = field(default_factory=list)  # Those to ask for generators.
+    backup: list[Any] = field(default_factory=list)  # The store on another node that gets this rank's generators.
+    everyone: list[list[Any]] = field(default_factory=list)  # All stores, for the rank that saves checkpoints.
+
+
+def attempt_key() -> str:
+    """Only this attempt's workers have its token, so no other user can read or replace a state."""
+    token = ""
+    if path := os.environ.get("STOKER_TOKEN_FILE"):
+        with open(path) as file:
+            token = file.read()
+    return digest([token, *attempt()])
+
+
+def digest(value: object) -> str:
+    return hashlib.sha256(json.dumps(value).encode()).hexdigest()
+
+
+def trainers(gang: worker.Gang) -> list[int]:
+    """Returns the members by rank. In a move the younger worker trains, and the older one waits in case that fails."""
+    by_rank = {peer.rank: peer.member for peer in peers(gang)}
+    return [by_rank[rank] for rank in sorted(by_rank)]
+
+
+class Membership:
+    """Parses the gang file only when it has changed, because supervisors poll it."""
+
+    def __init__(self) -> None:
+        self._stamp: object = None
+        self.changed()
+
+    def changed(self) -> bool:
+        status = os.stat(os.environ["STOKER_GANG_FILE"])
+        if self._stamp == (stamp := (status.st_ino, status.st_mtime_ns, status.st_size)):
+            return False
+        self._stamp, self.gang = stamp, worker.gang()
+        self.members, self.trainers, self.host = set(members(self.gang)), trainers(self.gang), peers(self.gang)[0]
+        self.view = digest(sorted(self.members))
+        return True
+
+
+class Coordinator:
+    def __init__(self, workers: int, ranks: int) -> None:
+        self._workers, self._ranks = workers, ranks
+        self._changed = threading.Condition()
+        self._now = Membership()
+        self._waiting: dict[int, Entry] = {}
+        self._plans: dict[int, Plan] = {}
+        self._ended: dict[str, int] = {}  # By round: the process that reported its end first.
+        self._waits_since = self._decided_at = 0.0
+        self._checksums: dict[str, tuple[int, dict[str, int]]] = {}
+        self._failure = self._difference = ""
+
+    def end(self, round: str, process: int) -> None:
+        with self._changed:
+            if round not in self._ended:
+                self._ended[round] = process
+                self._changed.notify_all()
+
+    def watch(self, round: str, new: list[int], refused: bool) -> bool | str:
+        """Returns whether a rank has failed or the new workers of a move are ready, or else where replicas differ."""
+        processes = [member * self._ranks + index for member in new for index in range(self._ranks)]
+
+        def over() -> bool | str:
+            if self._difference and not refused:
+                return self._difference
+            return round in self._ended or bool(new) and all(process in self._waiting for process in processes)
+
+        with self._changed:
+            return self._changed.wait_for(over, _HOLD_SECONDS if new else _WATCH_SECONDS)
+
+    def compare(self, moment: str, rank: int, step: int, checksums: dict[str, int]) -> list[str]:
+        """Returns the first name whose checksum differs from that of the first rank to ask, and a message."""
+        with self._changed:
+            other, expected = self._checksums.setdefault(moment, (rank, checksums))
+            if len(self._checksums) > 4:
+                del self._checksums[next(iter(self._checksums))]
+            for name in expected | checksums:
+                if expected.get(name) != checksums.get(name):
+                    self._difference = f"{name} differs between ranks {other} and {rank} after step {step}"
+                    self._changed.notify_all()
+                    return [name, self._difference]
+        return []
+
+    def join(self, **fields: Any) -> dict[str, Any]:
+        entry = Entry(**fields)
+        entry.refusal = entry.refusal or self._difference
+        if entry.round and entry.outcome != DONE:
+            self.end(entry.round, entry.process)
+        with self._changed:
+            if self._now.changed():
+                self._waiting.clear()
+                self._plans = {process: plan for process, plan in self._plans.items() if plan.action == "finish"}
+            if entry.view != self._now.view:
+                return asdict(Plan("wait", "the coordinator to see the same workers"))
+            if not self._plan(entry):
+                self._plans.pop(entry.process, None)
+                news, self._waiting[entry.process] = self._waiting.get(entry.process) != entry, entry
+                complete = len(self._waiting) == len(self._now.members) * self._ranks
+                # A decision reads all entries, so not every request may cause one.
+                if news and (complete or entry.saved) or time.monotonic() - self._decided_at > _HOLD_SECONDS / 2:
+                    self._decided_at = time.monotonic()
+                    self._plans |= (plans := self._decide(complete))
+                    if plans:
+                        self._changed.notify_all()
+            plan = self._changed.wait_for(lambda: self._plan(entry), _HOLD_SECONDS)
+        return asdict(plan or Plan("wait", "the other workers"))
+
+    def _plan(self, entry: Entry) -> Plan | None:
+        """A plan stays until its supervisor shows that it got it, because a reply may be lost."""
+        plan = self._plans.get(entry.process)
+        if plan and plan.action == "save":
+            return plan if entry.saved < entry.snapshot[0] else None
+        return plan if plan and (plan.action != "run" or plan.round != entry.round) else None
+
+    def _decide(self, complete: bool) -> dict[int, Plan]:
+        entries = [self._waiting[process] for process in sorted(self._waiting)]
+        ran = [entry for entry in entries if entry.round]
+        whole = complete and len(self._now.trainers) == self._workers
+        view = digest(self._now.trainers)
+        same = [entry for entry in ran if entry.round_view == view] if whole else []
+        same = same if len(same) == self._workers * self._ranks else []
+        if same and all(entry.outcome == DONE for entry in same):
+            return dict.fromkeys(self._waiting, Plan("finish"))
+        if not whole and all(entry.outcome == DONE and entry.round_view == view for entry in ran):
+            return {}
+        best = max(entries, key=lambda entry: entry.snapshot[0])
+        faults = max((entry.faults for entry in ran if entry.began == best.snapshot[0]), default=0)
+        culprit = self._culprit(same)
+        if complete or any(entry.refusal for entry in entries):
+            self._failure = self._failure or _failure(entries, best, culprit, faults)
+        stopping = any(entry.stopping for entry in entries)
+        if whole and not stopping and not self._failure:
+            if culprit and (culprit.outcome == FAILED or faults):
+                return {culprit.process: Plan("exit", "its script failed" + (" again" if faults else ""))}
+            failed = any(entry.outcome in (KILLED, FAILED) or entry.round_view != view for entry in ran)
+            return self._run(entries, best, faults + failed)
+        self._waits_since = self._waits_since or time.monotonic()
+        overdue = time.monotonic() - self._waits_since > (1 if stopping else SAVE_AFTER_SECONDS)
+        if best.snapshot[0] > max(entry.saved for entry in entries) and not any(entry.refusal for entry in entries):
+            due = overdue or complete and (stopping or self._failure)
+            return {best.process: Plan("save", everyone=[entry.store for entry in entries])} if due else {}
+        if self._failure or stopping and (complete or best.saved):
+            return {e.process: Plan("fail", self._failure) for e in entries if self._failure or e.stopping}
+        return {}
+
+    def _culprit(self, entries: list[Entry]) -> Entry | None:
+        """The other ranks fail too, in their next collective."""
+        killed = [entry for entry in entries if entry.outcome == KILLED]
+        first = [e for e in entries if e.outcome == FAILED and self._ended.get(e.round) == e.process]
+        return next(iter(killed + first), None)
+
+    def _run(self, entries: list[Entry], best: Entry, faults: int) -> dict[int, Plan]:
+        name, chosen, ranks = uuid.uuid4().hex, self._now.trainers, self._ranks
+        running = [self._waiting[member * ranks + index] for member in chosen for index in range(ranks)]
+        sources = [entry for entry in entries if entry.snapshot[0] == best.snapshot[0]]
+        stores: dict[int, list[list[Any]]] = {}
+        for entry in sorted(entries, key=lambda entry: entry.began):  # A later store's record wins.
+            for rank in entry.records:
+                stores.setdefault(rank, []).append(entry.store)
+        master, plans = [running[0].store[2], running[0].master_port], {}
+        for rank, entry in enumerate(running):
+            source = sources[rank % len(sources)]
+            # Neighbors tend to share a node or a group, and to fail together.
+            backup = running[(rank + max(1, self._workers // 2 * ranks)) % len(running)].store
+            asked = [*stores.get(rank, ()), source.store]
+            plan = Plan("run", "", name, faults, master, source.snapshot, source.store, asked, backup)
+            plans[entry.process] = plan
+        plans[running[0].process].everyone = [entry.store for entry in running]
+        self._waiting.clear()
+        self._waits_since = 0
+        return plans
+
+
+def _failure(entries: list[Entry], best: Entry, culprit: Entry | None, faults: int) -> str:
+    """Returns why the attempt cannot go on, if it cannot."""
+    if refusal := next((entry.refusal for entry in entries if entry.refusal), ""):
+        return refusal
+    informed = [entry for entry in entries if entry.round] or entries[:1]
+    if not best.snapshot[0] and any(entry.needs_state for entry in informed):
+        return "no living rank has the training state"
+    if culprit and not best.snapshot[0] and culprit.outcome == FAILED:
+        return "the script failed before its first step"
+    return f"the script failed {_MAX_FAULTS} times at one step" if culprit and faults + 1 >= _MAX_FAULTS else ""

@@ -1,0 +1,302 @@
+"""The process that has done the imports, forks the script for each round, and outlives it. It never touches a GPU."""
+
+from __future__ import annotations
+
+import contextlib
+import math
+import os
+import signal
+import socket
+import sys
+import threading
+import time
+from collections.abc import Callable
+from dataclasses import asdict, replace
+from functools import partial
+from typing import Any, NoReturn
+
+from .. import _hang, worker
+from .._errors import StokerError
+from .._ranks import log, ranks_of_worker
+from .._rendezvous import peers
+from .._rpc import POLL_SECONDS, Interrupted, Server, call
+from ._child import CONTINUE, EXIT, REFUSE, SAVE, Child
+from ._meeting import DONE, FAILED, KILLED, STOPPED, Coordinator, Entry, Membership, Plan, attempt_key, digest
+from ._rank import Rank
+from ._script import Script, fork
+from ._store import Store, deadline
+
+_DEFAULT_SAVE_SECONDS = 600
+_STALL_SECONDS = 40
+_NOTICE_SECONDS = 0.1
+
+
+class Supervisor:
+    def __init__(self, script: Script) -> None:
+        self._script, self._key, self._now = script, attempt_key(), Membership()
+        gang, (ranks, self._index) = self._now.gang, ranks_of_worker()
+        self._workers = int(os.environ.get("STOKER_WORLD_SIZE", 1))
+        own = next((peer for peer in peers(gang) if peer.member == gang.member), None) or sys.exit(0)
+        if gang.peers and gang.min_workers != self._workers:
+            raise StokerError(
+                "elastic: frameworks count batches, so the size must stay; remove it, or use stoker.torch"
+            )
+        self._rank = own.rank * ranks + self._index
+        self._store = Store(own if gang.peers else _with_own_address(own), self._key, self._workers * ranks)
+        self._sockets = [self._store.server.listener]
+        if self._index == 0 and (gang.peers or own == self._now.host):
+            coordinator = Coordinator(self._workers, ranks)
+            handlers = {name: getattr(coordinator, name) for name in ("join", "watch", "end", "compare")}
+            self._sockets.append(Server(own.address, own.port, self._key, handlers).listener)
+        self._entry = Entry(own.member * ranks + self._index, self._store.peer, needs_state=own.replaces >= 0)
+        if (path := worker.resume_from()) and self._store.restore(path):
+            os.environ["STOKER_RESUME_FROM"] = ""
+            self._entry.saved = self._store.snapshots.newest()[0]
+        self._child: Child | None = None
+        self._saving: threading.Thread | None = None
+        self._saved_at, self._noticed_at = time.monotonic(), 0.0
+        self._signals: list[int] = []
+        for number in (signal.SIGTERM, signal.SIGABRT, signal.SIGUSR1):
+            signal.signal(number, lambda number, _: self._signals.append(number))
+
+    def run(self) -> Rank:
+        """Returns only in a child, so that the script ends as it would in an interpreter of its own."""
+        entry = self._entry
+        while True:
+            with _reserved_port() as reserved:
+                entry.master_port = reserved.getsockname()[1]
+                plan = self._meet()
+                first, entry.round, entry.round_view = not entry.round, plan.round, digest(self._trainers)
+                entry.began, entry.faults = plan.snapshot[0], plan.faults
+                entry.needs_state = bool(entry.began or worker.resume_from())
+                self._store.forget_after(entry.began)
+                try:
+                    self._store.fetch(plan.source, plan.snapshot, partial(self._check_members, plan))
+                except Interrupted as reason:
+                    log(f"did not get the state: {reason}")
+                    entry.outcome = FAILED
+                    continue
+                if first and self._index == 0:
+                    worker.joined()
+                records = self._store.records(plan.stores, entry.began, self._rank) if entry.began else {}
+                here, there = socket.socketpair()
+                if not (pid := fork()):
+                    for inherited in (here, *self._sockets):
+                        inherited.close()
+                    return Rank(self._script, plan, self._rank, self._index, records, there)
+                there.close()
+                self._child = Child(pid, here)
+                with contextlib.closing(self._child):
+                    self._watch(plan, self._child)
+                    entry.outcome = self._end(self._child)
+
+    def _call(self, name: str, check: Callable[[], None], **arguments: Any) -> Any:
+        return call(self._now.host, check, name, self._key, **arguments)
+
+    def _meet(self) -> Plan:
+        entry, answered_at, log_at = self._entry, time.monotonic(), time.monotonic() + 10
+        while True:
+            self._poll()
+            if entry.outcome == DONE and (entry.refusal or self._now.gang.finishing):
+                self._exit(0)
+            if self._now.gang.finishing:
+                self._fail("the other workers have finished")
+            if len(self._now.trainers) > self._workers:
+                entry.refusal = "the job has grown; remove `elastic`, or use stoker.torch"
+            self._trainers: list[int] = self._now.trainers  # A plan is for the view of its request.
+            entry.view, entry.snapshot = self._now.view, self._store.snapshots.newest()
+            entry.records, entry.stopping = self._store.ranks(), worker.should_stop()
+            try:
+                plan = Plan(**self._call("join", self._unchanged(deadline(1)), **asdict(entry)))
+                answered_at = time.monotonic()
+            except Interrupted as reason:
+                plan = Plan("wait", str(reason))
+            if plan.action == "run":
+                return plan
+            alone = entry.stopping and time.monotonic() - answered_at > 1
+            if entry.saved < entry.snapshot[0] and not entry.refusal and (alone or plan.action == "save"):
+                worker.should_save()
+                self._store.save(entry.snapshot, self._store.records(plan.everyone, entry.snapshot[0]))
+                entry.saved, self._saved_at = entry.snapshot[0], time.monotonic()
+            elif plan.action == "finish":
+                self._exit(0)
+            elif entry.stopping and (alone or plan.action == "fail" or not entry.round):
+                self._exit(worker.REQUEUE)
+            elif plan.action in ("exit", "fail"):
+                self._fail(plan.reason + ("; the job restarts from its checkpoint" if plan.action == "fail" else ""))
+            if time.monotonic() > log_at and entry.outcome != DONE:
+                log(f"waits for {plan.reason}")
+                log_at = math.inf  # More lines would count as signs of life for retries.hangTimeout.
+            time.sleep(POLL_SECONDS / 2)
+
+    def _watch(self, plan: Plan, child: Child) -> None:
+        """Returns when the round is over for this rank."""
+        self._asked = False
+
+        def check() -> None:
+            if child.poll() | self._poll() | self._notices(plan, child):
+                raise Interrupted("there is news")
+
+        while child.code is None and "failed" not in child.reports and self._now.members.issuperset(self._trainers):
+            if self._entry.stopping:
+                return
+            if child.reports.pop("marked", None):
+                self._store.snapshots.discard(self._entry.began)
+            new = [] if "refusal" in child.reports else sorted(set(self._now.trainers).difference(self._trainers))
+            try:
+                check()
+                over = self._call("watch", check, round=plan.round, new=new, refused="refusal" in child.reports)
+                if over is True:
+                    return
+                if over:
+                    child.reports["refusal"] = over
+                    child.tell(REFUSE)
+            except Interrupted:
+                child.poll(POLL_SECONDS / 4)
+
+    def _notices(self, plan: Plan, child: Child) -> bool:
+        """Answers Stoker's requests, and returns whether the job is being stopped."""
+        if "paused" in child.reports:
+            self._save_running(plan, child)
+        if time.monotonic() - self._noticed_at < _NOTICE_SECONDS:
+            return False
+        self._noticed_at = time.monotonic()
+        if "refusal" in child.reports:
+            return False  # The script may save by itself.
+        self._entry.stopping = worker.should_stop()
+        busy = self._asked or self._entry.stopping or self._saving and self._saving.is_alive()
+        if plan.everyone and "trained" in child.reports and not busy:
+            interval = worker.checkpoint_interval() or _DEFAULT_SAVE_SECONDS
+            if worker.should_save() or time.monotonic() - self._saved_at > interval:
+                self._asked = True
+                child.tell(SAVE)
+        return self._entry.stopping
+
+    def _save_running(self, plan: Plan, child: Child) -> None:
+        problem, snapshot = child.reports.pop("paused"), self._store.snapshots.newest()
+        self._keep_records(child)
+        records = {} if problem else self._store.records(plan.everyone, snapshot[0])
+        child.tell(CONTINUE)
+        self._asked, self._saved_at = False, time.monotonic()
+        if problem:
+            worker.refuse(problem)
+            return
+        self._store.snapshots.discard(snapshot[0] - 1)
+        self._saving = threading.Thread(target=self._store.save, args=(snapshot, records))
+        self._saving.start()
+
+    def _end(self, child: Child) -> str:
+        """Lets the child write its state, and returns how its script ended."""
+        child.poll()
+        failed, died = "failed" in child.reports, child.code is not None
+        if failed:
+            with contextlib.suppress(Interrupted):
+                self._call("end", self._unchanged(deadline(2)), round=self._entry.round, process=self._entry.process)
+        child.tell(EXIT)
+        written, stalls_at = -1, math.inf
+        while child.code is None and time.monotonic() < stalls_at:
+            if written != (written := self._store.snapshots.written_bytes()):
+                stalls_at = time.monotonic() + _STALL_SECONDS
+            time.sleep(POLL_SECONDS / 4)
+            child.poll()
+            self._poll()
+        child.kill()
+        _hang.withdraw(self._index)
+        self._keep_records(child)
+        self._entry.needs_state |= "trained" in child.reports
+        self._entry.refusal = child.reports.get("refusal", "")
+        if self._saving:
+            self._saving.join()
+        if not died or failed:
+            return FAILED if failed else STOPPED
+        # Gloo's threads may abort an interpreter that is exiting.
+        if not child.code or "done" in child.reports and child.code == -signal.SIGABRT:
+            return DONE
+        if child.code > 0:
+            self._exit(child.code)
+        log(f"the script of rank {self._rank} was ended by signal {-child.code}")
+        return KILLED
+
+    def _keep_records(self, child: Child) -> None:
+        for serial, record in child.reports.pop("records", {}).items():
+            self._store.keep(self._rank, int(serial), bytes.fromhex(record))
+
+    def _poll(self) -> bool:
+        """Handles signals and this worker's removal. Returns whether the membership has changed."""
+        changed, child = self._now.changed(), self._child
+        if self._now.gang.member not in self._now.members:
+            # A hung rank gets ABRT for its stack just after its removal.
+            until = time.monotonic() + (1 if child and child.code is None else 0)
+            while not self._signals and time.monotonic() < until:
+                time.sleep(POLL_SECONDS)
+            if signal.SIGABRT not in self._signals:
+                self._exit(0)
+        while self._signals:
+            self._forward(self._signals.pop(0), child if child and child.code is None else None)
+        return changed
+
+    def _forward(self, number: int, child: Child | None) -> None:
+        """A script that cannot be rescued answers Stoker's signals as it would without a supervisor."""
+        refused = child and "refusal" in child.reports
+        if number == signal.SIGUSR1:
+            if child and refused and child.handles(number):
+                child.signal(number)
+            elif refused and worker.should_stop():
+                self._exit(worker.REQUEUE)
+            return
+        if child:
+            child.signal(number)
+            child.signal(signal.SIGCONT)
+            until = time.monotonic() + (math.inf if refused else 2)
+            while child.code is None and "failed" not in child.reports and time.monotonic() < until:
+                time.sleep(POLL_SECONDS)
+                child.poll()
+        self._exit(128 + number)
+
+    def _unchanged(self, also: Callable[[], None]) -> Callable[[], None]:
+        def check() -> None:
+            also()
+            if self._poll():
+                raise Interrupted("the new membership")
+
+        return check
+
+    def _check_members(self, plan: Plan) -> None:
+        self._poll()
+        if gone := {*self._trainers, plan.source[0]} - self._now.members:
+            raise Interrupted(f"members {sorted(gone)} left")
+
+    def _fail(self, reason: str) -> NoReturn:
+        """The traceback comes last, because the agent finds the cause of a failure at the end of the log."""
+        log(reason)
+        code = self._child.code if self._child and self._entry.outcome == KILLED else None
+        reports = self._child.reports if self._child else {}
+        sys.stderr.write(reports.get("failed", ""))
+        self._exit(128 - code if code else reports.get("code", 1))
+
+    def _exit(self, code: int) -> NoReturn:
+        if self._child:
+            self._child.kill()
+        if self._saving:
+            self._saving.join()
+        if self._now.host.member == self._now.gang.member:
+            time.sleep(0.2)  # The coordinator's last replies are still being sent.
+        sys.stdout.flush()
+        sys.stderr.flush()
+        os._exit(code)  # Finalizing the imports would only delay a replacement.
+
+
+def _reserved_port() -> socket.socket:
+    """Binds without listening, so that the store of `init_process_group` can take the port, and no connection can."""
+    reserved = socket.socket()
+    reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    reserved.bind(("", 0))
+    return reserved
+
+
+def _with_own_address(peer: worker.Peer) -> worker.Peer:
+    """Under `scope: gang` the gang file has only the first worker's address."""
+    family, _, _, _, address = socket.getaddrinfo(peer.address, peer.port, type=socket.SOCK_DGRAM)[0]
+    with socket.socket(family, socket.SOCK_DGRAM) as route:
+        route.connect(address)
+        return replace(peer, address=route.getsockname()[0])

@@ -1,0 +1,86 @@
+package io.stoker.scheduler;
+
+import io.stoker.model.JobSpec;
+import io.stoker.model.Realm;
+import io.stoker.model.StopRules;
+import io.stoker.scheduler.queue.Lane;
+import io.stoker.scheduler.queue.QueuedJob;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+
+/// The jobs that wait within their queues' quotas, whatever their place in the order. A borrower
+/// must not keep them waiting. One instance serves one realm in one cycle.
+final class QuotaOwners {
+
+    /// A borrower that yields within this time may use GPUs that an owner waits for.
+    private static final long QUICK_YIELD_MILLIS = 600_000;
+
+    private final Cycle cycle;
+    private final List<Lane> lanes;
+    private final List<Owner> owners = new ArrayList<>();
+    private int nextLane;
+
+    private record Owner(QueuedJob job, BitSet nodes) {}
+
+    QuotaOwners(Cycle cycle, Realm realm) {
+        this.cycle = cycle;
+        boolean reclaims =
+                cycle.preemption.isPresent()
+                        && cycle.rules.quota().isPresent()
+                        && !cycle.policy.strict();
+        this.lanes = reclaims ? cycle.queue.lanes().of(realm, cycle.queue.shapes()) : List.of();
+    }
+
+    /// {@return an owner that this job must not start before} Otherwise borrowers with a minimum
+    /// run time could take turns for ever.
+    Optional<QueuedJob> delayedByStartOf(QueuedJob job) {
+        JobSpec spec = job.job().spec();
+        return !lanes.isEmpty()
+                        && spec.preemption().minRunMillis() + StopRules.stopMillis(spec)
+                                > QUICK_YIELD_MILLIS
+                ? competingWith(job)
+                : Optional.empty();
+    }
+
+    /// {@return an owner of another queue that could use the nodes on which this job would borrow}
+    Optional<QueuedJob> competingWith(QueuedJob job) {
+        if (lanes.isEmpty() || isOwner(job)) {
+            return Optional.empty();
+        }
+        String queue = job.job().spec().queue();
+        BitSet wanted = null;
+        for (int i = 0; i < owners.size() || findsAnother(); i++) {
+            Owner owner = owners.get(i);
+            if (owner.job().job().spec().queue().equals(queue)) {
+                continue;
+            }
+            wanted = wanted == null ? cycle.idleNodes(job) : wanted;
+            if (owner.nodes().intersects(wanted) && waits(owner.job())) {
+                return Optional.of(owner.job());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Lanes are read only as far as needed, and an owner's nodes once.
+    private boolean findsAnother() {
+        while (nextLane < lanes.size()) {
+            QueuedJob first = lanes.get(nextLane++).first();
+            if (waits(first)) {
+                owners.add(new Owner(first, cycle.idleNodes(first)));
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean waits(QueuedJob job) {
+        return cycle.isCandidate(job.job()) && isOwner(job) && cycle.sizes.refuses(job).isEmpty();
+    }
+
+    private boolean isOwner(QueuedJob job) {
+        return cycle.preemption.orElseThrow().mayReclaim(job.job());
+    }
+}

@@ -1,0 +1,16 @@
+package io.stoker.scheduler.hardware;
+
+import io.stoker.model.PendingReason;
+
+/// A gang requires one NVLink domain.
+public record NvlinkDomainUnavailable() implements PendingReason.Further {
+    @Override
+    public String code() {
+        return "NvlinkDomainUnavailable";
+    }
+
+    @Override
+    public String message() {
+        return "it requires one NVLink domain, and none has room for all its workers";
+    }
+}

@@ -1,0 +1,39 @@
+package io.stoker.server.agents;
+
+import io.stoker.protocol.proto.ClusterAccess;
+import io.stoker.protocol.proto.ToAgent;
+import io.stoker.trust.Trust;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Tells one agent each change of the controllers' addresses, the authorities and the revocations.
+final class AccessNews {
+    private volatile Optional<Trust> toldTrust = Optional.empty();
+    private volatile List<String> toldApis = List.of();
+
+    boolean isNew(Optional<Trust> trust) {
+        return !trust.equals(toldTrust);
+    }
+
+    /// @param knowsAccess false for an agent before 0.3.0, which gets only revocations
+    void tell(
+            Optional<Trust> trust, List<String> apis, boolean knowsAccess, Consumer<ToAgent> send) {
+        boolean newTrust = isNew(trust);
+        if (knowsAccess && (newTrust || !apis.equals(toldApis))) {
+            var access = ClusterAccess.newBuilder().addAllApis(apis);
+            trust.ifPresent(now ->
+                    access.setAuthorities(now.publishedPem())
+                            .setRevocations(now.signedRevocations()));
+            send.accept(ToAgent.newBuilder().setAccess(access).build());
+        }
+        if (newTrust) {
+            send.accept(
+                    ToAgent.newBuilder()
+                            .setRevocations(trust.orElseThrow().signedRevocations())
+                            .build());
+        }
+        toldTrust = trust;
+        toldApis = apis;
+    }
+}

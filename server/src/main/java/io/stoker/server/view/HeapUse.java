@@ -1,0 +1,48 @@
+package io.stoker.server.view;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/// How full this process's heap is. Bounds by bytes apply only after half of it has been in use, so
+/// a controller with room keeps all that the bounds by number promise.
+public final class HeapUse {
+
+    private static final int CALLS_PER_MEASUREMENT = 16;
+
+    private HeapUse() {}
+
+    /// {@return what the last collections left}
+    public static long measureLiveBytes() {
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(MemoryPoolMXBean::isCollectionUsageThresholdSupported)
+                .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                .sum();
+    }
+
+    /// {@return what the old generation holds now, with its garbage}
+    public static long oldBytes() {
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool ->
+                        pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
+                .mapToLong(pool -> pool.getUsage().getUsed())
+                .sum();
+    }
+
+    /// {@return a limit that is infinite until a measurement has found half of the heap in use}
+    public static LongSupplier limit(long bytes) {
+        var calls = new AtomicInteger();
+        var limit = new AtomicLong(Long.MAX_VALUE);
+        return () -> {
+            if (limit.get() != bytes
+                    && calls.getAndIncrement() % CALLS_PER_MEASUREMENT == 0
+                    && measureLiveBytes() > Runtime.getRuntime().maxMemory() / 2) {
+                limit.set(bytes);
+            }
+            return limit.get();
+        };
+    }
+}

@@ -1,0 +1,95 @@
+package io.stoker.server.agents;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.model.Order;
+import io.stoker.protocol.MalformedException;
+import io.stoker.protocol.gang.GangLists;
+import io.stoker.protocol.proto.TellGang;
+import io.stoker.protocol.proto.ToAgent;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class OrderQueueTest implements OrderQueue.Sink {
+    private final Deque<Runnable> tasks = new ArrayDeque<>();
+    private final OrderQueue queue = new OrderQueue(this, tasks::add, new GangPacker());
+    private final List<ToAgent> written = new ArrayList<>();
+    private int room = Integer.MAX_VALUE;
+    private boolean unpacks = true;
+
+    @Override
+    public boolean isReady() {
+        return written.size() < room;
+    }
+
+    @Override
+    public boolean unpacks() {
+        return unpacks;
+    }
+
+    @Override
+    public void write(ToAgent message) {
+        written.add(message);
+    }
+
+    private static List<String> nodes(int count) {
+        return IntStream.range(0, count).mapToObj(i -> "n" + i).toList();
+    }
+
+    private void tell(long epoch, int workers) {
+        queue.add(
+                new Order.TellGang(0, epoch, epoch, 0, new Order.Gang(nodes(workers), "", 0)),
+                () -> ToAgent.newBuilder().setTellGang(TellGang.getDefaultInstance()));
+    }
+
+    private List<List<String>> received() throws MalformedException {
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+        var agent = new GangLists();
+        List<List<String>> gangs = new ArrayList<>();
+        for (ToAgent message : written) {
+            gangs.add(agent.unpack(message).getTellGang().getGangNodesList());
+        }
+        return gangs;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLargeGangLeavesTheCallersThreadAndNothingOvertakesIt(boolean newAgent) throws Exception {
+        unpacks = newAgent;
+        tell(1, 2);
+        tell(2, 100);
+        tell(3, 3);
+        assertThat(written).hasSize(1);
+        received();
+        tell(2, 99);
+        tell(4, 50);
+
+        assertThat(received())
+                .containsExactly(nodes(2), nodes(100), nodes(3), nodes(99), nodes(50));
+        assertThat(written)
+                .extracting(one -> one.getTellGang().hasPackedGang())
+                .containsExactly(false, newAgent, false, newAgent, newAgent);
+        assertThat(written)
+                .extracting(one -> one.getTellGang().getPackedGang().getChange())
+                .containsExactly(false, false, false, newAgent, false);
+    }
+
+    @Test
+    void aFullStreamLaterGetsOnlyTheNewestMembership() throws Exception {
+        room = 0;
+        IntStream.range(2, 200).forEach(size -> tell(1, size));
+        tell(2, 2);
+        assertThat(received()).isEmpty();
+        room = 1;
+        queue.resume();
+        assertThat(received()).containsExactly(nodes(199));
+    }
+}

@@ -1,0 +1,91 @@
+package io.stoker.server.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Realm;
+import io.stoker.protocol.net.FreePorts;
+import io.stoker.server.history.HistoryConfig;
+import io.stoker.server.http.pipeline.HttpConfig;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A job that left the state for its size, long before 10,000 others had ended.
+class LargeEndedJobsTest {
+
+    private static final String TEXT =
+            IntStream.range(0, 9)
+                    .mapToObj(i -> "\"V%d\":\"%s\"".formatted(i, "x".repeat(100_000)))
+                    .collect(Collectors.joining(",", "\"run\":\"true\",\"env\":{", "}}"));
+
+    private static void assertNothingIsLostWhileThereIsRoom(TestServer server) {
+        assertThat(server.post("/api/v1/jobs", "{\"run\":\"true\",\"task_id\":\"first\"}").status())
+                .isEqualTo(409);
+        assertThat(
+                        server.post(
+                                        "/api/v1/jobs",
+                                        "{\"run\":\"true\",\"dependencies\":\"after:1+60\"}")
+                                .status())
+                .isEqualTo(201);
+    }
+
+    @Test
+    void isStillShownListedAwaitedAndSubmittedOnce(@TempDir Path data) {
+        var cluster =
+                new TestCluster(
+                        InstantSource.system(),
+                        UnaryOperator.identity(),
+                        Optional.of(HistoryConfig.of("", data, 86_400_000)));
+        try (var server =
+                new TestServer(
+                        cluster,
+                        HttpConfig.loopback(FreePorts.next(), "1.2.3"),
+                        Optional.empty())) {
+            cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+            cluster.join("n1", Realm.REAL, 8);
+            String first = "{\"task_id\":\"first\"," + TEXT;
+            server.post("/api/v1/jobs", first, "Idempotency-Key", "k");
+            cluster.untilRunning(1);
+            cluster.logs.put("1/0", "hello\n");
+            cluster.exit(1, 0, 0);
+            JobSpec large =
+                    cluster.controller().views().job(1).orElseThrow().spec().toBuilder()
+                            .externalId(Optional.empty())
+                            .held(true)
+                            .build();
+            LongStream.rangeClosed(2, 50)
+                    .forEach(id -> {
+                        cluster.ask(at -> new Command.SubmitJob(at, large, Optional.empty()));
+                        cluster.ask(at -> new Command.CancelJob(at, id, "ada", ""));
+                    });
+
+            assertNothingIsLostWhileThereIsRoom(server);
+            cluster.ask(Command.FreeMemory::new);
+            assertThat(cluster.controller().views().job(1).isPresent()).isFalse();
+            assertThat(server.get("/api/v1/jobs?fields=metadata.id").json().get("items"))
+                    .hasSize(51);
+            assertThat(server.get("/api/v1/jobs/1").json().at("/status/state").asText())
+                    .isEqualTo("COMPLETED");
+            assertThat(server.get("/api/v1/jobs/1/logs").body()).contains("hello");
+            assertThat(server.get("/api/v1/jobs/1/events").body()).contains("JobSubmitted");
+            assertThat(server.get("/tasks/first").status()).isEqualTo(200);
+            assertThat(
+                            server.post("/api/v1/jobs", first, "Idempotency-Key", "k")
+                                    .json()
+                                    .at("/metadata/id")
+                                    .asLong())
+                    .isEqualTo(1);
+            server.untilState(
+                    server.submit("{\"run\":\"true\",\"dependencies\":\"afterok:1\"}"), "RUNNING");
+        }
+    }
+}

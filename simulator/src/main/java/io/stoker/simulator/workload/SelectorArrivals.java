@@ -1,0 +1,48 @@
+package io.stoker.simulator.workload;
+
+import io.stoker.model.Draws;
+import io.stoker.model.JobSpec;
+import io.stoker.model.NodeSelector;
+import io.stoker.scheduler.score.WorkMix;
+import java.util.List;
+import java.util.Optional;
+
+/// Jobs of another source, each with a node selector that the seed draws.
+///
+/// @param selectors each as often as it has lots in the draw; an empty one leaves the job as it is
+public record SelectorArrivals(ArrivalSource source, List<String> selectors)
+        implements ArrivalSource {
+    public SelectorArrivals {
+        selectors = List.copyOf(selectors);
+    }
+
+    @Override
+    public Arrivals arrivals(long seed, long gpuCapacityMilli) {
+        return new Selecting(source.arrivals(seed, gpuCapacityMilli), selectors, seed);
+    }
+
+    private record Selecting(Arrivals jobs, List<String> selectors, long seed) implements Arrivals {
+        @Override
+        public JobSpec spec(int index, long startAt) {
+            Draws draws = Draws.stream(seed + index * 0x9E3779B97F4A7C15L, "workload/selector");
+            String selector = selectors.get(draws.below(selectors.size()));
+            JobSpec job = jobs.spec(index, startAt);
+            return selector.isEmpty() ? job : NodeSelector.with(job, "", selector);
+        }
+
+        @Override
+        public int count() {
+            return jobs.count();
+        }
+
+        @Override
+        public long atMillis(int index) {
+            return jobs.atMillis(index);
+        }
+
+        @Override
+        public Optional<WorkMix> foreseen() {
+            return jobs.foreseen();
+        }
+    }
+}
