@@ -82,6 +82,7 @@ export const RULE_COLUMNS = [
   ['Highest priority', ({ status: { admission } }) => (admission.maxPriority === null ? 'any' : priorityName(admission.maxPriority))],
   ['Default time', ({ status: { admission } }) => duration(admission.defaultTimeSeconds || admission.maxTimeSeconds || null), 'num'],
   ['Maximum time', ({ status }) => duration(status.admission.maxTimeSeconds || null), 'num'],
+  ['Nodes', ({ status }) => status.admission.nodeSelector ?? 'all'],
   ['Maximum grace', ({ status }) => duration(status.admission.maxGraceSeconds || null), 'num'],
   ['Default per GPU', ({ status: { admission } }) => joined(admission.cpuMilliPerGpu && plural(admission.cpuMilliPerGpu / 1000, 'core'),
     admission.memoryMibPerGpu && mib(admission.memoryMibPerGpu))],

@@ -103,7 +103,8 @@ class AgentSurvivalTest {
     void workersEndWithTheLeaseOfAnAgentThatIsDeadOrFrozen(String signal) throws Exception {
         FakeController controller = controller(5_000);
         Process agent = agentProcess(controller.listenOnLoopback());
-        controller.awaitRegistration(1);
+        // A cold JVM can use up its first lease while it connects, and then ignores orders.
+        controller.await("a heartbeat", FromAgent::hasHeartbeat);
         Path left = directory.resolve("left");
         controller.start(1, 1, 0, script("setsid sleep 1000 & echo $! > " + left + "; sleep 1000"));
         long pid = controller.awaitStarted(1, 1, 0).getPid();

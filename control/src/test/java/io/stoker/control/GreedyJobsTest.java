@@ -21,6 +21,7 @@ import io.stoker.model.TimeRules;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.cost.Curve;
+import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.cost.Rate;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +50,9 @@ class GreedyJobsTest extends RulesCluster {
                                         0,
                                         0,
                                         0,
-                                        maxGrace))
+                                        maxGrace,
+                                        "",
+                                        OptionalInt.empty()))
                         .build();
     }
 
@@ -245,6 +248,32 @@ class GreedyJobsTest extends RulesCluster {
 
         assertThat(reason(submit(timed(MINUTE, 6 * HOUR, job)))).isEqualTo("BudgetExhausted");
         assertThat(nodesOf(submit(limited(HOUR, job)))).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJobBeyondItsEstimateIsRequeuedWhenTheBudgetIsSpent(boolean dollars) {
+        QueueSpec queue = new QueueSpec("q", false);
+        String type = node.gpus().getFirst().type();
+        t.ask(
+                new PriceCommand.SetRate(
+                        t.now,
+                        Rate.gpu(type),
+                        new Rate.Period(t.now, Optional.of(Curve.constant(1))),
+                        "ada"));
+        queue(
+                dollars
+                        ? queue.toBuilder()
+                                .limits(QueueLimits.NONE.withBudget(2_000_000, 365 * DAY))
+                                .build()
+                        : queue.withBudget(2 * HOUR, 365 * DAY));
+        long id = submit(timed(MINUTE, 0, job(1, 4).withQueue("q")));
+        t.pass(29 * MINUTE);
+        assertThat(t.stateOf(id)).isEqualTo(JobState.RUNNING);
+        t.pass(MINUTE + 1_000);
+        obey();
+
+        assertThat(reason(id)).endsWith("BudgetExhausted");
     }
 
     @ParameterizedTest

@@ -18,8 +18,10 @@ import io.stoker.model.Cause;
 import io.stoker.model.JobKind;
 import io.stoker.model.JobState;
 import io.stoker.model.Order;
+import io.stoker.model.QueueAdmission;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerState;
+import io.stoker.model.feature.JobQueues;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -110,7 +112,7 @@ final class JobStep {
         strays.stream()
                 .filter(Tracked::usesNode)
                 .forEach(one -> calls.stop(one, own, "its attempt has ended"));
-        stop(job, stopping, own);
+        stop(state, job, stopping, own);
         if (own) {
             followOwn(state, job, live);
         } else if (!live.isEmpty() && cache.gangOfJob.get(job.id()) instanceof Gang gang) {
@@ -123,7 +125,30 @@ final class JobStep {
         return first.usesNode() || Slot.succeeded(first) && !second.usesNode() ? first : second;
     }
 
-    private void stop(Job job, List<Slot> slots, boolean own) {
+    /// A pod has a grace period of its own, which `cancel --force` and the queue's maximum cut.
+    private boolean isGraceOver(ClusterState state, Attempt attempt, Job job) {
+        long maximum =
+                JobQueues.rules(
+                                job.spec(),
+                                queue ->
+                                        QueueAdmission.of(queue, state.queues()::get)
+                                                .at(state.featureLevel()))
+                        .maxGraceMillis();
+        if (job.spec().stop().graceMillis() == 0) {
+            return true;
+        }
+        if (maximum == 0 || attempt.endedAt() == 0) {
+            return false;
+        }
+        long overAt = attempt.endedAt() + maximum;
+        if (cache.now < overAt) {
+            long jobId = job.id();
+            cache.at(overAt, () -> cache.dirtyJobs.add(jobId));
+        }
+        return cache.now >= overAt;
+    }
+
+    private void stop(ClusterState state, Job job, List<Slot> slots, boolean own) {
         boolean deferred = false;
         // A victim without pods must not be placed, or preempt, once its last worker has left.
         if (!slots.isEmpty()
@@ -137,7 +162,9 @@ final class JobStep {
         for (Slot slot : slots) {
             Cause cause = Objects.requireNonNullElse(slot.worker().attempt().cause(), Cause.NODE);
             if (slot.tracked() instanceof Tracked one && one.usesNode()) {
-                if (cache.orders.get(slot.as()) instanceof Order.StopWorker) {
+                if (calls.wasStopped(one) && isGraceOver(state, slot.worker().attempt(), job)) {
+                    calls.kill(one);
+                } else if (cache.orders.get(slot.as()) instanceof Order.StopWorker) {
                     calls.stop(
                             one,
                             own,

@@ -106,6 +106,18 @@ final class PodCalls {
         }
     }
 
+    /// {@return whether the pod was told to stop, and had time to do so}
+    boolean wasStopped(Tracked tracked) {
+        return tracked.pod.deleting()
+                || tracked.lastCall == Call.Terminate.class && cache.now >= tracked.callAt;
+    }
+
+    void kill(Tracked tracked) {
+        if (!tracked.gone) {
+            send(tracked, new Call.Kill(tracked.pod), _ -> {});
+        }
+    }
+
     /// Deletes a pod that no worker stands for.
     void cancel(Tracked tracked) {
         cache.update(tracked, () -> tracked.pod = tracked.pod.with(true, tracked.pod.status()));

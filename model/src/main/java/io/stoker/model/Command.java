@@ -3,10 +3,13 @@ package io.stoker.model;
 import io.stoker.model.key.UsageRow;
 import io.stoker.model.reason.DrainSource;
 import io.stoker.model.reason.LegacyCodes;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// A wish, as one value in the journal.
 ///
@@ -90,6 +93,25 @@ public sealed interface Command
 
     /// Stops a live attempt and puts the job back into its queue.
     record RequeueJob(long at, long jobId, String by, String reason) implements JobCommand {}
+
+    /// Puts a batch script that has ended back into its queue; of an array, its ended tasks. Needs
+    /// [FeatureLevel#RELEASE_0_3].
+    record ReopenJob(long at, long jobId, boolean held, String by) implements JobCommand {}
+
+    /// An update that changes further fields with it, all or none. Needs
+    /// [FeatureLevel#RELEASE_0_3].
+    ///
+    /// @param changes as `JobChanges` reads them
+    record AmendJob(UpdateJob update, SortedMap<String, String> changes) implements JobCommand {
+        public AmendJob {
+            changes = Collections.unmodifiableSortedMap(new TreeMap<>(changes));
+        }
+
+        @Override
+        public long at() {
+            return update.at();
+        }
+    }
 
     /// Changes a job's priority.
     record SetPriority(long at, long jobId, int priority, String by) implements JobCommand {}

@@ -6,6 +6,7 @@ import io.stoker.model.reason.LegacyCodes;
 import io.stoker.model.recovery.Recovery;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /// A fact, in the past tense. Views, metrics, history and loops learn of the cluster from events
 /// alone; each event is one change of the state.
@@ -45,6 +46,8 @@ public sealed interface Event
                     PriorityChanged,
                     TimeLimitChanged,
                     GraceSkipped,
+                    JobReopened,
+                    JobAmended,
                     QueueOfJobChanged,
                     NodeSelectorChanged,
                     RefusedNodesChanged,
@@ -201,6 +204,13 @@ public sealed interface Event
 
     /// An ended job's remaining workers are killed now.
     record GraceSkipped(long jobId, String by) implements JobEvent {}
+
+    /// A job that had ended waits again.
+    record JobReopened(long jobId, String by) implements JobEvent {}
+
+    /// @param changes as `JobChanges` reads them
+    record JobAmended(long jobId, SortedMap<String, String> changes, String by)
+            implements JobEvent {}
 
     /// A waiting job is in another queue, and has that queue's defaults.
     record QueueOfJobChanged(long jobId, String queue, QueueAdmission defaults, String by)

@@ -2,6 +2,7 @@ package io.stoker.model;
 
 import io.stoker.model.cost.WaitFor;
 import io.stoker.model.feature.BindMount;
+import io.stoker.model.feature.JobQueues;
 import io.stoker.model.feature.Matrix;
 import io.stoker.model.feature.NvlinkGang;
 import io.stoker.model.feature.SetupCommand;
@@ -129,6 +130,8 @@ public final class FeatureLevel {
                     Command.SetTopology _,
                     Command.FreeMemory _,
                     Command.ForceCancelJob _,
+                    Command.ReopenJob _,
+                    Command.AmendJob _,
                     UserCommand.DeleteUser _,
                     RecoveryCommand.ReplaceHungWorkers _,
                     NodeTestCommand.RequestNodeTest _,
@@ -136,7 +139,7 @@ public final class FeatureLevel {
                     RELEASE_0_3;
             case Command.RecordUsage _ -> SHARED_SERVING;
             case Command.CreateToken c when !c.token().scope().isApi() -> SHARED_SERVING;
-            case Command.PutQueue c when c.queue().admission().maxGraceMillis() > 0 -> RELEASE_0_3;
+            case Command.PutQueue c when c.queue().admission().needsRelease03() -> RELEASE_0_3;
             case Command.PutQueue c when !c.queue().admission().isOpen() -> TEAMS;
             case Command.PutQueue c -> c.queue().limits().any() ? SIXTH : FIRST;
 
@@ -245,6 +248,8 @@ public final class FeatureLevel {
         // Only constants of model.feature, which are inlined: it depends on this package.
         if (job.labels().containsKey(Adapters.LABEL)
                 || job.labels().containsKey(NvlinkGang.LABEL)
+                || job.labels().containsKey(JobQueues.PARTITION)
+                || job.labels().containsKey(JobQueues.QOS)
                 || job.environment().containsKey(BindMount.VARIABLE)
                 || job.environment().containsKey(SetupCommand.VARIABLE)
                 || job.environment().containsKey(Matrix.VARIABLE)) {

@@ -3,6 +3,7 @@ package io.stoker.model;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Which jobs a queue accepts, and what it fills in. An empty or zero field is not set.
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// @param cpuMilliPerGpu for a worker that asks for no cores
 /// @param maxWaitingPerUser each task of an array counts
 /// @param maxGraceMillis a longer grace period, and a replica's longer drain time, are cut to it
+/// @param nodes a [NodeSelector] for all its jobs, also those that wait already
+/// @param priority of jobs that name none
 public record QueueAdmission(
         List<String> members,
         OptionalInt maxPriority,
@@ -20,13 +23,17 @@ public record QueueAdmission(
         long memoryMibPerGpu,
         int cpuMilliPerGpu,
         int maxWaitingPerUser,
-        long maxGraceMillis) {
+        long maxGraceMillis,
+        String nodes,
+        OptionalInt priority) {
 
     /// Accepts every job as it is.
     public static final QueueAdmission OPEN =
             new QueueAdmission(List.of(), OptionalInt.empty(), 0, 0, 0, 0, 0);
 
     public static final int MAX_MEMBERS = 1_000;
+
+    public static final int MAX_NODES_LENGTH = 1 << 16;
 
     /// Ten years.
     public static final long MAX_TIME_MILLIS = 3_650L * 86_400_000;
@@ -41,7 +48,7 @@ public record QueueAdmission(
         QueueSpec.require("members", members.size(), 0, MAX_MEMBERS);
         members.forEach(member ->
                 JobSpec.requireText(
-                        "members", member, member.startsWith("@") ? 128 : User.MAX_NAME));
+                        "members", userOf(member), member.startsWith("@") ? 128 : User.MAX_NAME));
         QueueSpec.require("maxPriority", maxPriority.orElse(0), -1_000_000, 1_000_000);
         QueueSpec.require(
                 "defaultTime", defaultTimeMillis, 0, either(maxTimeMillis, MAX_TIME_MILLIS));
@@ -50,6 +57,8 @@ public record QueueAdmission(
         QueueSpec.require("cpuMilliPerGpu", cpuMilliPerGpu, 0, MAX_CPU_MILLI_PER_GPU);
         QueueSpec.require("maxWaitingPerUser", maxWaitingPerUser, 0, QueueSpec.MAX_JOBS);
         QueueSpec.require("maxGrace", maxGraceMillis, 0, StopRules.LONGEST_MILLIS);
+        QueueSpec.require("nodeSelector", nodes.length(), 0, MAX_NODES_LENGTH);
+        QueueSpec.require("priority", priority.orElse(0), -1_000_000, 1_000_000);
     }
 
     /// The constructor of release 0.2.0.
@@ -69,7 +78,9 @@ public record QueueAdmission(
                 memoryMibPerGpu,
                 cpuMilliPerGpu,
                 maxWaitingPerUser,
-                0);
+                0,
+                "",
+                OptionalInt.empty());
     }
 
     /// {@return what holds in a queue} A field that it does not set comes from the nearest queue
@@ -95,7 +106,9 @@ public record QueueAdmission(
                 either(memoryMibPerGpu, above.memoryMibPerGpu),
                 (int) either(cpuMilliPerGpu, above.cpuMilliPerGpu),
                 (int) either(maxWaitingPerUser, above.maxWaitingPerUser),
-                either(maxGraceMillis, above.maxGraceMillis));
+                either(maxGraceMillis, above.maxGraceMillis),
+                nodes.isEmpty() ? above.nodes : nodes,
+                priority.isEmpty() ? above.priority : priority);
     }
 
     /// {@return the rules as they hold at a feature level} Without a bound on the grace period, a
@@ -111,7 +124,62 @@ public record QueueAdmission(
                         memoryMibPerGpu,
                         cpuMilliPerGpu,
                         maxWaitingPerUser,
-                        DEFAULT_MAX_GRACE_MILLIS);
+                        DEFAULT_MAX_GRACE_MILLIS,
+                        nodes,
+                        priority);
+    }
+
+    /// {@return the rules for a job of this queue that also names a partition and a QOS} Members
+    /// and the number of waiting jobs stay this queue's.
+    public QueueAdmission beside(QueueAdmission partition, QueueAdmission qos) {
+        long maxTime = lower(either(qos.maxTimeMillis, maxTimeMillis), partition.maxTimeMillis);
+        long defaultTime =
+                either(
+                        qos.defaultTimeMillis,
+                        either(partition.defaultTimeMillis, defaultTimeMillis));
+        OptionalInt base = partition.priority.isPresent() ? partition.priority : priority;
+        // A QOS adds what it has above or below the normal priority.
+        OptionalInt usual =
+                qos.priority.isEmpty()
+                        ? base
+                        : OptionalInt.of(
+                                Math.clamp(
+                                        (long) qos.priority.getAsInt()
+                                                + base.orElse(JobSpec.NORMAL_PRIORITY)
+                                                - JobSpec.NORMAL_PRIORITY,
+                                        -JobSpec.MAX_PRIORITY,
+                                        JobSpec.MAX_PRIORITY));
+        OptionalInt cap =
+                Stream.of(qos, partition, this).flatMapToInt(one -> one.maxPriority.stream()).min();
+        return new QueueAdmission(
+                members,
+                cap.stream().map(one -> Math.max(one, qos.priority.orElse(one))).findAny(),
+                maxTime > 0 ? Math.min(defaultTime, maxTime) : defaultTime,
+                maxTime,
+                either(partition.memoryMibPerGpu, either(memoryMibPerGpu, qos.memoryMibPerGpu)),
+                (int) either(partition.cpuMilliPerGpu, either(cpuMilliPerGpu, qos.cpuMilliPerGpu)),
+                maxWaitingPerUser,
+                lower(maxGraceMillis, lower(partition.maxGraceMillis, qos.maxGraceMillis)),
+                nodes,
+                usual);
+    }
+
+    /// {@return the lower of those that are set}
+    private static long lower(long first, long second) {
+        return first > 0 && second > 0 ? Math.min(first, second) : either(first, second);
+    }
+
+    /// {@return whether it sets a rule that release 0.2.0 did not have}
+    public boolean needsRelease03() {
+        return maxGraceMillis > 0
+                || !nodes.isEmpty()
+                || priority.isPresent()
+                || members.stream().anyMatch(member -> !userOf(member).equals(member));
+    }
+
+    /// {@return the priority of a job that names none}
+    public int usualPriority() {
+        return capped(priority.orElse(JobSpec.NORMAL_PRIORITY));
     }
 
     private static long either(long first, long second) {
@@ -137,8 +205,23 @@ public record QueueAdmission(
 
     private boolean lists(User user) {
         // An issuer may give a user a name that looks like a group.
-        return !user.name().startsWith("@") && members.contains(user.name())
+        return !user.name().startsWith("@")
+                        && userOf(user.name()).equals(user.name())
+                        && members.contains(user.name())
+                || members.contains(secondary(user.name()))
                 || user.groups().stream().anyMatch(group -> members.contains("@" + group));
+    }
+
+    /// {@return how the members name a user whose default queue is another}
+    public static String secondary(String user) {
+        return "(" + user + ")";
+    }
+
+    /// {@return a member without those parentheses}
+    public static String userOf(String member) {
+        return member.startsWith("(") && member.endsWith(")")
+                ? member.substring(1, member.length() - 1)
+                : member;
     }
 
     public int capped(int priority) {
@@ -193,7 +276,7 @@ public record QueueAdmission(
                         Math.ceilDiv(memoryMibPerGpu * gpuMilli, GpuRequest.WHOLE_MILLI)));
     }
 
-    /// Part of the state's digest, so an unset `maxGraceMillis` is left out.
+    /// Part of the state's digest, so unset fields of release 0.3.0 are left out.
     @Override
     public String toString() {
         return "QueueAdmission[members=%s, maxPriority=%s, defaultTimeMillis=%s, maxTimeMillis=%s, memoryMibPerGpu=%s, cpuMilliPerGpu=%s, maxWaitingPerUser=%s%s]"
@@ -205,7 +288,9 @@ public record QueueAdmission(
                         memoryMibPerGpu,
                         cpuMilliPerGpu,
                         maxWaitingPerUser,
-                        maxGraceMillis == 0 ? "" : ", maxGraceMillis=" + maxGraceMillis);
+                        (maxGraceMillis == 0 ? "" : ", maxGraceMillis=" + maxGraceMillis)
+                                + (nodes.isEmpty() ? "" : ", nodes=" + nodes)
+                                + (priority.isEmpty() ? "" : ", priority=" + priority));
     }
 
     public QueueAdmission withMembers(List<String> names) {
@@ -217,6 +302,8 @@ public record QueueAdmission(
                 memoryMibPerGpu,
                 cpuMilliPerGpu,
                 maxWaitingPerUser,
-                maxGraceMillis);
+                maxGraceMillis,
+                nodes,
+                priority);
     }
 }

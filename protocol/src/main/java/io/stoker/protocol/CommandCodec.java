@@ -159,6 +159,8 @@ public final class CommandCodec {
                                     .setJobId(c.jobId())
                                     .setBy(c.by())
                                     .setReason(c.reason()));
+            case Command.ReopenJob c -> record.setReopenJob(JobUpdateCodec.encode(c));
+            case Command.AmendJob c -> record.setAmendJob(JobUpdateCodec.encode(c));
             case Command.ForceCancelJob c -> record.setForceCancelJob(JobUpdateCodec.encode(c));
             case Command.HoldJob c ->
                     record.setHoldJob(
@@ -363,6 +365,8 @@ public final class CommandCodec {
                         ReplacementCodec.decode(record.getAt(), record.getReplacement());
                 case SET_NODE_SELECTOR ->
                         JobUpdateCodec.decode(record.getAt(), record.getSetNodeSelector());
+                case REOPEN_JOB -> JobUpdateCodec.decode(record.getAt(), record.getReopenJob());
+                case AMEND_JOB -> JobUpdateCodec.decode(record.getAt(), record.getAmendJob());
                 case FORCE_CANCEL_JOB ->
                         JobUpdateCodec.decode(record.getAt(), record.getForceCancelJob());
                 case UPDATE_JOB -> JobUpdateCodec.decode(record.getAt(), record.getUpdateJob());

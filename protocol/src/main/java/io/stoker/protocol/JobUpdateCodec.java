@@ -7,6 +7,7 @@ import io.stoker.protocol.proto.PodCommandRecord;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /// The bytes of commands that change a submitted job's fields.
 final class JobUpdateCodec {
@@ -102,7 +103,7 @@ final class JobUpdateCodec {
                 at, body.getJobId(), body.getRole(), body.getSelector(), body.getBy());
     }
 
-    static Command decode(long at, CommandRecord.UpdateJob body) {
+    static Command.UpdateJob decode(long at, CommandRecord.UpdateJob body) {
         return new Command.UpdateJob(
                 at,
                 body.getJobId(),
@@ -112,5 +113,34 @@ final class JobUpdateCodec {
                 body.hasPriority() ? OptionalInt.of(body.getPriority()) : OptionalInt.empty(),
                 body.hasQueue() ? Optional.of(body.getQueue()) : Optional.empty(),
                 body.getBy());
+    }
+
+    static CommandRecord.ReopenJob.Builder encode(Command.ReopenJob c) {
+        return CommandRecord.ReopenJob.newBuilder()
+                .setJobId(c.jobId())
+                .setHeld(c.held())
+                .setBy(c.by());
+    }
+
+    static Command decode(long at, CommandRecord.ReopenJob body) {
+        return new Command.ReopenJob(at, body.getJobId(), body.getHeld(), body.getBy());
+    }
+
+    static CommandRecord.AmendJob.Builder encode(Command.AmendJob c) {
+        return CommandRecord.AmendJob.newBuilder()
+                .setUpdate(encode(c.update()))
+                .addAllKeys(c.changes().keySet())
+                .addAllValues(c.changes().values());
+    }
+
+    static Command decode(long at, CommandRecord.AmendJob body) {
+        if (body.getKeysCount() != body.getValuesCount()) {
+            throw new IllegalArgumentException("amend_job: expected a value for each key");
+        }
+        var changes = new TreeMap<String, String>();
+        for (int i = 0; i < body.getKeysCount(); i++) {
+            changes.put(body.getKeys(i), body.getValues(i));
+        }
+        return new Command.AmendJob(decode(at, body.getUpdate()), changes);
     }
 }

@@ -43,7 +43,9 @@ final class UserCodec {
                         .setMemoryMibPerGpu(rules.memoryMibPerGpu())
                         .setCpuMilliPerGpu(rules.cpuMilliPerGpu())
                         .setMaxWaitingPerUser(rules.maxWaitingPerUser())
-                        .setMaxGraceMillis(rules.maxGraceMillis());
+                        .setMaxGraceMillis(rules.maxGraceMillis())
+                        .setNodes(rules.nodes());
+        rules.priority().ifPresent(record::setPriority);
         rules.maxPriority().ifPresent(record::setMaxPriority);
         return record;
     }
@@ -95,7 +97,9 @@ final class UserCodec {
                 record.getMemoryMibPerGpu(),
                 record.getCpuMilliPerGpu(),
                 record.getMaxWaitingPerUser(),
-                record.getMaxGraceMillis());
+                record.getMaxGraceMillis(),
+                record.getNodes(),
+                record.hasPriority() ? OptionalInt.of(record.getPriority()) : OptionalInt.empty());
     }
 
     static Command decode(long at, UserCommandRecord record) {

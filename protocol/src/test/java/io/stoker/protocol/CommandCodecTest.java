@@ -32,7 +32,7 @@ class CommandCodecTest {
     @Test
     void everyBatchComesBackAsItWas() throws MalformedException {
         Set<Class<?>> seen = new HashSet<>();
-        for (long seed = Seeds.of(0); seed < Seeds.of(2_000); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(5_000); seed++) {
             List<Command> batch = new RandomCommands(seed).batch();
             byte[] bytes = CommandCodec.encode(batch);
             assertThat(CommandCodec.decode(bytes)).as("seed " + seed).isEqualTo(batch);

@@ -118,13 +118,45 @@ final class Examples {
                         AT,
                         new QueueSpec("nlp", false).toBuilder().admission(admission).build(),
                         "root"));
-        var grace = new QueueAdmission(List.of(), OptionalInt.empty(), 0, 0, 0, 0, 0, 6);
+        var grace =
+                new QueueAdmission(
+                        List.of(), OptionalInt.empty(), 0, 0, 0, 0, 0, 6, "", OptionalInt.empty());
         all.put(
                 "PutQueue.maxGrace",
                 new Command.PutQueue(
                         AT,
                         new QueueSpec("nlp", false).toBuilder().admission(grace).build(),
                         "root"));
+        var nodes =
+                new QueueAdmission(
+                        List.of(),
+                        OptionalInt.empty(),
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        "nvme",
+                        OptionalInt.of(-7));
+        all.put(
+                "PutQueue.nodes",
+                new Command.PutQueue(
+                        AT,
+                        new QueueSpec("nlp", false).toBuilder().admission(nodes).build(),
+                        "root"));
+        all.put("ReopenJob", new Command.ReopenJob(AT, 17, true, "ada"));
+        all.put(
+                "AmendJob",
+                new Command.AmendJob(
+                        new Command.UpdateJob(
+                                AT,
+                                17,
+                                OptionalLong.empty(),
+                                OptionalInt.of(3),
+                                Optional.empty(),
+                                "ada"),
+                        new TreeMap<>(Map.of("name", "b", "gpus", "2"))));
         all.put("ForceCancelJob", new Command.ForceCancelJob(AT, 17, "root", "stuck"));
         all.put("SetNodeSelector", new Command.SetNodeSelector(AT, 17, "a", "nvme", "ada"));
         all.put("SetPriority", new Command.SetPriority(AT, 17, -300, "ada"));

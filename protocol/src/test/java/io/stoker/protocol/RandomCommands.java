@@ -18,9 +18,11 @@ import io.stoker.model.UserSecret;
 import io.stoker.model.Workflow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /// Random commands of every kind, edges included, from a seed.
 final class RandomCommands extends RandomCluster {
@@ -71,8 +73,22 @@ final class RandomCommands extends RandomCluster {
                     at % 2 == 0
                             ? new Command.CancelJob(at, number(), text(0, 9), text(0, 30))
                             : new Command.ForceCancelJob(at, number(), text(0, 9), text(0, 30));
-            case 2 -> new Command.HoldJob(at, number(), text(0, 9));
-            case 3 -> new Command.ReleaseJob(at, number(), text(0, 9));
+            case 2 ->
+                    at % 2 == 0
+                            ? new Command.HoldJob(at, number(), text(0, 9))
+                            : new Command.ReopenJob(at, number(), at % 3 == 0, text(0, 9));
+            case 3 ->
+                    at % 2 == 0
+                            ? new Command.ReleaseJob(at, number(), text(0, 9))
+                            : new Command.AmendJob(
+                                    new Command.UpdateJob(
+                                            at,
+                                            number(),
+                                            OptionalLong.empty(),
+                                            OptionalInt.empty(),
+                                            Optional.empty(),
+                                            text(0, 9)),
+                                    new TreeMap<>(Map.of(text(0, 9), text(0, 30))));
             case 4 -> new Command.RequeueJob(at, number(), text(0, 9), text(0, 30));
             case 5 -> new Command.SetPriority(at, number(), whole(), text(0, 9));
             case 6 ->

@@ -26,9 +26,13 @@ class PackageSizeTest {
                     "io.stoker.simulator.edge.experiment",
                     "io.stoker.simulator.report");
 
-    /// Each has one class for each kind of resource, and like classes stay together.
+    /// Each has one class for each kind of resource or rule, and like classes stay together.
     private static final Set<String> LIKE_CLASSES =
-            Set.of("io.stoker.control.decide", "io.stoker.control.state", "io.stoker.protocol");
+            Set.of(
+                    "io.stoker.control.decide",
+                    "io.stoker.control.state",
+                    "io.stoker.protocol",
+                    "io.stoker.scheduler.rule");
 
     @Test
     void noPackageHasTooManyFiles() {

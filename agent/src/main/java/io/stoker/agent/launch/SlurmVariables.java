@@ -3,12 +3,14 @@ package io.stoker.agent.launch;
 import io.stoker.model.HostList;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
+import io.stoker.model.feature.JobQueues;
 import io.stoker.spec.sbatch.OptionVariables;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// The variables that Slurm gives a batch script. Those that depend on options of `sbatch` come
 /// with the job ([OptionVariables]); for a job file they follow from its size.
@@ -23,6 +25,11 @@ import java.util.TreeMap;
 /// @param nowMillis the wall clock, epoch milliseconds
 public record SlurmVariables(
         Order.StartWorker order, GangPlace place, List<String> hosts, int cores, long nowMillis) {
+
+    /// The cores and MiB of each worker that its steps divide among them; 0 or unset for no limit.
+    public static final String STEP_CORES = "STOKER_STEP_CORES";
+
+    public static final String STEP_MEMORY = "STOKER_STEP_MEMORY_MIB";
 
     /// Programs that see one of these names believe that a person sits before them.
     private static final Set<String> INTERACTIVE = Set.of("bash", "interactive");
@@ -46,6 +53,10 @@ public record SlurmVariables(
         ofJob(all, directory);
         ofTasks(all);
         ofNode(all, block, rack);
+        if (!fromJobFile(order)) {
+            all.put(STEP_CORES, Integer.toString(order.allocation().cpuMilli() / 1_000));
+            all.put(STEP_MEMORY, Long.toString(order.allocation().memoryMib()));
+        }
         MpiLaunchers.put(all);
     }
 
@@ -72,7 +83,7 @@ public record SlurmVariables(
         return all;
     }
 
-    static boolean fromJobFile(Order.StartWorker order) {
+    public static boolean fromJobFile(Order.StartWorker order) {
         return !order.spec().environment().containsKey(OptionVariables.SUBMIT_DIR);
     }
 
@@ -85,9 +96,9 @@ public record SlurmVariables(
                 all.put("SLURM_JOB_NAME", spec.name() + "-job");
             }
         }
-        all.put("SLURM_JOB_PARTITION", spec.queue());
+        all.put("SLURM_JOB_PARTITION", JobQueues.partition(spec));
         all.put("SLURM_JOB_ACCOUNT", spec.queue());
-        all.put("SLURM_JOB_QOS", "normal");
+        all.put("SLURM_JOB_QOS", JobQueues.qosName(spec));
         all.put("SLURM_CLUSTER_NAME", "stoker");
         all.put("SLURM_SUBMIT_DIR", directory);
         all.put("SLURM_SUBMIT_HOST", hosts.getFirst());
@@ -112,9 +123,7 @@ public record SlurmVariables(
             all.put("SLURM_NTASKS", tasks);
             all.put("SLURM_NPROCS", tasks);
         }
-        all.put(
-                "SLURM_TASKS_PER_NODE",
-                counts(Collections.nCopies(place.workers(), Integer.toString(perNode))));
+        all.put("SLURM_TASKS_PER_NODE", counts(tasksOfNodes(perNode)));
         all.put(
                 "SLURM_JOB_CPUS_PER_NODE",
                 counts(Collections.nCopies(place.workers(), Integer.toString(cores))));
@@ -128,6 +137,19 @@ public record SlurmVariables(
                 List.of("SLURM_PROCID", "SLURM_LOCALID", "SLURM_NODEID", "SLURM_GTIDS")) {
             all.put(first, "0");
         }
+    }
+
+    /// Where the tasks do not divide evenly, the first nodes have one more.
+    private List<String> tasksOfNodes(int perNode) {
+        String named = order.spec().environment().getOrDefault("SLURM_NTASKS", "");
+        int nodes = place.workers();
+        int tasks =
+                !fromJobFile(order) && named.matches("[1-9]\\d{0,6}")
+                        ? Integer.parseInt(named)
+                        : nodes * perNode;
+        return IntStream.range(0, nodes)
+                .mapToObj(node -> Integer.toString(tasks / nodes + (node < tasks % nodes ? 1 : 0)))
+                .toList();
     }
 
     private void ofNode(Map<String, String> all, String block, String rack) {

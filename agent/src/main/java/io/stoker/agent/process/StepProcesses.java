@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -115,6 +114,8 @@ public final class StepProcesses {
     private final Enclosure enclosure;
     private final BatchContainers containers;
     private final Map<Started, Process> children = new ConcurrentHashMap<>();
+    private final Map<WorkerKey, Map<Integer, List<String>>> withDevices =
+            new ConcurrentHashMap<>();
 
     StepProcesses(
             Function<WorkerKey, Optional<LiveWorker>> workers,
@@ -240,6 +241,9 @@ public final class StepProcesses {
         Started started = new Started(key, step);
         Process child = enclosure.start(builder);
         children.put(started, child);
+        if (!part.devices().isEmpty()) {
+            withDevices(key).put(step, part.devices());
+        }
         child.onExit().thenRun(() -> children.remove(started));
     }
 
@@ -384,22 +388,36 @@ public final class StepProcesses {
 
     /// {@return GPUs that running steps have to themselves}
     public Set<String> devicesInUse(WorkerKey key) {
-        Set<String> devices = new TreeSet<>();
-        Optional<LiveWorker> worker = workers.apply(key);
-        for (WorkerDirectory step : worker.map(one -> one.directory().steps()).orElse(List.of())) {
-            int number = Integer.parseInt(step.path().getFileName().toString());
-            if (look(key, number) instanceof Standing.Running) {
-                try {
-                    SmallFile.regularText(
-                                    step.path().resolve(DEVICES), WorkerDirectory.MOST_FILE_BYTES)
-                            .lines()
-                            .forEach(devices::add);
-                } catch (IOException notWritten) {
-                    // It is just being started, by whoever asks here.
-                }
-            }
-        }
-        return devices;
+        withDevices.keySet().removeIf(one -> workers.apply(one).isEmpty());
+        Map<Integer, List<String>> steps = withDevices(key);
+        steps.keySet().removeIf(step -> !(look(key, step) instanceof Standing.Running));
+        return steps.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+    }
+
+    /// The folders are read once, for the steps of an earlier agent: a script may run thousands.
+    private Map<Integer, List<String>> withDevices(WorkerKey key) {
+        return withDevices.computeIfAbsent(
+                key,
+                _ -> {
+                    Map<Integer, List<String>> found = new ConcurrentHashMap<>();
+                    for (WorkerDirectory step :
+                            workers.apply(key)
+                                    .map(one -> one.directory().steps())
+                                    .orElse(List.of())) {
+                        try {
+                            found.put(
+                                    Integer.valueOf(step.path().getFileName().toString()),
+                                    SmallFile.regularText(
+                                                    step.path().resolve(DEVICES),
+                                                    WorkerDirectory.MOST_FILE_BYTES)
+                                            .lines()
+                                            .toList());
+                        } catch (IOException notWritten) {
+                            // The step never started.
+                        }
+                    }
+                    return found;
+                });
     }
 
     /// {@return whether a worker was told to stop}

@@ -50,6 +50,7 @@ import io.stoker.model.LaunchRules;
 import io.stoker.model.Order;
 import io.stoker.model.ResultRules;
 import io.stoker.model.WorkerRetries;
+import io.stoker.model.Workload;
 import io.stoker.model.feature.JobFeature;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -337,8 +338,13 @@ record WorkerLaunch(
         variables.put(
                 "STOKER_INPUT_DIRS",
                 inputs.stream().map(Path::toString).collect(Collectors.joining(":")));
+        // A script from Slurm depends on other jobs without reading their outputs.
+        boolean reads =
+                !(order.spec().workload() instanceof Workload.Script script)
+                        || !order.spec().environment().containsKey("SLURM_SUBMIT_DIR")
+                        || script.text().contains("STOKER_INPUT_DIR");
         for (Path input : inputs) {
-            if (!Files.isDirectory(input)) {
+            if (reads && !Files.isDirectory(input)) {
                 directory.explain(
                         "job %s ran on another node, and its outputs are not seen here; give all nodes the same nodeOutputs on a shared file system"
                                 .formatted(input.getFileName()));

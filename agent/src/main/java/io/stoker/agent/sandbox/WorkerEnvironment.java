@@ -271,10 +271,11 @@ public record WorkerEnvironment(
             hosts.set(0, order.gang().masterAddress());
         }
         int asked = order.allocation().cpuMilli() / 1_000;
-        int cores =
-                asked > 0 && WholeNodes.of(order.spec()).isEmpty()
-                        ? asked
-                        : Runtime.getRuntime().availableProcessors();
+        // Slurm gives a script that names no cores one, and programs size their thread pools by it.
+        boolean all =
+                WholeNodes.of(order.spec()).isPresent()
+                        || asked == 0 && SlurmVariables.fromJobFile(order);
+        int cores = Math.max(asked, all ? Runtime.getRuntime().availableProcessors() : 1);
         WorkerDirectory directory = new WorkerDirectory(places.directory());
         String starts =
                 directory.work().resolve(order.spec().workingDirectory().orElse("")).toString();

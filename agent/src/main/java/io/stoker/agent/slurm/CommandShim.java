@@ -3,9 +3,12 @@ package io.stoker.agent.slurm;
 import io.stoker.agent.workdir.Notifier;
 import io.stoker.spec.slurm.SlurmOptions;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /// The program behind `srun`, `squeue` and their like in a batch job.
@@ -36,7 +39,7 @@ final class CommandShim {
             fi
             umask 077
             ask=$STOKER_ASKS/$$
-            rm -rf "$ask" "$ask.new"
+            rm -rf "$ask/words" "$ask" "$ask.new"
             mkdir "$ask.new" && mkfifo "$ask.new/answer" || exit 1
             exec 3<>"$ask.new/answer"
             printf '%s\\0' "$name" "$@" > "$ask.new/words"
@@ -86,7 +89,8 @@ final class CommandShim {
             done
             # Opening the pipe releases a copier that still waits for a reader.
             [ -z "$feed" ] || { : <>"$ask/in"; kill "$feed"; } 2>/dev/null
-            rm -rf "$ask"
+            # Without `words`, the agent cannot take a half-deleted folder for a new command.
+            rm -rf "$ask/words" "$ask"
             exit "$code"
             """
                     .replace("SPOOL_BYTES", Integer.toString(StepInput.MAX_BYTES + 1));
@@ -98,6 +102,11 @@ final class CommandShim {
         Files.createDirectories(folder);
         for (String name : NAMES) {
             Notifier.install(folder, name, TEXT);
+        }
+        try (InputStream script =
+                Objects.requireNonNull(CommandShim.class.getResourceAsStream("sbcast.sh"))) {
+            Notifier.install(
+                    folder, "sbcast", new String(script.readAllBytes(), StandardCharsets.UTF_8));
         }
     }
 }

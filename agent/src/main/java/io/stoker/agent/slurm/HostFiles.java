@@ -3,13 +3,14 @@ package io.stoker.agent.slurm;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.spec.sbatch.Misuse;
 import io.stoker.spec.sbatch.SrunOptions;
+import io.stoker.spec.text.TextInput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 
 /// Reads the files of node names that an `srun` gives in `--nodelist`, `--exclude`, `--nodefile` or
-/// `SLURM_HOSTFILE`.
+/// `SLURM_HOSTFILE`, and the file of `--multi-prog`.
 ///
 /// @param root the file system as the script sees it
 /// @param directory where the `srun` was called
@@ -41,23 +42,30 @@ record HostFiles(UserFiles files, Path root, Path directory, Path copies) {
     }
 
     private String names(String field, String file) throws Misuse, IOException {
+        String names = read(field, file).replaceAll("#.*", "").strip().replaceAll("\\s+", ",");
+        if (names.isEmpty() && !field.equals("--exclude")) {
+            throw new Misuse("%s: expected node names in '%s', found none".formatted(field, file));
+        }
+        return names;
+    }
+
+    String read(String field, String file) throws Misuse, IOException {
         Path copy = copies.resolve("hosts." + field);
         if (files.exists(copy)) {
             return files.text(copy, MAX_BYTES);
         }
         String text;
         try {
-            text = files.text(Path.of(root + directory.resolve(file).toString()), MAX_BYTES);
+            text =
+                    TextInput.decode(
+                            files.read(
+                                    Path.of(root + directory.resolve(file).toString()), MAX_BYTES));
         } catch (IOException unreadable) {
             throw new Misuse(
-                    "%s: expected a regular file of your own of at most 1 MiB, but cannot read '%s'; check the path, or list the names"
+                    "%s: expected a regular file of your own of at most 1 MiB, but cannot read '%s'; check the path"
                             .formatted(field, file));
         }
-        String names = text.replaceAll("#.*", "").strip().replaceAll("\\s+", ",");
-        if (names.isEmpty() && !field.equals("--exclude")) {
-            throw new Misuse("%s: expected node names in '%s', found none".formatted(field, file));
-        }
-        files.replace(copy, names);
-        return names;
+        files.replace(copy, text);
+        return text;
     }
 }

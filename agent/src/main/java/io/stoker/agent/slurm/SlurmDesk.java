@@ -3,13 +3,11 @@ package io.stoker.agent.slurm;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.process.ProcessWorkers;
-import io.stoker.model.HostList;
 import io.stoker.model.edge.Periodic;
 import io.stoker.protocol.proto.GangWord;
 import io.stoker.protocol.proto.SlurmAnswer;
 import io.stoker.protocol.proto.SlurmAsk;
 import io.stoker.protocol.proto.StepStanding;
-import io.stoker.protocol.proto.StepStart;
 import io.stoker.spec.sbatch.Misuse;
 import io.stoker.spec.sbatch.MpiTypes;
 import io.stoker.spec.sbatch.SrunOptions;
@@ -18,12 +16,12 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -39,9 +37,13 @@ import org.slf4j.LoggerFactory;
 public final class SlurmDesk implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SlurmDesk.class);
     private static final long LOOK_EVERY_MILLIS = 50;
-    private static final Pattern PID = Pattern.compile("[1-9][0-9]{0,8}");
 
-    private record Asked(WorkerKey script, long pid) {}
+    /// For a short time after a step came or ended, because short steps follow each other.
+    private static final long BUSY_LOOK_MILLIS = 4;
+
+    private static final long BUSY_MILLIS = 250;
+
+    private static final Pattern PID = Pattern.compile("[1-9][0-9]{0,8}");
 
     private record Hosted(WorkerKey worker, int step) {}
 
@@ -51,7 +53,10 @@ public final class SlurmDesk implements AutoCloseable {
     private final ThreadPoolExecutor thread;
     private final AtomicBoolean passing = new AtomicBoolean();
     private final ControllerAsks controller;
-    private final Map<Asked, StepRun> runs = new HashMap<>();
+    private final Map<WorkerKey, ScriptSteps> scripts = new HashMap<>();
+    private final ScheduledExecutorService timer;
+    private final AtomicBoolean looksSoon = new AtomicBoolean();
+    private long busyUntil = Long.MIN_VALUE;
 
     /// Parts that run here for an `srun` elsewhere, and the rank of its script.
     private final Map<Hosted, Integer> hosted = new HashMap<>();
@@ -71,6 +76,7 @@ public final class SlurmDesk implements AutoCloseable {
         this.workers = workers;
         this.host = new StepHost(workers.steps(), tools);
         this.gang = gang;
+        this.timer = timer;
         this.controller = new ControllerAsks(controller);
         this.thread =
                 new ThreadPoolExecutor(
@@ -97,7 +103,20 @@ public final class SlurmDesk implements AutoCloseable {
                 } finally {
                     passing.set(false);
                 }
+                lookSoon();
             });
+        }
+    }
+
+    private void lookSoon() {
+        if (now() < busyUntil && !timer.isShutdown() && looksSoon.compareAndSet(false, true)) {
+            timer.schedule(
+                    () -> {
+                        looksSoon.set(false);
+                        look();
+                    },
+                    BUSY_LOOK_MILLIS,
+                    TimeUnit.MILLISECONDS);
         }
     }
 
@@ -106,25 +125,52 @@ public final class SlurmDesk implements AutoCloseable {
     }
 
     private void pass(long now) {
-        workers.asking()
-                .forEach((script, folder) -> {
-                    try (DirectoryStream<Path> asks =
-                            Files.newDirectoryStream(folder, SlurmDesk::isOfAProcess)) {
-                        for (Path ask : asks) {
-                            passAlone(now, script, ask);
-                        }
-                    } catch (IOException | DirectoryIteratorException gone) {
-                        // The worker has just ended, or its disk is full; the next look tells.
-                        LOG.debug("{}: {}", script, gone.toString());
-                    }
-                });
+        workers.asking().forEach((script, folder) -> read(now, script, folder));
+        scripts.keySet().retainAll(workers.asking().keySet());
+        scripts.forEach((script, steps) -> {
+            if (steps.pass(
+                    now,
+                    srun -> start(script, srun),
+                    (ask, work) -> guarded(script, "srun", ask.folder(), work))) {
+                busyUntil = now + BUSY_MILLIS;
+            }
+        });
         try {
             controller.pass(now);
         } catch (IOException gone) {
             LOG.debug("a command's folder is gone: {}", gone.toString());
         }
-        runs.keySet().removeIf(asked -> !workers.asking().containsKey(asked.script()));
         hosted.entrySet().removeIf(entry -> report(entry.getKey(), entry.getValue()));
+    }
+
+    /// Takes the new commands of a script, in the order of their processes.
+    private void read(long now, WorkerKey script, Path folder) {
+        var fresh = new TreeMap<Long, Path>();
+        try (DirectoryStream<Path> asks =
+                Files.newDirectoryStream(folder, SlurmDesk::isOfAProcess)) {
+            for (Path ask : asks) {
+                long pid = Long.parseLong(ask.getFileName().toString());
+                if (!(scripts.get(script) instanceof ScriptSteps steps && steps.knows(pid))) {
+                    fresh.put(pid, ask);
+                }
+            }
+        } catch (IOException | DirectoryIteratorException gone) {
+            // The worker has just ended, or its disk is full; the next look tells.
+            LOG.debug("{}: {}", script, gone.toString());
+        }
+        for (Path ask : fresh.values()) {
+            guarded(
+                    script,
+                    "stoker",
+                    ask,
+                    () -> {
+                        UserFiles files = workers.steps().files(script);
+                        if (!Ask.ended(ask, files) && !controller.knows(ask)) {
+                            answer(now, script, Ask.read(ask, files));
+                        }
+                        return false;
+                    });
+        }
     }
 
     /// A script can put there what it likes.
@@ -133,64 +179,50 @@ public final class SlurmDesk implements AutoCloseable {
     }
 
     /// Whatever goes wrong with one command, neither its script nor others shall wait for it.
-    private void passAlone(long now, WorkerKey script, Path folder) {
-        Asked asked = new Asked(script, Long.parseLong(folder.getFileName().toString()));
+    ///
+    /// @return whether the command has ended
+    private boolean guarded(WorkerKey script, String command, Path folder, ScriptSteps.Work work) {
         try {
-            UserFiles files = workers.steps().files(script);
+            String error;
             try {
-                pass(now, asked, folder, files);
+                return work.run();
             } catch (Misuse unreadable) {
-                Ask.refuse(folder, files, "stoker: error: %s%n".formatted(unreadable.getMessage()));
+                error = unreadable.getMessage();
             } catch (RuntimeException violation) {
                 LOG.error("{}: a command could not be carried out", script, violation);
-                runs.remove(asked);
-                Ask.refuse(
-                        folder,
-                        files,
-                        "stoker: error: a mistake of Stoker's own; the agent's log tells more\n");
+                error = "a mistake of Stoker's own; the agent's log tells more";
             }
+            Ask.refuse(
+                    folder,
+                    workers.steps().files(script),
+                    "%s: error: %s%n".formatted(command, error));
+            return true;
         } catch (IOException gone) {
             // The command has just ended, or the disk is full; the next look tells.
             LOG.debug("{}: {}", script, gone.toString());
+            return !Files.exists(folder);
         }
     }
 
-    private void pass(long now, Asked asked, Path folder, UserFiles files)
-            throws IOException, Misuse {
-        StepRun run = runs.get(asked);
-        if (run == null) {
-            if (!Ask.ended(folder, files) && !controller.knows(folder)) {
-                answer(asked, Ask.read(folder, files));
-            }
-            return;
-        }
-        if (run.pass(now)) {
-            runs.remove(asked);
-        }
-    }
-
-    private void answer(Asked asked, Ask ask) throws IOException {
+    private void answer(long now, WorkerKey script, Ask ask) throws IOException {
         String name = ask.words().getFirst();
-        Optional<SortedMap<String, String>> job = workers.steps().environment(asked.script());
+        Optional<SortedMap<String, String>> job = workers.steps().environment(script);
         if (job.isEmpty()) {
             return; // The script has just ended, and with it who asked.
         }
         try {
             if (name.equals("srun")) {
-                step(asked.script(), ask, job.get()).ifPresent(run -> runs.put(asked, run));
+                step(now, script, ask, job.get());
             } else {
-                controller.take(asked.script(), ask, job.get());
+                controller.take(script, ask, job.get());
             }
         } catch (Misuse misuse) {
             ask.end(1, "", "%s: error: %s%n".formatted(name, misuse.getMessage()));
         }
     }
 
-    /// {@return the step of an `srun`; empty when the command was answered, or must be looked at
-    /// again}
-    ///
     /// @param job variables that the script was started with
-    private Optional<StepRun> step(WorkerKey script, Ask ask, Map<String, String> job)
+    private void step(long now, WorkerKey script, Ask ask, Map<String, String> job)
             throws IOException, Misuse {
         SrunOptions line =
                 SrunOptions.parse(
@@ -198,68 +230,30 @@ public final class SlurmDesk implements AutoCloseable {
                         job.containsKey(SrunOptions.LENIENT));
         if (line.has("version", "help", "usage")) {
             ask.end(0, line.about(), "");
-            return Optional.empty();
-        }
-        if (line.text("mpi").orElse("").equals("list")) {
+        } else if (line.text("mpi").orElse("").equals("list")) {
             ask.end(0, MpiTypes.LIST, "");
-            return Optional.empty();
-        }
-        if (script.rank() != 0) {
+        } else if (script.rank() != 0) {
             throw new Misuse(
                     "steps are started from the node of the batch script, not from others");
+        } else {
+            var srun = new Srun(ask, line, job, now);
+            scripts.computeIfAbsent(script, _ -> new ScriptSteps(srun.emptyRoom())).add(srun);
         }
-        List<String> hosts = HostList.names(job.getOrDefault("SLURM_JOB_NODELIST", ""));
-        int perNode =
-                Integer.parseInt(job.getOrDefault("SLURM_TASKS_PER_NODE", "1").split("\\D")[0]);
-        Path root = Path.of("/proc", Long.toString(ask.pid()), "root");
-        HostFiles files = new HostFiles(ask.files(), root, ask.directory(), ask.folder());
-        SrunRequest request =
-                SrunRequest.of(
-                        files.expand(line, ask.environment()), hosts, perNode, ask.environment());
-        Optional<StepStart> input = StepInput.of(ask, request);
-        if (input.isEmpty()) {
-            return Optional.empty();
-        }
-        StepStart common = MpiChoice.addTo(input.get(), ask, line, request, hosts);
-        boolean resumed = ask.files().exists(ask.folder().resolve("step"));
-        int number = number(ask);
-        long graceMillis =
-                1_000 * Long.parseLong(job.getOrDefault("STOKER_STOP_GRACE_SECONDS", "5"));
-        // Where the command prints into the job's log, each worker keeps its own, unless the job's
-        // output file is to hold everything.
-        boolean relayed =
-                job.containsKey("STOKER_RELAY_STEPS")
-                        || !ask.printsInto(workers.steps().log(script).orElseThrow());
-        StepPlan plan = StepPlan.of(ask, request, number, hosts, graceMillis, relayed, common);
-        if (request.files().truncate() && !resumed) {
-            plan.truncateFiles(root, ask.files());
-        }
-        return Optional.of(
-                new StepRun(
-                        ask,
-                        script,
-                        number,
-                        plan,
-                        host,
-                        key -> workers.asking().containsKey(key),
-                        gang));
     }
 
-    /// {@return the number of the step that an `srun` starts: the same when an agent after this one
-    /// asks again}
-    private static int number(Ask ask) throws IOException {
-        Path given = ask.folder().resolve("step");
-        if (ask.files().exists(given)) {
-            return Integer.parseInt(ask.files().text(given, Ask.MAX_NOTE_BYTES).strip());
-        }
-        Path last = ask.folder().resolveSibling("steps");
-        int number =
-                ask.files().exists(last)
-                        ? Integer.parseInt(ask.files().text(last, Ask.MAX_NOTE_BYTES).strip())
-                        : 0;
-        ask.files().replace(last, (number + 1) + "\n");
-        ask.files().replace(given, number + "\n");
-        return number;
+    private Optional<StepRun> start(WorkerKey script, Srun srun) throws IOException, Misuse {
+        Optional<StepPlan> plan = srun.plan(script, workers.steps());
+        return plan.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new StepRun(
+                                srun.ask(),
+                                script,
+                                srun.number(),
+                                plan.get(),
+                                host,
+                                workers.asking()::containsKey,
+                                gang));
     }
 
     private interface Taking {
@@ -296,6 +290,10 @@ public final class SlurmDesk implements AutoCloseable {
 
     private void take(GangWord word) throws IOException {
         WorkerKey mine = new WorkerKey(word.getJobId(), word.getEpoch(), word.getToRank());
+        if (word.hasStart() || word.getStanding().getState() == StepStanding.State.ENDED) {
+            busyUntil = now() + BUSY_MILLIS;
+            lookSoon();
+        }
         switch (word.getWordCase()) {
             case START -> {
                 StepStanding now =
@@ -315,7 +313,10 @@ public final class SlurmDesk implements AutoCloseable {
             case SIGNAL -> host.signal(mine, word.getStep(), word.getSignal());
             case REQUEUES -> {}
             case STANDING -> {
-                for (StepRun run : new ArrayList<>(runs.values())) {
+                for (StepRun run :
+                        scripts.get(mine) instanceof ScriptSteps steps
+                                ? steps.runs()
+                                : List.<StepRun>of()) {
                     if (run.is(mine, word.getStep())) {
                         run.heard(now(), word.getFromRank(), word.getStanding());
                     }

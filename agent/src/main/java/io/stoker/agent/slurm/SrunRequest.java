@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// What an `srun` asks for: which program, how many tasks of it, and on which workers.
@@ -283,14 +284,7 @@ record SrunRequest(
 
     /// {@return the places of the workers that the step may use}
     private static List<Integer> workers(SrunOptions line, List<String> hosts) throws Misuse {
-        List<Integer> allowed = new ArrayList<>();
-        List<String> out = names(line, "exclude");
-        int skipped = line.whole("relative", 0).orElse(0);
-        for (int i = skipped; i < hosts.size(); i++) {
-            if (!out.contains(hosts.get(i))) {
-                allowed.add(i);
-            }
-        }
+        List<Integer> allowed = allowed(line, hosts);
         List<Integer> named = new ArrayList<>();
         for (String name : names(line, "nodelist")) {
             List<Integer> found = allowed.stream().filter(i -> hosts.get(i).equals(name)).toList();
@@ -317,6 +311,49 @@ record SrunRequest(
         return named.subList(0, Math.min(wanted, named.size())).stream().sorted().toList();
     }
 
+    private static List<Integer> allowed(SrunOptions line, List<String> hosts) throws Misuse {
+        List<String> out = names(line, "exclude");
+        return IntStream.range(line.whole("relative", 0).orElse(0), hosts.size())
+                .filter(i -> !out.contains(hosts.get(i)))
+                .boxed()
+                .toList();
+    }
+
+    /// {@return the workers that the step may take in place of those that it does not name}
+    List<Integer> alternatives(SrunOptions line, List<String> hosts) throws Misuse {
+        if (line.has("relative")) {
+            return List.copyOf(tasks.keySet());
+        }
+        List<String> named = names(line, "nodelist");
+        return allowed(line, hosts).stream()
+                .filter(i ->
+                        !named.contains(hosts.get(i))
+                                || !tasks.containsKey(i) && named.size() < tasks.size())
+                .toList();
+    }
+
+    /// {@return the same step on other workers}
+    ///
+    /// @param workers as many as it has, ascending
+    SrunRequest on(List<Integer> workers) {
+        Map<Integer, List<Integer>> moved = new TreeMap<>();
+        tasks.values().forEach(numbers -> moved.put(workers.get(moved.size()), numbers));
+        return new SrunRequest(
+                argv,
+                moved,
+                gpus,
+                cpusPerTask,
+                tasksPerNode,
+                endsTogether,
+                label,
+                unbuffered,
+                export,
+                directory,
+                files,
+                limitMillis,
+                startsRanks);
+    }
+
     /// {@return the number of `--nodes`; of a range, as many as are usable}
     private static Optional<Integer> nodes(SrunOptions line, int usable) throws Misuse {
         Optional<String> text = line.text("nodes");
@@ -331,7 +368,7 @@ record SrunRequest(
         return Optional.of(Math.max(minimum, Math.min(maximum, usable)));
     }
 
-    private static List<String> names(SrunOptions line, String option) throws Misuse {
+    static List<String> names(SrunOptions line, String option) throws Misuse {
         try {
             return HostList.names(line.text(option).orElse(""));
         } catch (IllegalArgumentException malformed) {

@@ -107,7 +107,7 @@ final class StepHost {
         if (processes.awaitsImage(key, order.getArgvList())) {
             return standing(StepStanding.State.WAITING);
         }
-        if (!order.getOverlap()) {
+        if (!order.getOverlap() && order.getGpus() > 0) {
             devices.removeAll(processes.devicesInUse(key));
         }
         if (order.getGpus() > devices.size()) {

@@ -30,6 +30,10 @@ final class StepVariables {
     private static final Pattern OF_RANK =
             Pattern.compile("(LOCAL_)?(RANK|WORLD_SIZE)|PMIX?_(?!MCA_).*");
 
+    /// Carries the cores that a step has named to its workers, where it becomes
+    /// `SLURM_CPUS_ON_NODE`.
+    static final String OWN_CORES = "STOKER_STEP_OWN_CORES";
+
     private StepVariables() {}
 
     /// {@return what all parts of a step are sent}
@@ -126,6 +130,9 @@ final class StepVariables {
                 all.putIfAbsent(name, value);
             }
         });
+        if (all.remove(OWN_CORES) instanceof String cores) {
+            all.put("SLURM_CPUS_ON_NODE", cores);
+        }
         devices.ifPresent(some -> {
             all.putAll(WorkerGpus.narrowed(all, some));
             all.put("SLURM_GPUS_ON_NODE", Integer.toString(some.size()));

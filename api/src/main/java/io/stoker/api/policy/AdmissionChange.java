@@ -17,7 +17,12 @@ public record AdmissionChange(
         @Nullable Long memoryMibPerGpu,
         @Nullable Long cpuMilliPerGpu,
         @Nullable Integer maxWaitingPerUser,
-        @Nullable Double maxGraceSeconds) {
+        @Nullable Double maxGraceSeconds,
+        @Doc("the nodes of its jobs, such as `hostname=n[1-4]`; empty for all")
+                @Nullable String nodeSelector,
+        @Doc("of jobs that name none: a number, a class such as `high`, or `none`")
+                @AnyOf({String.class, Integer.class})
+                @Nullable Object priority) {
 
     /// The constructor of release 0.2.0.
     public AdmissionChange(
@@ -36,6 +41,8 @@ public record AdmissionChange(
                 memoryMibPerGpu,
                 cpuMilliPerGpu,
                 maxWaitingPerUser,
+                null,
+                null,
                 null);
     }
 }

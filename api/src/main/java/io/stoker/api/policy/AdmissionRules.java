@@ -13,7 +13,9 @@ public record AdmissionRules(
         long memoryMibPerGpu,
         int cpuMilliPerGpu,
         int maxWaitingPerUser,
-        double maxGraceSeconds) {
+        double maxGraceSeconds,
+        @Nullable String nodeSelector,
+        @Doc("of jobs that name none") @Nullable Integer priority) {
 
     /// Nothing is set.
     public static final AdmissionRules OPEN = new AdmissionRules(List.of(), null, 0, 0, 0, 0, 0);
@@ -35,6 +37,8 @@ public record AdmissionRules(
                 memoryMibPerGpu,
                 cpuMilliPerGpu,
                 maxWaitingPerUser,
-                0);
+                0,
+                null,
+                null);
     }
 }

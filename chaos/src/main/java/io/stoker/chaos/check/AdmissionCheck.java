@@ -9,6 +9,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.PodEvent;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.User;
+import io.stoker.model.feature.JobQueues;
 
 /// No job enters a queue against its rules, and no change takes a job beyond them.
 final class AdmissionCheck implements Check {
@@ -21,7 +22,11 @@ final class AdmissionCheck implements Check {
         }
         JobSpec spec = job.spec();
         QueueAdmission rules =
-                QueueAdmission.of(spec.queue(), state.queues()::get).at(state.featureLevel());
+                JobQueues.rules(
+                        spec,
+                        queue ->
+                                QueueAdmission.of(queue, state.queues()::get)
+                                        .at(state.featureLevel()));
         boolean enters =
                 event instanceof Event.JobSubmitted
                         || event instanceof Event.QueueOfJobChanged

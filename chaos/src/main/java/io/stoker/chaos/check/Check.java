@@ -76,6 +76,7 @@ public interface Check {
                 || event instanceof Event.PolicyChanged
                 || event instanceof Event.TimeLimitChanged
                 || event instanceof Event.QueueOfJobChanged
+                || event instanceof Event.JobAmended
                 || event instanceof PodEvent.JobReshaped
                 || event instanceof Event.NodeSelectorChanged;
     }

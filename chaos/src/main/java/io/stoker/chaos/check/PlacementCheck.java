@@ -63,7 +63,10 @@ final class PlacementCheck implements Check {
 
         for (Allocation worker : workers) {
             Node node = Objects.requireNonNull(state.node(worker.nodeId()));
-            require(NodeRules.selects(spec, worker.rank(), node.spec()), "selector-ignored", job);
+            require(
+                    NodeRules.selects(state, spec, worker.rank(), node.spec()),
+                    "selector-ignored",
+                    job);
             require(node.state() == NodeState.UP && !node.drained(), "closed-node-used", job);
             require(
                     quarantined.values().stream()

@@ -64,7 +64,7 @@ public enum PlantedBug {
             "a node is given up before its lease is over",
             gives("control.loop.LeaseLoop", "wake", "leaseMillis", 4_000L)),
     NO_LEASE_AT_FAILOVER(
-            8, "a new leader grants no lease", skips("control.loop.LeaseLoop", "lead", "heard")),
+            3, "a new leader grants no lease", skips("control.loop.LeaseLoop", "lead", "heard")),
     PAUSES_FORGOTTEN_AT_FAILOVER(
             2,
             "a new leader forgets which jobs pause",
@@ -242,7 +242,7 @@ public enum PlantedBug {
             "admission-ignored",
             gives("control.decide.QueueChecks", "notMember", "hasMember", 1)),
     WORKERS_SHARE_A_NODE(
-            2,
+            3,
             "a gang with onePerNode is placed like any other",
             "workers-share-a-node",
             gives("scheduler.placement.Placer", "fill", "onePerNode", 0),
@@ -299,7 +299,7 @@ public enum PlantedBug {
             "start-never-ends",
             gives("control.service.ReplicaPlanner", "stopOverdue", "startExpired", 0)),
     UNREADY_REPLICA_KEPT(
-            2,
+            3,
             "a replica that stays unready is not replaced",
             "unready-replica-stays",
             gives("control.service.ReplicaDeadlines", "unreadyFor", "lasted", 0)),

@@ -34,6 +34,7 @@ import io.stoker.simulator.shell.SimulatedCluster;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.jobfile.JobFile;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -71,6 +72,8 @@ final class JobSteps {
             case "workflow" -> workflow(step);
             case "cancel" -> client.send(at -> new Command.CancelJob(at, id, BY, ""));
             case "force" -> client.send(at -> new Command.ForceCancelJob(at, id, BY, ""));
+            case "reopen" -> client.send(at -> new Command.ReopenJob(at, id, false, BY));
+            case "amend" -> client.send(at -> amend(at, id, step));
             case "requeue" -> client.send(at -> new Command.RequeueJob(at, id, BY, ""));
             case "priority" ->
                     client.send(at -> new Command.SetPriority(at, id, step.number(2), BY));
@@ -298,5 +301,13 @@ final class JobSteps {
             client.send(at ->
                     new ServiceCommand.PutService(at, next, first.job().user(), Optional.empty()));
         }
+    }
+
+    private static Command amend(long at, long id, Step step) {
+        var update =
+                new Command.UpdateJob(
+                        at, id, OptionalLong.empty(), OptionalInt.empty(), Optional.empty(), BY);
+        return new Command.AmendJob(
+                update, new TreeMap<>(Collections.singletonMap(step.word(2), step.word(3))));
     }
 }

@@ -76,7 +76,7 @@ final class OperatorSteps {
             case "unreserve" ->
                     client.send(at -> new Command.DeleteReservation(at, step.word(1), BY));
             case "policy" -> policy(step);
-            case "restrict", "disable", "delete-user", "join-team", "secret" ->
+            case "restrict", "partition", "disable", "delete-user", "join-team", "secret" ->
                     new TeamSteps(client).run(step);
             case "access" -> access(step);
             case "failover" -> {

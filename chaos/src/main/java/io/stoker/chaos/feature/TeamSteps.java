@@ -20,6 +20,7 @@ record TeamSteps(Client client) {
         String name = step.word(1);
         switch (step.word(0)) {
             case "restrict" -> restrict(step);
+            case "partition" -> partition(step);
             case "disable" ->
                     client.during(
                             step.number(2),
@@ -57,9 +58,35 @@ record TeamSteps(Client client) {
                         1_024,
                         500,
                         step.number(6),
-                        step.number(6) * 4_000L);
+                        step.number(6) * 4_000L,
+                        "",
+                        OptionalInt.empty());
         set(step.word(1), rules);
         client.after(step.number(2), () -> set(step.word(1), QueueAdmission.OPEN));
+    }
+
+    /// `partition QUEUE SELECTOR MAX_GPUS MAX_JOBS_PER_USER`
+    private void partition(Step step) {
+        var rules =
+                new QueueAdmission(
+                        List.of(),
+                        OptionalInt.empty(),
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        step.word(2),
+                        OptionalInt.empty());
+        QueueSpec queue =
+                new QueueSpec(step.word(1), false)
+                        .toBuilder()
+                                .admission(rules)
+                                .maxGpuMilli(1_000L * step.number(3))
+                                .maxJobsPerUser(step.number(4))
+                                .build();
+        client.send(at -> new Command.PutQueue(at, queue, BY));
     }
 
     private void set(String name, QueueAdmission rules) {

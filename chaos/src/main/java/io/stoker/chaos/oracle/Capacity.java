@@ -259,7 +259,7 @@ public record Capacity(
                                 && (node.state() == NodeState.UP || added.contains(spec));
         return open
                 && !excluded.contains(spec.name())
-                && NodeRules.selects(job.spec(), rank, spec)
+                && NodeRules.selects(state, job.spec(), rank, spec)
                 && NodeRules.reservedGpus(state, job.spec(), spec, now, endAt(job))
                         != NodeRules.WHOLE_NODE;
     }

@@ -8,10 +8,12 @@ import io.stoker.model.Level;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PowerBudget;
+import io.stoker.model.QueueAdmission;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.Role;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.feature.Capability;
+import io.stoker.model.feature.JobQueues;
 import io.stoker.model.feature.KubeNodes;
 import io.stoker.model.feature.NodeHardware;
 import io.stoker.model.feature.NvlinkGang;
@@ -25,7 +27,7 @@ public final class NodeRules {
 
     private NodeRules() {}
 
-    public static boolean selects(JobSpec job, int rank, NodeSpec node) {
+    public static boolean selects(ClusterState state, JobSpec job, int rank, NodeSpec node) {
         int first = 0;
         for (Role role : job.roles()) {
             if (rank >= first
@@ -37,7 +39,12 @@ public final class NodeRules {
         }
         return job.realm() == node.realm()
                 && (Capability.neededBy(job) & Capability.lackedBy(node, job.queue())) == 0
-                && matches(NodeSelector.of(job), node);
+                && matches(NodeSelector.of(job), node)
+                && JobQueues.of(job).stream()
+                        .allMatch(queue ->
+                                matches(
+                                        QueueAdmission.of(queue, state.queues()::get).nodes(),
+                                        node));
     }
 
     /// {@return the GPUs of a node that are not ready, or virtual beside real ones and not named}

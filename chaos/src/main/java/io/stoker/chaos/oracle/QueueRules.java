@@ -7,11 +7,13 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.feature.JobQueues;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Limits, budgets and the order of waiting jobs.
 public record QueueRules(Capacity cluster) {
@@ -19,13 +21,21 @@ public record QueueRules(Capacity cluster) {
     private static final long HOUR = 3_600_000;
 
     public boolean limitsAllow(JobSpec job) {
-        return !queue(job).paused() && withinLimits(job, 1, cluster.gpuMilli(job));
+        return queues(job).noneMatch(QueueSpec::paused)
+                && withinLimits(job, 1, cluster.gpuMilli(job));
     }
 
     /// {@return whether the limits of the job's queue and user hold with so much more}
     public boolean withinLimits(JobSpec job, int jobs, long gpuMilli) {
-        QueueSpec queue = queue(job);
-        Predicate<JobSpec> ofQueue = other -> other.queue().equals(job.queue());
+        return queues(job).allMatch(queue -> withinLimits(queue, job, jobs, gpuMilli));
+    }
+
+    private Stream<QueueSpec> queues(JobSpec job) {
+        return JobQueues.of(job).stream().map(cluster.state().queues()::get);
+    }
+
+    private boolean withinLimits(QueueSpec queue, JobSpec job, int jobs, long gpuMilli) {
+        Predicate<JobSpec> ofQueue = other -> JobQueues.of(other).contains(queue.name());
         Predicate<JobSpec> ofUser = ofQueue.and(other -> other.user().equals(job.user()));
         return within(cluster.held(ofQueue) + gpuMilli, queue.maxGpuMilli())
                 && within(cluster.held(ofUser) + gpuMilli, queue.maxGpuMilliPerUser())

@@ -50,6 +50,9 @@ public final class ScriptDraw {
             script.recurringReservation();
         }
         script.forcedCancels();
+        if (seed % 4 == 2) {
+            script.steps.addAll(new SlurmDraw(script.draw).steps());
+        }
         if (seed % BULKY_EVERY == 0) {
             script.steps.add(new Step(SPAN_SECONDS / 2, "bulky big held: true; run: x"));
         }

@@ -6,6 +6,7 @@ import io.stoker.control.state.Job;
 import io.stoker.model.Allocation;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.PendingReason;
+import io.stoker.model.feature.JobQueues;
 import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.cost.LimitReached;
 import io.stoker.scheduler.explain.Obstacles;
@@ -93,7 +94,7 @@ final class Blockers {
     /// {@return whether the gang's job is in a queue or in one below it}
     private static boolean inQueue(RunningGang gang, String queue) {
         String own = gang.job().spec().queue();
-        return own.equals(queue) || own.startsWith(queue + "/");
+        return JobQueues.of(gang.job().spec()).contains(queue) || own.startsWith(queue + "/");
     }
 
     private List<Advice.Blocker> running(Predicate<RunningGang> stands) {

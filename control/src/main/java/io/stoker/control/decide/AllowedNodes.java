@@ -1,6 +1,7 @@
 package io.stoker.control.decide;
 
 import io.stoker.control.kubernetes.ForeignUses;
+import io.stoker.control.node.NodeSizing;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.model.FeatureLevel;
@@ -25,8 +26,9 @@ import java.util.stream.Stream;
 /// Whether the nodes that selectors and capabilities leave to a job could hold it when empty.
 final class AllowedNodes {
     /// @param part the job, or one of its roles as a job
+    /// @param selected its selector, with those of its queues
     /// @param missing for each selected node that lacks a capability, the mask of what it lacks
-    private record Shortage(JobSpec part, long fitting, List<Integer> missing) {
+    private record Shortage(JobSpec part, String selected, long fitting, List<Integer> missing) {
         /// Only a missing image and taints were always refused; other jobs wait for a node.
         int awaited() {
             int refused = (hasImage() ? Capability.UNTAINTED : Capability.HOST_PROGRAMS).bit();
@@ -37,7 +39,7 @@ final class AllowedNodes {
 
         Rejection rejection() {
             String implied = "!" + (hasImage() ? NodeSelector.TAINTED : NodeSelector.KUBERNETES);
-            String selector = both(NodeSelector.of(part), missing.isEmpty() ? "" : implied);
+            String selector = both(selected, missing.isEmpty() ? "" : implied);
             if (selector.isEmpty()) {
                 return new Rejection.GangTooLarge(
                         0, least(part), (int) fitting, "each needs a node of its own");
@@ -111,7 +113,9 @@ final class AllowedNodes {
             return List.of();
         }
         // Most jobs have no selector, and most clusters no node that lacks anything.
-        if (job.labels().isEmpty() && state.free().lacking().isEmpty()) {
+        if (job.labels().isEmpty()
+                && state.free().lacking().isEmpty()
+                && !state.scheduling().windows().selections().anyOfQueues()) {
             return List.of();
         }
         var found = new ArrayList<Shortage>();
@@ -134,10 +138,13 @@ final class AllowedNodes {
 
     private static Optional<Shortage> shortage(ClusterState state, JobSpec part) {
         var selections = state.scheduling().windows().selections();
-        String selector = NodeSelector.of(part);
+        String selector = state.selectorOf(part);
         boolean old = state.featureLevel() < FeatureLevel.RULES;
         BitSet excluded = state.rules().lastingExclusions(part);
-        boolean apart = JobFeature.standsForPods(part) && OnePerNode.of(part);
+        // Other jobs lose `onePerNode` where nodes are too few.
+        boolean apart =
+                OnePerNode.of(part)
+                        && (JobFeature.standsForPods(part) || NodeSizing.inPartition(state, part));
         if (selector.isEmpty() && excluded.isEmpty() && !apart) {
             return Optional.empty();
         }
@@ -145,7 +152,7 @@ final class AllowedNodes {
         long fitting =
                 old && selector.length() > NodeSelector.MAX_LENGTH
                         ? 0
-                        : selections.capacity(part, excluded);
+                        : selections.capacity(part, excluded, apart);
         if (fitting >= least(part)) {
             return Optional.empty();
         }
@@ -157,13 +164,13 @@ final class AllowedNodes {
                         .toList();
         return selector.isEmpty() && missing.isEmpty() && !apart
                 ? Optional.empty()
-                : Optional.of(new Shortage(part, fitting, missing));
+                : Optional.of(new Shortage(part, selector, fitting, missing));
     }
 
     private static Stream<NodeSpec> selected(ClusterState state, JobSpec job) {
         return state.nodesByName().values().stream()
                 .map(Node::spec)
-                .filter(NodeSelector.matcher(NodeSelector.of(job)));
+                .filter(NodeSelector.matcher(state.selectorOf(job)));
     }
 
     private static int least(JobSpec job) {

@@ -13,11 +13,13 @@ import io.stoker.model.Eviction;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.ForeignUse;
 import io.stoker.model.GangPlacement;
+import io.stoker.model.JobState;
 import io.stoker.model.NodeState;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Plan;
 import io.stoker.model.PodEvent;
 import io.stoker.model.Rejection;
+import io.stoker.model.feature.NoRequeue;
 import io.stoker.scheduler.placement.PlaceShape;
 import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.rule.Rules;
@@ -122,7 +124,7 @@ public final class ClaimDecisions {
                     || !victims.add(live)) {
                 return stale(group.jobId(), "job %d runs no more".formatted(eviction.jobId()));
             }
-            stop(job, live, eviction, events);
+            stop(state, job, live, eviction, events);
         }
         Map<Integer, List<Allocation>> wanted = new LinkedHashMap<>();
         Rules rules = state.rules();
@@ -132,7 +134,9 @@ public final class ClaimDecisions {
         for (GangPlacement claim : group.claims()) {
             leads |= claim.jobId() == group.jobId();
             Job job = ArrayDecisions.find(state, claim.jobId());
-            if (job == null || !mayClaim(job, victims, draining)) {
+            if (job == null
+                    || !mayClaim(job, victims, draining)
+                    || job.liveAttempt() != null && endsWhenStopped(state, job)) {
                 return stale(claim.jobId(), "it does not wait for a place");
             }
             Run run = Run.claim(job.pending(), state.lastAt(), 0);
@@ -196,7 +200,8 @@ public final class ClaimDecisions {
         return epochs;
     }
 
-    private static void stop(Job job, Attempt live, Eviction eviction, List<Event> events) {
+    private static void stop(
+            ClusterState state, Job job, Attempt live, Eviction eviction, List<Event> events) {
         Cause cause = eviction.why() == Eviction.Why.MIGRATION ? Cause.MIGRATED : Cause.PREEMPTED;
         String message =
                 switch (eviction.why()) {
@@ -205,7 +210,19 @@ public final class ClaimDecisions {
                     case MIGRATION -> "moved to make room for job %d";
                 };
         events.addAll(JobEnds.endAttempt(job, live, cause, message.formatted(eviction.forJobId())));
-        events.add(new Event.JobRequeued(job.id(), cause, job.retries(), 0, -1));
+        events.add(
+                endsWhenStopped(state, job)
+                        ? new Event.JobFinished(
+                                job.id(),
+                                JobState.FAILED,
+                                cause,
+                                0,
+                                message.formatted(eviction.forJobId()))
+                        : new Event.JobRequeued(job.id(), cause, job.retries(), 0, -1));
+    }
+
+    private static boolean endsWhenStopped(ClusterState state, Job job) {
+        return NoRequeue.of(job.spec()) && state.featureLevel() >= FeatureLevel.RELEASE_0_3;
     }
 
     private static boolean mayClaim(Job job, Set<Attempt> victims, boolean draining) {

@@ -44,6 +44,8 @@ public final class Decider {
             case Command.RequeueJob c -> JobDecisions.requeue(state, c);
             case Command.SetNodeSelector c -> SelectorDecisions.set(state, c);
             case Command.SetPriority c -> JobDecisions.setPriority(state, c);
+            case Command.AmendJob c -> UpdateDecisions.update(state, c);
+            case Command.ReopenJob c -> UpdateDecisions.reopen(state, c);
             case Command.UpdateJob c -> UpdateDecisions.update(state, c);
             case PodCommand c -> PodDecisions.decide(state, c);
             case UserCommand c -> UserDecisions.decide(state, c);

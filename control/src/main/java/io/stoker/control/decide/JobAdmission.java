@@ -1,13 +1,16 @@
 package io.stoker.control.decide;
 
 import io.stoker.control.node.NodeSizing;
+import io.stoker.control.node.TaskCores;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.model.CarriedJobs;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
+import io.stoker.model.QueueAdmission;
 import io.stoker.model.Rejection;
 import io.stoker.model.ServiceCommand;
+import io.stoker.model.feature.JobQueues;
 import io.stoker.model.feature.PodJob;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,10 +82,23 @@ public final class JobAdmission {
         return firstRefusal(QUEUE_CHECKS, state, job);
     }
 
+    /// {@return why a job that was accepted once may not wait with this spec}
+    static Optional<Rejection> refusesAgain(ClusterState state, JobSpec job) {
+        return queueRefuses(state, job)
+                .or(() -> ReservationDecisions.refuses(state, job))
+                .or(() -> AllowedNodes.tooFew(state, job))
+                .or(() -> Optional.ofNullable(GangSizes.tooLarge(state, 0, job)));
+    }
+
     /// {@return the job as it is checked and submitted: with its queue's defaults, and sized for
     /// its nodes}
     public static JobSpec withDefaults(ClusterState state, JobSpec job) {
-        return NodeSizing.of(state, QueueChecks.rules(state, job).withDefaults(job)).job();
+        return sized(state, job).job();
+    }
+
+    private static NodeSizing sized(ClusterState state, JobSpec job) {
+        QueueAdmission rules = QueueChecks.rules(state, job);
+        return TaskCores.sized(state, rules.withDefaults(job), rules);
     }
 
     private static Optional<Rejection> firstRefusal(
@@ -107,7 +123,7 @@ public final class JobAdmission {
                         .ifPresent(warnings::add);
             }
             warnings.addAll(QueueChecks.warnings(state, job, command instanceof ServiceCommand));
-            Optional.of(NodeSizing.of(state, job).warning())
+            Optional.of(sized(state, job).warning())
                     .filter(text -> !text.isEmpty())
                     .ifPresent(warnings::add);
             AllowedNodes.unsupported(state, job).ifPresent(warnings::add);
@@ -133,8 +149,11 @@ public final class JobAdmission {
     }
 
     private static Optional<Rejection> unknownQueue(ClusterState state, JobSpec job) {
-        return state.queues().containsKey(job.queue())
-                ? Optional.empty()
-                : Optional.of(new Rejection.UnknownQueue(job.queue()));
+        for (String queue : JobQueues.of(job)) {
+            if (!state.queues().containsKey(queue)) {
+                return Optional.of(new Rejection.UnknownQueue(queue));
+            }
+        }
+        return Optional.empty();
     }
 }

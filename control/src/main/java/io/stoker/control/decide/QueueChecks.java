@@ -9,6 +9,8 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.Rejection.NotAdmitted.Rule;
 import io.stoker.model.TimeRules;
+import io.stoker.model.feature.JobQueues;
+import io.stoker.scheduler.running.Tenants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +23,11 @@ final class QueueChecks {
     private QueueChecks() {}
 
     static QueueAdmission rules(ClusterState state, JobSpec job) {
-        return QueueAdmission.of(job.queue(), state.queues()::get).at(state.featureLevel());
+        return JobQueues.rules(job, queue -> rules(state, queue));
+    }
+
+    private static QueueAdmission rules(ClusterState state, String queue) {
+        return QueueAdmission.of(queue, state.queues()::get).at(state.featureLevel());
     }
 
     static Optional<Rejection> disabledUser(ClusterState state, JobSpec job) {
@@ -34,14 +40,17 @@ final class QueueChecks {
     }
 
     static Optional<Rejection> notMember(ClusterState state, JobSpec job) {
-        QueueAdmission rules = rules(state, job);
-        return rules.members().isEmpty() || rules.hasMember(job.user(), state.users()::named)
-                ? Optional.empty()
-                : refusal(
+        for (String queue : JobQueues.of(job)) {
+            QueueAdmission rules = rules(state, queue);
+            if (!rules.members().isEmpty() && !rules.hasMember(job.user(), state.users()::named)) {
+                return refusal(
                         Rule.QUEUE_MEMBERS,
                         "queue: %s is not a member of %s; choose another queue, or ask an operator for membership",
                         job.user(),
-                        job.queue());
+                        queue);
+            }
+        }
+        return Optional.empty();
     }
 
     static Optional<Rejection> priorityTooHigh(ClusterState state, JobSpec job) {
@@ -72,7 +81,10 @@ final class QueueChecks {
                         Rule.MAX_TIME,
                         "time.limit: expected at most %s, the maximum time of queue %s, found %s; shorten it, or choose another queue",
                         TimeRules.limitText(maximum),
-                        job.queue(),
+                        JobQueues.of(job).stream()
+                                .filter(queue -> rules(state, queue).maxTimeMillis() == maximum)
+                                .findFirst()
+                                .orElse(job.queue()),
                         TimeRules.limitText(limit));
     }
 
@@ -124,13 +136,16 @@ final class QueueChecks {
         }
         long gpuMilli =
                 job.elastic().active() ? job.gpuMilliOf(job.leastWorkers()) : job.totalGpuMilli();
-        if (state.queues().get(job.queue()) instanceof QueueSpec queue
-                && LongStream.of(queue.maxGpuMilli(), queue.maxGpuMilliPerUser())
-                        .anyMatch(limit -> limit > 0 && gpuMilli > limit)) {
-            warnings.add(
-                    "the job needs more GPUs than queue %s allows, and waits until an operator raises that limit"
-                            .formatted(job.queue()));
+        for (String name : JobQueues.of(job)) {
+            if (state.queues().get(name) instanceof QueueSpec queue
+                    && LongStream.of(queue.maxGpuMilli(), queue.maxGpuMilliPerUser())
+                            .anyMatch(limit -> limit > 0 && gpuMilli > limit)) {
+                warnings.add(
+                        "the job needs more GPUs than queue %s allows, and waits until an operator raises that limit"
+                                .formatted(name));
+            }
         }
+        neverAdmitted(state, job).ifPresent(warnings::add);
         long runMillis = rules.withDefaults(job).time().longestMillis();
         if (state.queues().get(job.queue()) instanceof QueueSpec queue
                 && queue.hasBudget()
@@ -141,6 +156,20 @@ final class QueueChecks {
                             .formatted(TimeRules.limitText(runMillis), job.queue()));
         }
         return warnings;
+    }
+
+    /// {@return the warning for a job that quotas or its queue's amounts would refuse on an idle
+    /// cluster}
+    private static Optional<String> neverAdmitted(ClusterState state, JobSpec job) {
+        Tenants tenants = state.scheduling().running().tenants();
+        if (tenants.isUnlimited(job.queue()) || !state.free().hasNodes(job.realm())) {
+            return Optional.empty();
+        }
+        return state.rules()
+                .refusesWhenIdle(rules(state, job).withDefaults(job))
+                .map(why ->
+                        "the job waits until an operator changes queue %s, even if the cluster is idle: %s"
+                                .formatted(job.queue(), why.message()));
     }
 
     private static Optional<Rejection> refusal(Rule rule, String format, Object... values) {

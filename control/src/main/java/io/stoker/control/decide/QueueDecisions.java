@@ -9,6 +9,7 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.Service;
+import io.stoker.model.feature.JobQueues;
 import io.stoker.scheduler.state.Policies;
 import java.util.Optional;
 
@@ -69,7 +70,7 @@ final class QueueDecisions {
     }
 
     private static boolean uses(Job job, String queue) {
-        return job.spec().queue().equals(queue);
+        return JobQueues.of(job.spec()).contains(queue);
     }
 
     private static Decision inUse(String queue, String why) {

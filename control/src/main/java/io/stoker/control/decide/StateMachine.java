@@ -62,7 +62,7 @@ public final class StateMachine {
             }
             decision =
                     command instanceof Command.CommitPlan plan
-                            ? withReplacements(at, place(at, plan))
+                            ? withEnds(at, plan, withReplacements(at, place(at, plan)))
                             : decide(at, command);
             decision = withNodeTests(at, decision);
         } catch (RuntimeException bug) {
@@ -92,7 +92,18 @@ public final class StateMachine {
             return freeMemory(at);
         }
         evolve(at, decision.events());
-        decision = withReplacements(at, withNodeTests(at, decision));
+        return withConsequences(at, withReplacements(at, withNodeTests(at, decision)));
+    }
+
+    /// A victim that may not be requeued ends with the plan.
+    private Decision withEnds(long at, Command.CommitPlan plan, Decision decision) {
+        return !plan.plan().evictions().isEmpty()
+                        && decision.events().stream().anyMatch(Event.JobFinished.class::isInstance)
+                ? withConsequences(at, decision)
+                : decision;
+    }
+
+    private Decision withConsequences(long at, Decision decision) {
         boolean surplus = state.finishedCount() > Limits.FINISHED_JOBS_KEPT;
         boolean follows = othersMayFollow();
         if (!surplus && !follows) {
@@ -110,7 +121,12 @@ public final class StateMachine {
         if (all.size() == decision.events().size()) {
             return decision;
         }
-        return new Decision(all, decision.rejection(), decision.subject(), decision.replayed());
+        return new Decision(
+                all,
+                decision.rejection(),
+                decision.subject(),
+                decision.replayed(),
+                decision.refused());
     }
 
     /// Forgets ended jobs and keys that exceed their bytes.

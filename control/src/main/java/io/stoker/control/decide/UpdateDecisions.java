@@ -5,28 +5,42 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.WaitingCounts;
 import io.stoker.model.Allocation;
+import io.stoker.model.ArrayRules;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
+import io.stoker.model.LaunchRules;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Rejection;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.TimeRules;
+import io.stoker.model.feature.JobChanges;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.JobQueues;
 import io.stoker.scheduler.rule.Run;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
-/// Changes a job's time limit, priority and queue. A change to an array reaches its unfinished
-/// tasks.
+/// Changes a job's time limit, priority, queue and [JobChanges]. A change to an array reaches its
+/// unfinished tasks. Also lets an ended job run again.
 final class UpdateDecisions {
 
     private UpdateDecisions() {}
 
     static Decision update(ClusterState state, Command.UpdateJob c) {
+        return update(state, new Command.AmendJob(c, Collections.emptySortedMap()));
+    }
+
+    static Decision update(ClusterState state, Command.AmendJob amend) {
+        Command.UpdateJob c = amend.update();
         Job job = ArrayDecisions.find(state, c.jobId());
         if (job == null) {
             return Decision.refused(new Rejection.UnknownJob(c.jobId()));
@@ -42,10 +56,11 @@ final class UpdateDecisions {
         Optional<Rejection> refusal =
                 c.queue()
                         .filter(queue -> !queue.equals(job.spec().queue()))
-                        .flatMap(queue -> refusesMove(state, jobs, queue));
+                        .flatMap(queue -> refusesMove(state, jobs, queue))
+                        .or(() -> refusesChanges(state, job, amend.changes()));
         var events = new ArrayList<Event>();
         for (Job each : jobs) {
-            refusal = refusal.or(() -> change(state, each, c, events));
+            refusal = refusal.or(() -> change(state, each, amend, events));
         }
         return refusal.map(Decision::refused)
                 .orElseGet(() ->
@@ -80,35 +95,59 @@ final class UpdateDecisions {
                 jobs.stream().mapToLong(WaitingCounts::of).sum());
     }
 
+    private static Optional<Rejection> refusesChanges(
+            ClusterState state, Job job, Map<String, String> changes) {
+        if (changes.isEmpty()) {
+            return Optional.empty();
+        }
+        JobSpec spec = job.spec();
+        if (spec.labels().containsKey(ReplicaTemplate.SERVICE) || JobFeature.standsForPods(spec)) {
+            return refusal(
+                    "job %d belongs to a service or to Kubernetes; change it there", job.id());
+        }
+        if (job.array() != null
+                && (JobChanges.needWaiting(changes) || changes.containsKey(JobChanges.THROTTLE))) {
+            return refusal(
+                    "the tasks of an array share these fields; change job %d", job.array().id());
+        }
+        if (changes.containsKey(JobChanges.NAME) && state.waits().anySingletonBeside(state, job)) {
+            return refusal(
+                    "name: a job of that name waits as a singleton; change it after that has started");
+        }
+        return JobChanges.needWaiting(changes) && (job.state() != JobState.PENDING || job.holds())
+                ? Optional.of(
+                        new Rejection.WrongState(
+                                job.id(), job.state(), "only a waiting job can take this change"))
+                : Optional.empty();
+    }
+
     private static Optional<Rejection> change(
-            ClusterState state, Job job, Command.UpdateJob c, List<Event> events) {
+            ClusterState state, Job job, Command.AmendJob amend, List<Event> events) {
+        Command.UpdateJob c = amend.update();
         JobSpec old = job.spec();
-        long limit = c.limitMillis().orElse(old.time().limitMillis());
         JobSpec spec;
         try {
-            spec =
-                    old.toBuilder()
-                            .time(
-                                    c.limitMillis().isPresent()
-                                            ? old.time().withLimitMillis(limit)
-                                            : old.time())
-                            .priority(c.priority().orElse(old.priority()))
-                            .queue(c.queue().orElse(old.queue()))
-                            .build();
-        } catch (IllegalArgumentException needsLimit) {
-            return refusal("%s", String.valueOf(needsLimit.getMessage()));
+            spec = changed(old, amend);
+        } catch (IllegalArgumentException unfit) {
+            return refusal("%s", String.valueOf(unfit.getMessage()));
         }
-        boolean moves = !spec.queue().equals(old.queue());
+        long limit = spec.time().limitMillis();
+        boolean moves = !JobQueues.of(spec).equals(JobQueues.of(old));
         boolean retimes = limit != old.time().limitMillis();
-        if (moves || retimes) {
+        boolean replans = moves || JobChanges.needWaiting(amend.changes());
+        if (replans || retimes) {
             if (job.promise() != null) {
                 return refusal(
                         "the deadline of job %d was promised for its time limit and queue; cancel it and submit it again",
                         job.id());
             }
-            if (job.claimed()) {
-                events.add(new Event.ClaimDropped(job.id(), "its time limit or queue changed"));
-            }
+        }
+        if (job.claimed()
+                && (replans || retimes || amend.changes().containsKey(JobChanges.THROTTLE))) {
+            events.add(new Event.ClaimDropped(job.id(), "its time limit or queue changed"));
+        }
+        if (!amend.changes().isEmpty()) {
+            events.add(new Event.JobAmended(job.id(), amend.changes(), c.by()));
         }
         // Only what changes is checked: the queue's rules may be newer than the job.
         Optional<Rejection> refusal = Optional.empty();
@@ -125,14 +164,91 @@ final class UpdateDecisions {
             events.add(
                     new Event.QueueOfJobChanged(
                             job.id(), spec.queue(), QueueChecks.rules(state, spec), c.by()));
-            JobSpec filled = JobAdmission.withDefaults(state, spec);
-            refusal =
-                    refusal.or(() -> JobAdmission.queueRefuses(state, filled))
-                            .or(() -> ReservationDecisions.refuses(state, filled))
-                            .or(() -> AllowedNodes.tooFew(state, filled))
-                            .or(() -> Optional.ofNullable(GangSizes.tooLarge(state, 0, filled)));
         }
-        return refusal;
+        return replans
+                ? refusal.or(() ->
+                        JobAdmission.refusesAgain(state, JobAdmission.withDefaults(state, spec)))
+                : refusal;
+    }
+
+    private static JobSpec changed(JobSpec job, Command.AmendJob amend) {
+        Command.UpdateJob c = amend.update();
+        JobSpec old = JobChanges.apply(job, amend.changes());
+        return old.toBuilder()
+                .time(
+                        c.limitMillis().isPresent()
+                                ? old.time().withLimitMillis(c.limitMillis().getAsLong())
+                                : old.time())
+                .priority(c.priority().orElse(old.priority()))
+                .queue(c.queue().orElse(old.queue()))
+                .build();
+    }
+
+    /// Lets a batch script that has ended run again; of an array, each ended task that has a
+    /// record.
+    static Decision reopen(ClusterState state, Command.ReopenJob c) {
+        Job job = state.jobs().get(c.jobId());
+        if (job == null) {
+            return Decision.refused(new Rejection.UnknownJob(c.jobId()));
+        }
+        List<Job> ended =
+                LongStream.rangeClosed(
+                                job.id(), job.id() + (job.tasks() == null ? 0 : job.tasks().size()))
+                        .boxed()
+                        .flatMap(id -> Stream.ofNullable(state.jobs().get(id)))
+                        .filter(one -> one.tasks() == null && one.state().terminal())
+                        .toList();
+        if (ended.isEmpty()) {
+            return Decision.nothing("job %d has nothing to run again".formatted(job.id()));
+        }
+        Job array = ended.getFirst().array();
+        Optional<Rejection> refusal =
+                ended.stream().allMatch(one -> mayRunAgain(state, one))
+                        ? JobAdmission.refusesAgain(state, ended.getFirst().spec())
+                                .or(() ->
+                                        QueueChecks.tooManyWaiting(state, job.spec(), ended.size()))
+                        : refusal(
+                                "job %d cannot run again: it is no batch script, never became eligible, or has a deadline or an upload; submit it again",
+                                job.id());
+        var events = new ArrayList<Event>();
+        if (array != null && array.state().terminal()) {
+            events.add(new Event.JobReopened(array.id(), c.by()));
+        }
+        for (Job one : ended) {
+            events.add(new Event.JobReopened(one.id(), c.by()));
+            missedThrottle(one, c.by()).ifPresent(events::add);
+            if (c.held() && one.heldBy().isEmpty()) {
+                events.add(new Event.JobHeld(one.id(), c.by()));
+            }
+        }
+        return refusal.map(Decision::refused).orElseGet(() -> Decision.done(events, job.id()));
+    }
+
+    /// A change of an array reaches only the tasks that have not ended.
+    private static Optional<Event> missedThrottle(Job job, String by) {
+        return Optional.ofNullable(job.array())
+                .flatMap(array -> array.spec().array())
+                .map(ArrayRules::throttle)
+                .filter(throttle -> throttle != job.spec().task().orElseThrow().throttle())
+                .map(throttle ->
+                        new Event.JobAmended(
+                                job.id(),
+                                new TreeMap<>(
+                                        Collections.singletonMap(
+                                                JobChanges.THROTTLE, throttle.toString())),
+                                by));
+    }
+
+    /// The files of an upload may be gone by now.
+    private static boolean mayRunAgain(ClusterState state, Job job) {
+        JobSpec spec = job.spec();
+        return spec.launch().launcher() == LaunchRules.Launcher.BATCH
+                && job.state() != JobState.REJECTED
+                && spec.dependencies().isNone()
+                && spec.time().deadlineAt() == 0
+                && !JobFeature.UPLOAD.usedBy(spec)
+                && !spec.labels().containsKey(ReplicaTemplate.SERVICE)
+                && spec.task().filter(task -> state.jobs().get(task.arrayId()) == null).isEmpty();
     }
 
     private static Optional<Rejection> refusesLimit(ClusterState state, Job job, long limit) {

@@ -65,11 +65,11 @@ record UserDeletion(ClusterState state, UserCommand.DeleteUser command) {
     }
 
     private boolean namesUser(List<String> names) {
-        return names.stream().anyMatch(this::owns);
+        return names.stream().map(QueueAdmission::userOf).anyMatch(this::owns);
     }
 
     private List<String> others(List<String> names) {
-        return names.stream().filter(name -> !owns(name)).toList();
+        return names.stream().filter(name -> !owns(QueueAdmission.userOf(name))).toList();
     }
 
     private Optional<String> unfinishedJobs() {

@@ -314,6 +314,8 @@ public final class SchedulingLoop implements Loop {
                     Event.DeadlineAtRisk _,
                     Event.AllocationReleased _,
                     Event.JobRequeued _,
+                    Event.JobReopened _,
+                    Event.JobAmended _,
                     Event.JobFinished _,
                     Event.NodeJoined _,
                     Event.NodeReturned _,

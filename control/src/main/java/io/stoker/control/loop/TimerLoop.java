@@ -144,6 +144,14 @@ public final class TimerLoop implements Loop {
                         timers.add(new Timer(e.pausedUntil(), Timer.Kind.PAUSE, e.jobId(), 0));
                     }
                 }));
+        Subscriptions.Handler<Event.JobEvent> changed =
+                rearming((_, e, state, _) -> {
+                    if (state.jobs().get(e.jobId()) instanceof Job job) {
+                        takeUp(job);
+                    }
+                });
+        on.event(Event.JobAmended.class, changed);
+        on.event(Event.JobReopened.class, changed);
         on.event(
                 Event.DependenciesChanged.class,
                 rearming((_, e, _, _) -> addDelays(e.jobId(), e.dependencies())));

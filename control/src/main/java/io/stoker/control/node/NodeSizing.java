@@ -101,6 +101,9 @@ public record NodeSizing(JobSpec job, String warning) {
                             resized(state, job, whole.get(), groups.between(0, ANY), 1),
                             "the size of a pool's nodes is not known yet, so the job may not get all their GPUs");
         }
+        if (nodes > 0 && inPartition(state, job)) {
+            return new NodeSizing(job, "");
+        }
         JobSpec shared = job;
         if (WholeNodes.needsGpuCount(job)) {
             Size size = groups.between(groups.gpuCounts().getLast(), ANY);
@@ -118,6 +121,11 @@ public record NodeSizing(JobSpec job, String warning) {
                         ? "no node has joined yet, so the job gets only the GPUs and cores that it names"
                         : "the job asks for %d nodes, but the cluster has %d that it can use, so its workers may share a node"
                                 .formatted(job.places(), nodes));
+    }
+
+    /// {@return whether a queue of the job has nodes} A job that needs more of them is refused.
+    public static boolean inPartition(ClusterState state, JobSpec job) {
+        return !state.selectorOf(job).equals(NodeSelector.of(job));
     }
 
     /// {@return the refusal of a job that takes all GPUs of nodes of which none is known}
@@ -138,10 +146,10 @@ public record NodeSizing(JobSpec job, String warning) {
     private static boolean poolMayHaveMore(ClusterState state, JobSpec job) {
         return state.pools().anyUnknown(job.realm())
                 || state.pools().anyNeverJoined(job.realm())
-                        && (!NodeSelector.of(job).isEmpty() || JobFeature.REQUESTS.usedBy(job));
+                        && (!state.selectorOf(job).isEmpty() || JobFeature.REQUESTS.usedBy(job));
     }
 
-    private static EmptyCluster emptyCluster(ClusterState state, JobSpec job) {
+    static EmptyCluster emptyCluster(ClusterState state, JobSpec job) {
         return state.pools().isEmpty()
                 ? state.empty()
                 : state.pools().resumed(state, job.worker().gpus().types());
@@ -162,7 +170,7 @@ public record NodeSizing(JobSpec job, String warning) {
                                 job.realm(),
                                 job.worker(),
                                 job.topology(),
-                                NodeSelector.of(job),
+                                state.selectorOf(job),
                                 Capability.neededBy(job),
                                 state.free().lacking().isEmpty() ? "" : job.queue(),
                                 reserved));

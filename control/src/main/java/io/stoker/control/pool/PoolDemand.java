@@ -178,10 +178,10 @@ final class PoolDemand {
 
     /// The options of a pool say nothing about labels or named resources, so one node is started
     /// for a job that the plan left out and that asks for them.
-    private static Optional<String> sample(PoolStep step, JobSpec job) {
+    private Optional<String> sample(PoolStep step, JobSpec job) {
         GpuRequest gpus = job.worker().gpus();
         NodeSpec shape = step.pool().shape(gpus.types()).orElseThrow();
-        String text = NodeSelector.of(job);
+        String text = fork.selectorOf(job);
         boolean needsSample =
                 !text.isEmpty()
                         || JobFeature.REQUESTS.usedBy(job)

@@ -160,6 +160,18 @@ public final class ArrayEvolver {
         }
     }
 
+    /// A job is about to leave its terminal state.
+    static void reopened(Job job) {
+        if (job.array != null) {
+            ArrayProgress tasks = tasksOf(job);
+            tasks.reopened(ArrayTask.placeOf(job.array.id, job.id), job.state);
+            if (job.firstStartedAt == 0) {
+                tasks.begun--;
+                tasks.allBegunAt = 0;
+            }
+        }
+    }
+
     private static ArrayProgress tasksOf(Job task) {
         Job array = Invariant.present(task.array, "job %d is no task", task.id, 0);
         return Invariant.present(array.tasks, "job %d is no array", array.id, 0);

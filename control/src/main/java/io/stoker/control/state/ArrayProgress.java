@@ -128,6 +128,18 @@ public final class ArrayProgress implements WaitingTasks {
         }
     }
 
+    /// A task that had ended in this state waits again.
+    void reopened(int place, JobState state) {
+        if (allEnded()) {
+            left.set(0, size);
+            ended.set(0, size);
+        }
+        ended.clear(place);
+        endedCount--;
+        ends[state.ordinal()]--;
+        succeeded.clear(place);
+    }
+
     /// All tasks that wait end with the array.
     void endRest(JobState state) {
         int rest = count();

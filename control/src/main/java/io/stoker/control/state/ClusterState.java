@@ -12,9 +12,11 @@ import io.stoker.model.ForeignUse;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeLease;
 import io.stoker.model.NodeLocations;
+import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeTestStatus;
 import io.stoker.model.PolicySpec;
@@ -27,6 +29,7 @@ import io.stoker.model.StateImage;
 import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.Subject;
 import io.stoker.model.cost.Prices;
+import io.stoker.model.feature.JobQueues;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.Endings;
 import io.stoker.scheduler.placement.EmptyCluster;
@@ -536,5 +539,12 @@ public final class ClusterState {
         if (featureLevel >= FeatureLevel.RELEASE_0_3) {
             index.hardware().enable();
         }
+    }
+
+    /// {@return a job's node selector together with those of its queues}
+    public String selectorOf(JobSpec job) {
+        return scheduling.windows().selections().anyOfQueues()
+                ? JobQueues.selector(job, queues::get)
+                : NodeSelector.of(job);
     }
 }

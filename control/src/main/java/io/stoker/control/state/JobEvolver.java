@@ -1,6 +1,7 @@
 package io.stoker.control.state;
 
 import io.stoker.control.bounds.Invariant;
+import io.stoker.model.Checkpoints;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
@@ -8,8 +9,10 @@ import io.stoker.model.NodeSelector;
 import io.stoker.model.PodEvent;
 import io.stoker.model.ReplacementEvent;
 import io.stoker.model.StopRules;
+import io.stoker.model.feature.JobChanges;
 import io.stoker.model.feature.OperatorSetting;
 import io.stoker.model.feature.RefusedNodes;
+import io.stoker.model.reason.CancelSource;
 import io.stoker.scheduler.reservation.Claims;
 import java.util.Optional;
 
@@ -49,6 +52,8 @@ final class JobEvolver {
             case Event.JobReleased _ -> hold(state, job, "");
             case Event.JobResumed _ -> resumed(state, job);
             case Event.PriorityChanged e -> priorityChanged(state, job, e);
+            case Event.JobReopened _ -> reopened(state, at, job);
+            case Event.JobAmended e -> amended(state, at, job, e);
             case Event.GraceSkipped _ -> graceSkipped(state, job);
             case Event.NodeSelectorChanged e ->
                     nodesChanged(
@@ -118,6 +123,40 @@ final class JobEvolver {
         for (Attempt attempt : job.attempts) {
             state.scheduling.running().changed(attempt.epoch, job.pending());
         }
+    }
+
+    private static void amended(ClusterState state, long at, Job job, Event.JobAmended e) {
+        JobSpec spec = JobChanges.apply(job.spec, e.changes());
+        if (e.changes().containsKey(JobChanges.BEGIN_AT)) {
+            job.pausedUntil = spec.time().beginAt() > at ? spec.time().beginAt() : 0;
+        }
+        PodEvolver.reshaped(state, job, spec);
+    }
+
+    /// The job begins anew: its agents have deleted its checkpoints.
+    private static void reopened(ClusterState state, long at, Job job) {
+        Invariant.require(
+                state.finished.removeLastOccurrence(job), "job %d is not finished", job.id, 0);
+        ArrayEvolver.reopened(job);
+        state.largeJobs.reopened(job);
+        state.waiting.count(job, -1);
+        job.state =
+                job.tasks != null && job.firstStartedAt != 0 ? JobState.RUNNING : JobState.PENDING;
+        state.waiting.count(job, 1);
+        job.queuedAt = at;
+        job.finishedAt = 0;
+        job.pausedUntil = job.spec.time().beginAt() > at ? job.spec.time().beginAt() : 0;
+        job.retries = 0;
+        job.requeues++;
+        job.cause = null;
+        job.exitCode = 0;
+        job.message = "";
+        job.cancelSource = CancelSource.OTHER;
+        job.checkpoints = Checkpoints.NONE;
+        job.keptMillis = 0;
+        state.scheduling.windows().selections().count(job.spec, 1);
+        state.waits.refresh(job);
+        reindex(state, job);
     }
 
     private static void resumed(ClusterState state, Job job) {

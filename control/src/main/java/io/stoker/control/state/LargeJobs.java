@@ -51,6 +51,12 @@ public final class LargeJobs extends ResourceTable<String, ForgottenJobs> {
         }
     }
 
+    void reopened(Job job) {
+        if (index != null) {
+            index.set(job, 0);
+        }
+    }
+
     /// Called while the job is still in the state.
     void forgotten(ClusterState state, Job job) {
         if (index != null) {

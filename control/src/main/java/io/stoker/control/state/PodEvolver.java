@@ -21,7 +21,7 @@ final class PodEvolver {
         }
     }
 
-    private static void reshaped(ClusterState state, Job job, JobSpec spec) {
+    static void reshaped(ClusterState state, Job job, JobSpec spec) {
         JobSpec old = job.spec;
         state.waits.removeName(job);
         count(state, job, -1);

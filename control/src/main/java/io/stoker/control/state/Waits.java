@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Who waits for whom: an index over the conditions of pending jobs, so that what happens to one
@@ -138,6 +139,15 @@ public final class Waits {
         return same == null || from >= job.id
                 ? Collections.emptySortedSet()
                 : same.unfinished.subSet(from, job.id);
+    }
+
+    /// {@return whether a job of this one's name waits as a singleton}
+    public boolean anySingletonBeside(ClusterState state, Job job) {
+        return sameName(job) instanceof SameName same
+                && same.unfinished.stream()
+                        .flatMap(id -> Stream.ofNullable(state.jobs.get(id)))
+                        .flatMap(one -> one.spec.dependencies().conditions().stream())
+                        .anyMatch(condition -> condition.kind() == Kind.SINGLETON);
     }
 
     private @Nullable SameName sameName(Job job) {

@@ -10,17 +10,23 @@ import io.stoker.model.Event;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.StopRules;
 import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.running.QueueUse;
+import io.stoker.scheduler.running.Tenants;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/// Requeues a job without a time limit that was expected to be gone before a reservation or
-/// maintenance, and is not. Nothing else would end it.
+/// Requeues a job without a time limit that runs beyond its estimate into a reservation or
+/// maintenance, or beyond its queue's budget. Nothing else would end it.
 public final class OverrunLoop implements Loop {
+
+    /// Other jobs of the queue may start and spend the budget sooner.
+    private static final long BUDGET_CHECK_MILLIS = 60_000;
 
     /// Comparable, because a simulation's `--resume` file cannot hold a lambda.
     private record Due(long at, long epoch) implements Comparable<Due> {
@@ -36,6 +42,7 @@ public final class OverrunLoop implements Loop {
     public void lead(long now, ClusterState state, Actions actions) {
         due.clear();
         state.reservations().values().forEach(window -> watch(window, state, actions));
+        state.queues().values().forEach(queue -> watch(queue, state, actions));
     }
 
     @Override
@@ -43,6 +50,9 @@ public final class OverrunLoop implements Loop {
         on.event(
                 Event.ReservationChanged.class,
                 (_, e, state, actions) -> watch(e.reservation(), state, actions));
+        on.event(
+                Event.QueueChanged.class,
+                (_, e, state, actions) -> watch(e.queue(), state, actions));
         on.event(
                 Event.GangPlaced.class, (_, e, state, actions) -> watch(e.epoch(), state, actions));
         on.event(Event.GangGrown.class, (_, e, state, actions) -> watch(e.epoch(), state, actions));
@@ -57,8 +67,17 @@ public final class OverrunLoop implements Loop {
         }
     }
 
+    private void watch(QueueSpec queue, ClusterState state, Actions actions) {
+        if (queue.hasBudget() || queue.limits().hasBudget()) {
+            state.scheduling()
+                    .running()
+                    .ofQueue(queue.name())
+                    .forEach(gang -> watch(gang.epoch(), state, actions));
+        }
+    }
+
     private void watch(long epoch, ClusterState state, Actions actions) {
-        if (!state.reservations().isEmpty()) {
+        if (!state.reservations().isEmpty() || state.scheduling().running().tenants().anyLimit()) {
             estimated(epoch, state).ifPresent(gang -> lookAt(expectedEnd(gang), gang, actions));
         }
     }
@@ -87,14 +106,57 @@ public final class OverrunLoop implements Loop {
     public void wake(long now, ClusterState state, Actions actions) {
         while (!due.isEmpty() && due.getFirst().at() <= now) {
             estimated(due.removeFirst().epoch(), state)
-                    .ifPresent(gang -> judge(now, gang, state, actions));
+                    .filter(_ -> state.featureLevel() >= FeatureLevel.RELEASE_0_3)
+                    .ifPresent(gang -> {
+                        judgeReservations(now, gang, state, actions);
+                        judgeBudget(now, gang, state, actions);
+                    });
         }
         if (!due.isEmpty()) {
             actions.wakeAt(due.getFirst().at());
         }
     }
 
-    private void judge(long now, RunningGang gang, ClusterState state, Actions actions) {
+    private void judgeBudget(long now, RunningGang gang, ClusterState state, Actions actions) {
+        Tenants tenants = state.scheduling().running().tenants();
+        QueueSpec queue = tenants.spec(gang.job().spec().queue());
+        if (gang.heldGpuMilli() == 0 || !queue.hasBudget() && !queue.limits().hasBudget()) {
+            return;
+        }
+        QueueUse use = tenants.use(queue.name());
+        double leftMillis = BUDGET_CHECK_MILLIS;
+        if (queue.hasBudget()) {
+            double left = queue.budgetGpuMillis() - use.spentGpuMillis(now);
+            leftMillis = Math.min(leftMillis, left * 1_000 / tenants.held(queue.name()).gpuMilli());
+        }
+        long cost =
+                queue.limits().hasBudget()
+                        ? use.microDollarsBetween(now, now + BUDGET_CHECK_MILLIS)
+                        : 0;
+        if (cost > 0) {
+            double left = queue.limits().budgetMicroDollars() - use.spentMicroDollars(now);
+            leftMillis = Math.min(leftMillis, left * BUDGET_CHECK_MILLIS / cost);
+        }
+        if (leftMillis > 0) {
+            // On whole minutes, so that checks that began at different times merge.
+            long regular = now - now % BUDGET_CHECK_MILLIS + BUDGET_CHECK_MILLIS;
+            lookAt(Math.min(regular, now + (long) Math.ceil(leftMillis)), gang, actions);
+        } else {
+            requeue(now, gang, "the budget of queue %s is spent".formatted(queue.name()), actions);
+        }
+    }
+
+    private static void requeue(long now, RunningGang gang, String why, Actions actions) {
+        actions.propose(
+                new Command.RequeueJob(
+                        now,
+                        gang.jobId(),
+                        "stoker",
+                        "it ran longer than time.expected, and " + why));
+    }
+
+    private void judgeReservations(
+            long now, RunningGang gang, ClusterState state, Actions actions) {
         JobSpec job = gang.job().spec();
         long stopMillis = StopRules.longStopMillis(job);
         ReservationImage next =
@@ -108,19 +170,17 @@ public final class OverrunLoop implements Loop {
                                                 .anyMatch(held -> covers(window, job, held, state)))
                         .min(Comparator.comparingLong(ReservationImage::startAt))
                         .orElse(null);
-        if (next == null || state.featureLevel() < FeatureLevel.RELEASE_0_3) {
+        if (next == null) {
             return;
         }
         if (next.startAt() - stopMillis > now) {
             lookAt(next.startAt() - stopMillis, gang, actions);
         } else {
-            actions.propose(
-                    new Command.RequeueJob(
-                            now,
-                            gang.jobId(),
-                            "stoker",
-                            "it ran longer than time.expected, and reservation %s needs its place"
-                                    .formatted(next.spec().name())));
+            requeue(
+                    now,
+                    gang,
+                    "reservation %s needs its place".formatted(next.spec().name()),
+                    actions);
         }
     }
 

@@ -57,7 +57,7 @@ public final class SharingCheck {
     }
 
     /// A queue for everybody needs limits on each job, and one with a quota or budget needs
-    /// members.
+    /// members. A job without a time limit could outrun a budget.
     private static List<String> missing(Queue queue) {
         AdmissionRules rules =
                 Objects.requireNonNullElse(queue.status().admission(), AdmissionRules.OPEN);
@@ -72,7 +72,8 @@ public final class SharingCheck {
         if (rules.maxPriority() == null) {
             missing.add("maximum priority");
         }
-        if (rules.members().isEmpty() && rules.maxTimeSeconds() == 0) {
+        boolean budget = spec.budgetGpuSeconds() > 0 || spec.budgetDollars() > 0;
+        if ((rules.members().isEmpty() || budget) && rules.maxTimeSeconds() == 0) {
             missing.add("maximum time");
         }
         return missing;

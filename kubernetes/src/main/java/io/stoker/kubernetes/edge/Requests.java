@@ -97,10 +97,11 @@ final class Requests implements AutoCloseable {
                             path + "/status",
                             patch(pod, "DisruptionTarget", "True", "PreemptionByScheduler", why));
                 }
-                if (!pod.uid().isEmpty()) {
-                    body.putObject("preconditions").put("uid", pod.uid());
-                }
-                return request("DELETE", path, body);
+                return delete(pod, path, body);
+            }
+            case Call.Kill _ -> {
+                // With 0 the apiserver forgets the pod while it still uses its GPUs.
+                return delete(pod, path, body.put("gracePeriodSeconds", 1));
             }
             case Call.Terminate _ -> {
                 body.putObject("metadata").put("uid", pod.uid());
@@ -131,6 +132,13 @@ final class Requests implements AutoCloseable {
                         body);
             }
         }
+    }
+
+    private Call.Reply delete(Pod pod, String path, ObjectNode options) {
+        if (!pod.uid().isEmpty()) {
+            options.putObject("preconditions").put("uid", pod.uid());
+        }
+        return request("DELETE", path, options);
     }
 
     private Call.Reply bind(Pod pod, String path, boolean announced) {

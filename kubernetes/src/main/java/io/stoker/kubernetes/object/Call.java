@@ -24,6 +24,9 @@ public sealed interface Call {
     /// @param why for the condition `DisruptionTarget`; empty for none
     record Delete(Pod pod, String why) implements Call {}
 
+    /// Deletes a pod within a second, also one that is being deleted.
+    record Kill(Pod pod) implements Call {}
+
     /// Stops a pod and keeps it, with its log.
     record Terminate(Pod pod) implements Call {}
 

@@ -350,6 +350,14 @@ public final class PodTrial {
         if (call instanceof Call.Wake && scheduler != null) {
             scheduler.wake(call.pod());
         }
+        if (call instanceof Call.Kill && status == 200) {
+            after(
+                    1_000,
+                    () ->
+                            api.pod(call.pod().key())
+                                    .filter(same -> same.uid().equals(call.pod().uid()))
+                                    .ifPresent(api::remove));
+        }
         calls.add(call);
         if (call instanceof Call.Bind && status == 201) {
             binds++;

@@ -49,14 +49,7 @@ class ApiContractTest {
                 }
                 // Also pods that are gone, and earlier ones of the same name.
                 Pod pod = made.get(Math.max(0, made.size() - 1 - draws.below(5)));
-                Call call =
-                        draws.happens(0.6)
-                                ? new Call.Bind(
-                                        pod.boundTo(
-                                                "no-such-node-" + draws.below(2),
-                                                Optional.of(new Placement(1 + step, 2, 3))),
-                                        true)
-                                : new Call.Delete(pod, "a test");
+                Call call = call(draws, pod, step);
                 int status = model.apply(call);
                 assertThat(requests.send(call).status())
                         .as("step %d: %s", step, call)
@@ -76,8 +69,18 @@ class ApiContractTest {
                 }
             }
         }
-        assertThat(seen)
-                .containsExactly(
-                        "Bind201", "Bind404", "Bind409", "Delete200", "Delete404", "Delete409");
+        assertThat(String.join(" ", seen))
+                .isEqualTo(
+                        "Bind201 Bind404 Bind409 Delete200 Delete404 Delete409 Kill200 Kill404 Kill409");
+    }
+
+    private static Call call(Draws draws, Pod pod, int step) {
+        return draws.happens(0.6)
+                ? new Call.Bind(
+                        pod.boundTo(
+                                "no-such-node-" + draws.below(2),
+                                Optional.of(new Placement(1 + step, 2, 3))),
+                        true)
+                : draws.happens(0.5) ? new Call.Kill(pod) : new Call.Delete(pod, "a test");
     }
 }

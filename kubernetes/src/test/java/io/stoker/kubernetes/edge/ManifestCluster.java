@@ -266,7 +266,7 @@ final class ManifestCluster implements Effects {
                 created.add(manifest);
                 put(PodReader.read(manifest).with(false, running));
             }
-            case Call.Delete _, Call.Terminate _ -> {
+            case Call.Delete _, Call.Kill _, Call.Terminate _ -> {
                 pods.remove(call.pod().key());
                 reconciler.podDeleted(call.pod());
             }

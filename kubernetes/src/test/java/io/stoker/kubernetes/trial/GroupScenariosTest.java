@@ -10,11 +10,15 @@ import io.stoker.kubernetes.object.Taint;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobState;
+import io.stoker.model.QueueAdmission;
+import io.stoker.model.QueueSpec;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Pods leave and join their gangs, and the jobs last.
 class GroupScenariosTest {
@@ -166,6 +170,41 @@ class GroupScenariosTest {
         s.pass(25);
         assertThat(s.jobOf("g2")).isEqualTo(1);
         assertThat(s.job(1).spec().priority()).isEqualTo(700);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPodsGracePeriodEndsAtAForcedCancelOrTheQueuesMaximum(boolean force) {
+        var s = new Scenario(Binding.DIRECT, "a1");
+        s.trial.graceMillis = 86_400_000;
+        var rules =
+                new QueueAdmission(
+                        List.of(),
+                        OptionalInt.empty(),
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        120_000,
+                        "",
+                        OptionalInt.empty());
+        s.send(
+                new Command.PutQueue(
+                        s.trial.now,
+                        new QueueSpec("q", false).toBuilder().admission(rules).build(),
+                        "ops"));
+        s.pods("p0", 8, pod -> pod.queue = "q");
+        s.send(new Command.CancelJob(s.trial.now, 1, "ops", ""));
+        s.pass(100);
+        assertThat(s.job(1).holds()).isTrue();
+
+        if (force) {
+            s.send(new Command.ForceCancelJob(s.trial.now, 1, "ops", ""));
+        }
+        s.pass(force ? 3 : 23);
+        assertThat(s.trial.api.pods()).isEmpty();
+        assertThat(s.job(1).holds()).isFalse();
     }
 
     @ParameterizedTest

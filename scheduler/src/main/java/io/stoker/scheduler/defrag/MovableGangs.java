@@ -3,6 +3,7 @@ package io.stoker.scheduler.defrag;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.feature.NoRequeue;
 import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.capacity.Domains;
 import io.stoker.scheduler.capacity.FreeIndex;
@@ -45,6 +46,7 @@ final class MovableGangs {
                 && spec.checkpoint().resumes()
                 && spec.preemption().preemptible()
                 && !PodJob.isProtected(spec)
+                && !NoRequeue.of(spec)
                 && now - gang.startedAt() >= spec.preemption().minRunMillis()
                 && (endedAt == 0 || now - endedAt >= REST_MILLIS)
                 && !(elastic && spec.elastic().active())

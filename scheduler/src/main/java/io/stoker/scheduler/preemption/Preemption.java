@@ -7,6 +7,7 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.feature.NoRequeue;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.CutOff;
 import io.stoker.scheduler.job.PendingJob;
@@ -354,7 +355,7 @@ public final class Preemption {
     /// {@return whether gangs that are stopped for the job's quota might also lift the limit of its
     /// user or queue}
     public boolean mayLiftLimit(PendingJob job, boolean ofUser) {
-        if (!quotaVictims.mayExist(job)) {
+        if (!quotaVictims.mayExist(job) || ofUser && rules.quota().isEmpty()) {
             return false;
         }
         return !ofUser
@@ -474,7 +475,8 @@ public final class Preemption {
             leadOf.put(victim.jobId(), lead);
             rivalry.stopped(victim);
             // Evicted pods may never be made again, so nobody makes room for them yet.
-            if (!victim.job().spec().workload().standsForPods()) {
+            if (!victim.job().spec().workload().standsForPods()
+                    && !NoRequeue.of(victim.job().spec())) {
                 displaced.add(victim);
             }
             claimed.stops(victim);

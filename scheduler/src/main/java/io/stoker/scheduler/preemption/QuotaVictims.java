@@ -2,6 +2,7 @@ package io.stoker.scheduler.preemption;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.Eviction;
+import io.stoker.model.PendingReason;
 import io.stoker.scheduler.job.GangOrder;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
@@ -17,12 +18,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// Finds the gangs of a job's own queue that must stop so that a full quota admits it: the lowest
-/// priority first, then the newest, and no more than needed.
+/// Finds the gangs of a job's own queue that must stop so that a full quota or GPU limit admits it:
+/// the lowest priority first, then the newest, and no more than needed.
 record QuotaVictims(RunningJobs running, Rules rules, Rivalry rivalry) {
     /// {@return whether the job's queue runs a gang whose priority does not protect it}
     boolean mayExist(PendingJob job) {
-        return rules.quota().isPresent()
+        return (rules.quota().isPresent()
+                        || running.tenants().spec(job.spec().queue()).maxGpuMilli() > 0)
                 && !rivalry.lapsed(job)
                 && job.priority() >= minPriority(job.spec().queue());
     }
@@ -38,7 +40,7 @@ record QuotaVictims(RunningJobs running, Rules rules, Rivalry rivalry) {
     /// {@return when the next possible victim passes its minimum run time}
     OptionalLong nextStoppableAt(PendingJob job, long now) {
         if (!running.anyMinRun(job.spec().queue())
-                || rules.quota().flatMap(quota -> quota.refuses(Run.start(job, now))).isEmpty()) {
+                || !exceedsQuota(Run.start(job, now)) && !exceedsLimit(Run.start(job, now))) {
             return OptionalLong.empty();
         }
         long first = Long.MAX_VALUE;
@@ -52,20 +54,36 @@ record QuotaVictims(RunningJobs running, Rules rules, Rivalry rivalry) {
         return first == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(first);
     }
 
+    private boolean exceedsQuota(Run run) {
+        return rules.quota().flatMap(quota -> quota.refuses(run)).isPresent();
+    }
+
+    /// A gang counts against a limit until it is gone, so nobody is stopped while one is stopping.
+    private boolean exceedsLimit(Run run) {
+        String queue = run.spec().queue();
+        return running.tenants().spec(queue).maxGpuMilli() > 0
+                && rules.refuses(run).orElse(null) instanceof PendingReason.QueueLimit limit
+                && limit.queue().equals(queue)
+                && limit.wantedGpuMilli() <= limit.maxGpuMilli()
+                && limit.gpuMilli() + limit.wantedGpuMilli() > limit.maxGpuMilli()
+                && running.stopping().stream()
+                        .noneMatch(gang -> gang.job().spec().queue().equals(queue));
+    }
+
     /// {@return gangs without which all rules admit the run; empty when there are none, or the
-    /// quota is not full}
+    /// quota and the GPU limit are not full}
     List<RunningGang> find(PendingJob job, Run run) {
         if (!mayExist(job)
-                || rules.quota().flatMap(quota -> quota.refuses(run)).isEmpty()
+                || !exceedsQuota(run) && !exceedsLimit(run)
                 || !rivalry.preemptsInQueue(running, job)) {
             return List.of();
         }
-        QuotaRule quota = rules.quota().orElseThrow();
+        QuotaRule quota = rules.quota().orElse(null);
         Iterator<RunningGang> gangs = running.ofQueue(job.spec().queue()).iterator();
         var victims = new ArrayList<RunningGang>();
-        long missing = quota.missingGpuMilli(run);
+        long missing = quota == null ? 0 : quota.missingGpuMilli(run);
         long freed = 0;
-        while (freed < missing || !quota.admitsWithout(freed, run)) {
+        while (freed < missing || quota != null && !quota.admitsWithout(freed, run)) {
             if (!addNext(job, gangs, victims)) {
                 return List.of();
             }

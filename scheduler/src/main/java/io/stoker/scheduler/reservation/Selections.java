@@ -3,7 +3,6 @@ package io.stoker.scheduler.reservation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
-import io.stoker.model.OnePerNode;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.feature.KubeNodes;
 import io.stoker.model.feature.RefusedNodes;
@@ -25,6 +24,7 @@ public final class Selections {
     private BitSet cordoned = new BitSet();
     private boolean anyTemplate;
     private int refusedJobs;
+    private int ofQueues;
     private long labelsRoster = -1;
 
     private static final class Selection {
@@ -55,6 +55,18 @@ public final class Selections {
                 used.remove(text);
             }
         }
+    }
+
+    /// A queue got other nodes; empty for all.
+    public void queueChanged(String before, String now) {
+        ofQueues += (now.isEmpty() ? 0 : 1) - (before.isEmpty() ? 0 : 1);
+        count(now, 1);
+        count(before, -1);
+    }
+
+    /// {@return whether a queue has nodes}
+    public boolean anyOfQueues() {
+        return ofQueues > 0;
     }
 
     /// {@return whether a job has [RefusedNodes]}
@@ -130,10 +142,10 @@ public final class Selections {
     }
 
     /// {@return how many workers of a job the nodes that it may use would hold if they were empty}
-    public long capacity(JobSpec job, BitSet excluded) {
-        // Other jobs lose `onePerNode` where nodes are too few.
-        int maxPerNode =
-                job.workload().standsForPods() && OnePerNode.of(job) ? 1 : Integer.MAX_VALUE;
+    ///
+    /// @param apart whether each needs a node of its own
+    public long capacity(JobSpec job, BitSet excluded, boolean apart) {
+        int maxPerNode = apart ? 1 : Integer.MAX_VALUE;
         // A gang with roles has workers of several sizes, so only its nodes are counted.
         return Arrays.stream(free.nodesOf(job.realm()))
                 .filter(node -> !excluded.get(node))

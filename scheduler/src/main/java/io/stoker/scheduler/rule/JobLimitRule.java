@@ -3,6 +3,7 @@ package io.stoker.scheduler.rule;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.feature.JobQueues;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.running.Tenants;
 import java.util.LinkedHashMap;
@@ -10,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// A queue, or each user in it, holds at most so many jobs and GPUs. A gang counts until its last
-/// worker is gone.
+/// worker is gone, in each of its [JobQueues].
 ///
 /// Example: a queue may hold 8 GPUs and holds 5. Jobs of 4 GPUs wait; a job of 2 starts, and then
 /// jobs of 2 wait too.
@@ -42,7 +43,14 @@ final class JobLimitRule implements Rule {
 
     @Override
     public Optional<PendingReason> refuses(Run run) {
-        QueueSpec queue = context.queue(run);
+        Optional<PendingReason> reason = refuses(run, context.queue(run));
+        for (String other : JobQueues.others(run.spec())) {
+            reason = reason.or(() -> refuses(run, context.tenants().spec(other)));
+        }
+        return reason;
+    }
+
+    private Optional<PendingReason> refuses(Run run, QueueSpec queue) {
         long maxGpus = perUser ? queue.maxGpuMilliPerUser() : queue.maxGpuMilli();
         int maxJobs = perUser ? queue.maxJobsPerUser() : queue.maxJobsRunning();
         if (maxGpus == 0 && maxJobs == 0) {
@@ -52,9 +60,12 @@ final class JobLimitRule implements Rule {
         String user = run.spec().user();
         Tenants.Held held =
                 perUser ? context.tenants().held(name, user) : context.tenants().held(name);
-        Planned more = planned(run.spec());
-        long gpus = held.gpuMilli() + more.gpuMilli;
-        int jobs = held.jobs() + more.jobs;
+        Planned more = planned(name, run.spec());
+        long gpus =
+                held.gpuMilli()
+                        + more.gpuMilli
+                        + (perUser ? 0 : context.tenants().guests(name).gpuMilli());
+        int jobs = held.jobs() + more.jobs + (perUser ? 0 : context.tenants().guests(name).jobs());
         long wanted = run.gpuMilli();
         if (!over(gpus, wanted, maxGpus) && !over(jobs, run.jobs(), maxJobs)) {
             return Optional.empty();
@@ -69,7 +80,8 @@ final class JobLimitRule implements Rule {
     @Override
     public boolean mayRefuseSimilar(Run run) {
         QueueSpec queue = context.queue(run);
-        if (!perUser || !queue.limitsUsers()) {
+        // The scope of a job with other queues names its user.
+        if (!perUser || !queue.limitsUsers() || !JobQueues.others(run.spec()).isEmpty()) {
             return refuses(run).isPresent();
         }
         return context.tenants()
@@ -93,22 +105,26 @@ final class JobLimitRule implements Rule {
 
     @Override
     public void count(Run run) {
-        Planned more = planned(run.spec());
-        more.jobs += run.jobs();
-        more.gpuMilli += run.gpuMilli();
-        maxPlanned.jobs = Math.max(maxPlanned.jobs, more.jobs);
-        maxPlanned.gpuMilli = Math.max(maxPlanned.gpuMilli, more.gpuMilli);
+        for (String queue : JobQueues.of(run.spec())) {
+            Planned more = planned(queue, run.spec());
+            more.jobs += run.jobs();
+            more.gpuMilli += run.gpuMilli();
+            maxPlanned.jobs = Math.max(maxPlanned.jobs, more.jobs);
+            maxPlanned.gpuMilli = Math.max(maxPlanned.gpuMilli, more.gpuMilli);
+        }
     }
 
     @Override
     public void release(RunningGang gang, int sign) {
-        Planned more = planned(gang.job().spec());
-        more.jobs -= sign;
-        more.gpuMilli -= sign * gang.heldGpuMilli();
+        for (String queue : JobQueues.of(gang.job().spec())) {
+            Planned more = planned(queue, gang.job().spec());
+            more.jobs -= sign;
+            more.gpuMilli -= sign * gang.heldGpuMilli();
+        }
     }
 
-    private Planned planned(JobSpec job) {
+    private Planned planned(String queue, JobSpec job) {
         return planned.computeIfAbsent(
-                new Owner(job.queue(), perUser ? job.user() : ""), _ -> new Planned());
+                new Owner(queue, perUser ? job.user() : ""), _ -> new Planned());
     }
 }

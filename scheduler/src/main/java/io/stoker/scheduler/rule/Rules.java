@@ -3,12 +3,14 @@ package io.stoker.scheduler.rule;
 import io.stoker.model.Allocation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
+import io.stoker.model.feature.JobQueues;
 import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.SetAside;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.reservation.PromisedPlace;
+import io.stoker.scheduler.reservation.PromisedPlaces;
 import io.stoker.scheduler.rule.RuleContext.When;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -39,6 +41,7 @@ public final class Rules {
                     new Entry(ReservationRule::new, When.ALWAYS, ReservationRule::scope),
                     new Entry(MaintenanceRule::new, When.RESERVATIONS, null),
                     new Entry(SelectorRule::new, When.ALWAYS, SelectorRule::scope),
+                    new Entry(PartitionRule::new, When.ALWAYS, PartitionRule::scope),
                     new Entry(
                             CapabilityRule::new, When.MISSING_CAPABILITIES, CapabilityRule::scope),
                     new Entry(PromiseRule::new, When.PROMISES, null),
@@ -134,7 +137,9 @@ public final class Rules {
         for (Rule rule : rules) {
             boolean leftOut =
                     rule instanceof QuotaRule
-                            || rule instanceof JobLimitRule limit && limit.isPerUser();
+                            || rule instanceof JobLimitRule limit
+                                    && limit.isPerUser()
+                                    && JobQueues.others(run.spec()).isEmpty();
             if (!leftOut && rule.mayRefuseSimilar(run)) {
                 return false;
             }
@@ -145,6 +150,38 @@ public final class Rules {
     /// {@return how many planned runs of a queue were counted}
     public int countedIn(String queue) {
         return countedByQueue.getOrDefault(queue, 0);
+    }
+
+    /// {@return why quotas or the queue's amounts would refuse a job even if nothing ran}
+    public Optional<PendingReason> refusesWhenIdle(JobSpec job) {
+        var alone =
+                new RuleContext(
+                        context.free(),
+                        context.tenants().idle(),
+                        context.windows(),
+                        new PromisedPlaces(),
+                        context.preempts(),
+                        context.featureLevel(),
+                        context.now());
+        var run =
+                new Run(
+                        Run.Kind.START,
+                        0,
+                        job,
+                        job.elastic().active() ? job.elastic().minWorkers() : job.places(),
+                        context.now(),
+                        0,
+                        0);
+        return new ResourceLimitRule(alone)
+                .refuses(run)
+                .or(() ->
+                        alone.uses(When.QUOTAS)
+                                ? new QuotaRule(alone).refuses(run)
+                                : Optional.empty())
+                .or(() ->
+                        alone.uses(When.RECLAIM)
+                                ? new BorrowRule(alone).refuses(run)
+                                : Optional.empty());
     }
 
     /// {@return the reason of every rule that refuses the run}
@@ -165,7 +202,9 @@ public final class Rules {
 
     /// Counts a run that is planned and not yet part of the state.
     public void count(Run run) {
-        countedByQueue.merge(run.spec().queue(), 1, Integer::sum);
+        for (String queue : JobQueues.of(run.spec())) {
+            countedByQueue.merge(queue, 1, Integer::sum);
+        }
         for (Rule rule : rules) {
             rule.count(run);
         }

@@ -10,6 +10,7 @@ import io.stoker.model.UsageImage;
 import io.stoker.model.cost.Holding;
 import io.stoker.model.cost.Meter;
 import io.stoker.model.cost.Prices;
+import io.stoker.model.feature.JobQueues;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -120,6 +121,11 @@ public final class Tenants {
     private static final class Tenant {
         private QueueSpec spec;
         private final Held held = new Held();
+
+        /// Of jobs that are charged to other queues, and name this one as their partition or QOS.
+        private final Held guests = new Held();
+
+        /// Guests included.
         private final Map<String, Held> byUser = new LinkedHashMap<>();
 
         /// Upper bounds on what one user holds, and the releases since they were exact.
@@ -130,6 +136,7 @@ public final class Tenants {
         private long version;
         private final Usage usage = new Usage();
         private long checkpointBytes;
+        private boolean hasGuests;
         private final TreeMap<String, Meter> meters = new TreeMap<>();
 
         private Tenant(QueueSpec spec) {
@@ -148,9 +155,14 @@ public final class Tenants {
     private final Map<String, Tenant> byName = new LinkedHashMap<>();
 
     private @Nullable QuotaLayout quotaLayout;
+    private transient @Nullable RunningJobs idle;
 
     private final TreeMap<Long, Integer> tasksOf = new TreeMap<>();
     private long version;
+
+    /// Grows with each change that may help the jobs of any queue.
+    private long sharedVersion;
+
     private int withQuota;
     private int withLimit;
     private long now;
@@ -230,9 +242,11 @@ public final class Tenants {
             tenant.usage.resetDollars();
         }
         tenant.spec = spec;
+        sharedVersion++;
         tenant.held.changed();
         tenant.byUser.values().forEach(Held::changed);
         quotaLayout = null;
+        idle = null;
         eased(tenant);
     }
 
@@ -241,6 +255,7 @@ public final class Tenants {
         Tenant tenant = queues.remove(queue);
         byName.remove(queue);
         quotaLayout = null;
+        idle = null;
         if (tenant != null) {
             withLimit -= hasLimit(tenant.spec) ? 1 : 0;
             withQuota -= tenant.spec.hasQuota() ? 1 : 0;
@@ -366,11 +381,7 @@ public final class Tenants {
 
     /// A gang of this job got its place; what its workers hold is told by [#hold].
     void began(JobSpec job) {
-        Tenant tenant = tenant(job.queue());
-        tenant.held.jobs++;
-        Held user = ofUser(tenant, job.user());
-        user.jobs++;
-        tenant.raiseBounds(user);
+        countJob(job, 1);
         job.task().ifPresent(task -> tasksOf.merge(task.arrayId(), 1, Integer::sum));
     }
 
@@ -383,17 +394,41 @@ public final class Tenants {
 
     /// A gang of this job gave back the last it held.
     void ended(JobSpec job) {
-        Tenant tenant = tenant(job.queue());
-        tenant.held.jobs--;
-        Held user = ofUser(tenant, job.user());
-        if (--user.jobs == 0) {
-            tenant.byUser.remove(job.user());
-        }
+        countJob(job, -1);
         job.task()
                 .ifPresent(task ->
                         tasksOf.computeIfPresent(
                                 task.arrayId(), (_, jobs) -> jobs == 1 ? null : jobs - 1));
-        eased(tenant);
+    }
+
+    private void countJob(JobSpec job, int sign) {
+        for (String queue : JobQueues.of(job)) {
+            Tenant tenant = tenant(queue);
+            (queue.equals(job.queue()) ? tenant.held : tenant.guests).jobs += sign;
+            Held user = ofUser(tenant, job.user());
+            user.jobs += sign;
+            tenant.raiseBounds(user);
+            tenant.hasGuests |= !queue.equals(job.queue());
+            if (sign < 0) {
+                eased(tenant);
+            }
+            if (user.jobs == 0) {
+                tenant.byUser.remove(job.user());
+            }
+        }
+    }
+
+    private void countGuest(JobSpec job, Allocation worker, int sign) {
+        for (String queue : JobQueues.others(job)) {
+            Tenant tenant = tenant(queue);
+            tenant.guests.add(job.realm(), worker, sign);
+            Held user = ofUser(tenant, job.user());
+            user.add(job.realm(), worker, sign);
+            tenant.raiseBounds(user);
+            if (sign < 0) {
+                eased(tenant);
+            }
+        }
     }
 
     /// One of its workers holds a place.
@@ -406,6 +441,7 @@ public final class Tenants {
         Held user = ofUser(tenant, job.user());
         user.add(job.realm(), worker, 1);
         tenant.raiseBounds(user);
+        countGuest(job, worker, 1);
     }
 
     /// One of its workers gave its place back.
@@ -417,6 +453,7 @@ public final class Tenants {
         tenant.held.protectedGpuMilli -= isProtected(job) ? worker.gpuMilli() : 0;
         ofUser(tenant, job.user()).add(job.realm(), worker, -1);
         tenant.releases++;
+        countGuest(job, worker, -1);
         eased(tenant);
     }
 
@@ -448,7 +485,12 @@ public final class Tenants {
         return tenant == null ? NOTHING : tenant.held;
     }
 
-    /// {@return what one user's jobs hold in the queue; read only}
+    /// {@return what jobs of other queues hold that name this one as partition or QOS; read only}
+    public Held guests(String queue) {
+        return find(queue) instanceof Tenant tenant ? tenant.guests : NOTHING;
+    }
+
+    /// {@return what one user's jobs hold in the queue, guests included; read only}
     public Held held(String queue, String user) {
         Tenant tenant = find(queue);
         return tenant == null ? NOTHING : tenant.byUser.getOrDefault(user, NOTHING);
@@ -467,6 +509,16 @@ public final class Tenants {
             tenant.byUser.values().forEach(tenant::raiseBounds);
         }
         return tenant.maxUserJobs > jobs || tenant.maxUserGpuMilli > gpuMilli;
+    }
+
+    /// {@return the same queues with nothing running; read only}
+    public RunningJobs idle() {
+        if (idle == null) {
+            var empty = new RunningJobs();
+            queues.values().forEach(tenant -> empty.tenants().define(tenant.spec));
+            idle = empty;
+        }
+        return idle;
     }
 
     public QuotaLayout quotaLayout() {
@@ -493,7 +545,7 @@ public final class Tenants {
     /// {@return the same for one queue; with quotas, what one queue gives back helps others}
     public long version(String queue) {
         Tenant tenant = find(queue);
-        return anyQuota() ? version : tenant == null ? 0 : tenant.version;
+        return anyQuota() ? version : sharedVersion + (tenant == null ? 0 : tenant.version);
     }
 
     private void holdInLayout(String queue, long gpuMilli) {
@@ -502,7 +554,9 @@ public final class Tenants {
         }
     }
 
+    /// A queue with guests may hold back the jobs of any queue.
     private void eased(Tenant tenant) {
+        sharedVersion += tenant.hasGuests ? 1 : 0;
         tenant.version++;
         version++;
     }

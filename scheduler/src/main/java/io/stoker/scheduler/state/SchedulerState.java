@@ -81,10 +81,19 @@ public record SchedulerState(
 
     /// A queue was made or changed: its limits and weight hold from the next cycle on.
     public void define(QueueSpec queue) {
+        setNodes(queue.name(), queue.admission().nodes());
         running.tenants().define(queue);
         pending.tellUsersApart(
                 queue.name(), queue.limitsUsers() || running.tenants().hasBudget(queue.name()));
         pending.ownOrder(queue.name(), queue.order());
+    }
+
+    private void setNodes(String queue, String nodes) {
+        String before = running.tenants().spec(queue).admission().nodes();
+        if (!before.equals(nodes)) {
+            windows.selections().queueChanged(before, nodes);
+            free.stir(); // Jobs that were refused may fit now.
+        }
     }
 
     /// Other policies hold from now on.
@@ -133,6 +142,7 @@ public record SchedulerState(
 
     /// A queue without jobs is no more.
     public void forget(String queue) {
+        setNodes(queue, "");
         running.tenants().forget(queue);
         pending.tellUsersApart(queue, false);
         pending.ownOrder(queue, "");

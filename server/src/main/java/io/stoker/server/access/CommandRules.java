@@ -15,22 +15,17 @@ import io.stoker.model.PriceCommand;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.RecoveryCommand;
 import io.stoker.model.RightSizeCommand;
-import io.stoker.model.ScalingRules;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.model.SecretCommand;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.UserCommand;
-import io.stoker.model.feature.OperatorSetting;
 import io.stoker.model.key.TokenScope;
 import io.stoker.server.view.Views;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// Says which wishes are granted to whom. Every command has a rule here, or the compiler complains;
 /// what agents and the controller itself report is never taken from a caller.
@@ -62,6 +57,8 @@ final class CommandRules {
             case Command.SetNodeSelector c -> job(who, c.jobId());
             case Command.SetPriority c -> job(who, c.jobId());
             case Command.UpdateJob c -> update(who, c);
+            case Command.AmendJob c -> check(who, c.update());
+            case Command.ReopenJob c -> job(who, c.jobId());
             case SecretCommand c -> secret(who, c);
             case UserCommand.SetUserDisabled _, UserCommand.DeleteUser _ -> {
                 require(who, AccessRole.ADMIN, "disable, enable and delete users");
@@ -452,131 +449,5 @@ final class CommandRules {
 
     private static String name(Identity who) {
         return who.user().isEmpty() ? "who asks" : who.user();
-    }
-
-    /// Keeps the owner of a job, schedule or service from undoing what an operator did to it.
-    private record OperatorDecisions(Views views) {
-
-        /// @throws NotAllowedException when only an operator may give this command
-        void requireKept(Command command) {
-            switch (command) {
-                case Command.ReleaseJob c ->
-                        withTasks(c.jobId()).forEach(OperatorDecisions::release);
-                case Command.SetPriority c -> priority(c.jobId(), c.priority());
-                case Command.UpdateJob c -> {
-                    c.priority().ifPresent(priority -> priority(c.jobId(), priority));
-                    c.queue()
-                            .ifPresent(queue ->
-                                    refuse(
-                                            c.jobId(),
-                                            OperatorSetting.QUEUE,
-                                            job -> !job.queue().equals(queue),
-                                            "move it"));
-                }
-                case Command.ScaleJob c ->
-                        refuse(
-                                c.jobId(),
-                                OperatorSetting.WORKERS,
-                                job -> grows(job, c.workers()),
-                                "scale it up");
-                case Command.SetNodeSelector c ->
-                        refuse(
-                                c.jobId(),
-                                OperatorSetting.NODES,
-                                _ -> true,
-                                "change its node selector");
-                case Command.SetDependencies c ->
-                        refuse(
-                                c.jobId(),
-                                OperatorSetting.DEPENDENCIES,
-                                _ -> true,
-                                "change its dependencies");
-                case Command.PutSchedule c -> schedule(c.schedule());
-                case ServiceCommand.ScaleService c -> replicas(c.name(), c.min(), c.max());
-                case ServiceCommand.PutService c ->
-                        replicas(c.name(), c.spec().scaling().min(), c.spec().scaling().max());
-                default -> {}
-            }
-        }
-
-        boolean raisesLimit(Command.UpdateJob c) {
-            long after = c.limitMillis().orElseThrow();
-            return withTasks(c.jobId()).stream()
-                    .mapToLong(job -> job.spec().time().limitMillis())
-                    .anyMatch(before -> before > 0 && (after == 0 || after > before));
-        }
-
-        /// A change to an array reaches its unfinished tasks.
-        private List<JobImage> withTasks(long id) {
-            return views.job(id).stream()
-                    .flatMap(job ->
-                            Stream.concat(
-                                    Stream.of(job),
-                                    views.tasksOf(job).filter(task -> !task.state().terminal())))
-                    .toList();
-        }
-
-        private static void release(JobImage job) {
-            if (!job.heldBy().isEmpty() && !job.heldBy().equals(job.spec().user())) {
-                throw new NotAllowedException(
-                        "job %d is held by %s; only operators release it"
-                                .formatted(job.id(), job.heldBy()));
-            }
-        }
-
-        private void priority(long id, int priority) {
-            refuse(
-                    id,
-                    OperatorSetting.PRIORITY,
-                    job -> priority > job.priority(),
-                    "raise its priority");
-        }
-
-        /// 0 leaves the size to the scheduler.
-        private static boolean grows(JobSpec job, int workers) {
-            int wanted = job.elastic().wantedWorkers();
-            return wanted > 0 && (workers == 0 || workers > wanted);
-        }
-
-        private void refuse(
-                long id, OperatorSetting setting, Predicate<JobSpec> undoes, String change) {
-            for (JobImage job : withTasks(id)) {
-                if (setting.isOn(job.spec()) && undoes.test(job.spec())) {
-                    throw new NotAllowedException(
-                            "an operator has changed job %d; only operators %s"
-                                    .formatted(job.id(), change));
-                }
-            }
-        }
-
-        private void schedule(ScheduleSpec wanted) {
-            for (ScheduleImage known : views.schedules()) {
-                if (known.spec().name().equals(wanted.name())
-                        && !known.pausedBy().isEmpty()
-                        && !wanted.paused()) {
-                    throw new NotAllowedException(
-                            "schedule %s was paused by %s; only operators resume it"
-                                    .formatted(wanted.name(), known.pausedBy()));
-                }
-            }
-        }
-
-        private void replicas(String name, int min, int max) {
-            if (views.service(name).orElse(null) instanceof Service known
-                    && !known.scaledDownBy().isEmpty()) {
-                ScalingRules bounds = known.spec().scaling();
-                if (min > bounds.min() || max > bounds.max()) {
-                    throw new NotAllowedException(
-                            "replicas: %s scaled service %s down to %d to %d, found %d to %d; only operators scale it up"
-                                    .formatted(
-                                            known.scaledDownBy(),
-                                            name,
-                                            bounds.min(),
-                                            bounds.max(),
-                                            min,
-                                            max));
-                }
-            }
-        }
     }
 }

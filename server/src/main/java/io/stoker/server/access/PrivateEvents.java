@@ -94,6 +94,8 @@ final class PrivateEvents {
                     Event.PriorityChanged _,
                     Event.TimeLimitChanged _,
                     Event.GraceSkipped _,
+                    Event.JobReopened _,
+                    Event.JobAmended _,
                     Event.QueueOfJobChanged _,
                     Event.NodeSelectorChanged _,
                     Event.RefusedNodesChanged _,

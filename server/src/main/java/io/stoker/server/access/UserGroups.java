@@ -65,6 +65,11 @@ public final class UserGroups {
                 lookedUpNanos.clear();
                 owners().forEach(this::lookUp);
             }
+            case Command.AmendJob c ->
+                    controller
+                            .views()
+                            .job(c.update().jobId())
+                            .ifPresent(job -> refresh(job.spec().user()));
             case Command.UpdateJob c when c.queue().isPresent() ->
                     controller.views().job(c.jobId()).ifPresent(job -> refresh(job.spec().user()));
             default -> CarriedJobs.of(command).forEach(job -> refresh(job.user()));

@@ -2,7 +2,6 @@ package io.stoker.server.api;
 
 import io.stoker.model.AccessRole;
 import io.stoker.protocol.files.UploadStore;
-import io.stoker.server.access.AuditLog;
 import io.stoker.server.access.Caller;
 import io.stoker.server.access.GuardedController;
 import io.stoker.server.access.Identity;
@@ -60,6 +59,7 @@ import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.api.stream.Stream;
 import io.stoker.server.api.tunnel.TunnelRoutes;
 import io.stoker.server.api.tunnel.UploadRoutes;
+import io.stoker.server.audit.AuditLog;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Route;
 import io.stoker.server.http.RouteTable;

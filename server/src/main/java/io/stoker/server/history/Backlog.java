@@ -150,8 +150,8 @@ final class Backlog {
         failing = false;
         while (!entries.isEmpty() && entries.element().index() <= index) {
             bytes -= entries.element().bytes();
-            if (entries.remove().entry() instanceof Entry.JobOver(JobImage job)) {
-                unwritten.remove(job.id());
+            if (entries.remove().entry() instanceof Entry.JobOver(JobImage job)
+                    && unwritten.remove(job.id(), job)) {
                 forgotten.remove(job.id());
             }
         }

@@ -3,6 +3,7 @@ package io.stoker.server.history;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.FaultImage;
 import io.stoker.model.JobImage;
+import io.stoker.model.LaunchRules;
 import io.stoker.model.StateImage;
 import io.stoker.protocol.SnapshotCodec;
 import java.sql.Connection;
@@ -18,8 +19,7 @@ final class Tables {
     private static final String KEEP = "on conflict do nothing";
     private static final int DELETED_AT_ONCE = 5_000;
 
-    private final List<List<Object>> jobs = new ArrayList<>();
-    private final JobRecords records = new JobRecords();
+    private final Map<Long, JobImage> jobs = new LinkedHashMap<>();
     private final List<List<Object>> attempts = new ArrayList<>();
     private final Map<Long, List<Object>> faults = new LinkedHashMap<>();
     private final List<List<Object>> nodes = new ArrayList<>();
@@ -58,10 +58,7 @@ final class Tables {
     void add(Entry entry) {
         switch (entry) {
             case Entry.Booked e -> usage.add(e.booking(), e.prices());
-            case Entry.JobOver(JobImage job) -> {
-                jobs.add(JobColumn.row(job));
-                records.add(job);
-            }
+            case Entry.JobOver(JobImage job) -> jobs.put(job.id(), job);
             case Entry.AttemptEnded(long jobId, AttemptImage one) ->
                     attempts.add(
                             List.of(
@@ -91,8 +88,7 @@ final class Tables {
     }
 
     void write(Connection connection, String cluster, Position until) throws SQLException {
-        Sql.insert(connection, "jobs", KEEP, jobs);
-        records.write(connection, KEEP);
+        writeJobs(connection);
         Sql.insert(connection, "attempts", KEEP, attempts);
         Sql.insert(
                 connection,
@@ -108,6 +104,21 @@ final class Tables {
                         until.index(),
                         Math.max(stored.at(), until.at()))
                 .run(connection);
+    }
+
+    private void writeJobs(Connection connection) throws SQLException {
+        var records = new JobRecords();
+        for (JobImage job : jobs.values()) {
+            records.add(job);
+            // Such a job may have ended before.
+            if (job.requeues() > 0
+                    && job.spec().launch().launcher() == LaunchRules.Launcher.BATCH) {
+                new Sql("delete from job_records where id = ?", job.id()).run(connection);
+                new Sql("delete from jobs where id = ?", job.id()).run(connection);
+            }
+        }
+        Sql.insert(connection, "jobs", KEEP, jobs.values().stream().map(JobColumn::row).toList());
+        records.write(connection, KEEP);
     }
 
     /// Deletes some of what ended before a time.

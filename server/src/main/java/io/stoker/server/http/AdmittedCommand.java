@@ -6,10 +6,12 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.OnePerNode;
+import io.stoker.model.PreemptionRules;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.UserSecret;
 import io.stoker.model.WholeNodes;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.NoRequeue;
 import io.stoker.model.interactive.Notification;
 import io.stoker.server.port.Controller;
 import java.util.ArrayList;
@@ -34,6 +36,8 @@ public final class AdmittedCommand {
                     AdmittedCommand::reservedNames,
                     AdmittedCommand::missingSecrets,
                     AdmittedCommand::nodesDuringUpgrade,
+                    AdmittedCommand::noRequeueDuringUpgrade,
+                    AdmittedCommand::queues,
                     AdmittedCommand::oldDependencies);
     private static final int MAX_WARNINGS = 20;
     private static final int LEVEL_WAIT_MILLIS = 3_000;
@@ -182,6 +186,17 @@ public final class AdmittedCommand {
         warnings.add(
                 "until all controllers are upgraded, workers may share a node and get only the GPUs and cores that they name");
         return WholeNodes.removeFrom(job);
+    }
+
+    /// Until then, a preempted job would start again.
+    private JobSpec noRequeueDuringUpgrade(JobSpec job) {
+        return NoRequeue.of(job) && controller.views().featureLevel() < FeatureLevel.RELEASE_0_3
+                ? job.withPreemption(new PreemptionRules(false, 0))
+                : job;
+    }
+
+    private JobSpec queues(JobSpec job) {
+        return new QueueChoice(controller.views(), warnings::add).bind(job);
     }
 
     private JobSpec oldDependencies(JobSpec job) {

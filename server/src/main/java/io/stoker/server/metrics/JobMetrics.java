@@ -107,6 +107,7 @@ final class JobMetrics implements Views.EventListener {
     private void take(long at, Event event) {
         switch (event) {
             case Event.JobSubmitted e -> submitted(at, e);
+            case Event.JobReopened e -> views.job(e.jobId()).ifPresent(job -> reopened(at, job));
             case Event.TaskDiverged e -> diverged(e);
             case Event.QueueOfJobChanged e when jobs.get(e.jobId()) instanceof JobTrack job ->
                     job.queue = e.queue();
@@ -177,6 +178,10 @@ final class JobMetrics implements Views.EventListener {
         job.waitingTasks = e.spec().array().map(ArrayRules::count).orElse(0);
         jobs.put(e.jobId(), job);
         meters.submitted.labelValues(job.queue, job.kind).inc(Math.max(1, job.waitingTasks));
+    }
+
+    private void reopened(long at, JobImage job) {
+        jobs.put(job.id(), new JobTrack(job.spec(), at));
     }
 
     private void diverged(Event.TaskDiverged e) {

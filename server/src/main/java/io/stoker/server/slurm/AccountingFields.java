@@ -60,7 +60,7 @@ record AccountingFields(Views views, long now, TimeStyle style, Map<String, Stri
         all.put("JobIDRaw", job -> "" + job.id());
         all.put("JobName", job -> job.spec().name());
         all.put("User", job -> job.spec().user());
-        all.put("Partition", job -> job.spec().queue());
+        all.put("Partition", job -> SlurmWords.partition(job));
         all.put("Account", SlurmWords::account);
         all.put("QOS", SlurmWords::qos);
         all.put("Comment", job -> job.spec().labels().getOrDefault("comment", ""));
@@ -129,11 +129,9 @@ record AccountingFields(Views views, long now, TimeStyle style, Map<String, Stri
         all.put("NCPUS", job -> ifStarted(job, "" + SlurmWords.cores(job), "0"));
         all.put("AllocNodes", job -> ifStarted(job, "" + job.spec().workers(), "0"));
         all.put("ReqCPUS", job -> "" + SlurmWords.cores(job));
-        all.put(
-                "ReqMem",
-                job -> size(job.spec().worker().memoryMib() * job.spec().workers() << 20, "M"));
-        all.put("ReqTRES", SlurmWords::resources);
-        all.put("AllocTRES", job -> ifStarted(job, SlurmWords.resources(job), ""));
+        all.put("ReqMem", job -> memory(job.spec().worker().memoryMib() * job.spec().workers()));
+        all.put("ReqTRES", job -> SlurmWords.resources(job, this::memory));
+        all.put("AllocTRES", job -> ifStarted(job, SlurmWords.resources(job, this::memory), ""));
         all.put("NodeList", job -> ifStarted(job, SlurmWords.nodes(job, views), "None assigned"));
         all.put(
                 "MaxRSS",
@@ -155,6 +153,12 @@ record AccountingFields(Views views, long now, TimeStyle style, Map<String, Stri
         return job.firstStartedAt() == 0 || SlurmWords.state(job) == JobState.PENDING
                 ? otherwise
                 : value;
+    }
+
+    private String memory(long mib) {
+        return size(
+                mib << 20,
+                mib > 0 && mib % 1_024 == 0 && !options.containsKey("noconvert") ? "G" : "M");
     }
 
     private String measured(long bytes) {

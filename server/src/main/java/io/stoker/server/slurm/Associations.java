@@ -4,6 +4,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.User;
+import io.stoker.model.feature.JobQueues;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.view.Views;
 import java.util.LinkedHashMap;
@@ -27,7 +28,7 @@ record Associations(Views views, Question question) {
 
     /// Slurm has these, and nothing here corresponds to them.
     private static final String EMPTY =
-            "Partition Priority AdminLevel Coordinators ControlHost ControlPort RPC ID Flags GraceTime Preempt PreemptMode UsageFactor UsageThres DefaultWCKey GrpCPUs GrpCPUMins GrpMem GrpNodes GrpSubmit GrpSubmitJobs GrpWall GrpTRESRunMins MaxCPUs MaxCPUsPerUser MaxCPUMins MaxNodes MaxNodesPerUser MaxTRES MaxTRESPerJob MaxTRESPerNode MaxTRESPerAccount MaxTRESPA MaxTRESMins MaxJobsPA MaxJobsAccrue MinTRES";
+            "Partition AdminLevel Coordinators ControlHost ControlPort RPC ID Flags GraceTime Preempt PreemptMode UsageFactor UsageThres DefaultWCKey GrpCPUs GrpCPUMins GrpMem GrpNodes GrpSubmit GrpSubmitJobs GrpWall GrpTRESRunMins MaxCPUs MaxCPUsPerUser MaxCPUMins MaxNodes MaxNodesPerUser MaxTRES MaxTRESPerJob MaxTRESPerNode MaxTRESPerAccount MaxTRESPA MaxTRESMins MaxJobsPA MaxJobsAccrue MinTRES";
 
     /// @param user empty in the row of the account itself
     record Row(String account, String user) {}
@@ -50,33 +51,25 @@ record Associations(Views views, Question question) {
                 entity.equals("associations")
                         || question.options().containsKey("associations")
                         || words.stream().anyMatch(word -> word.matches("(?i)withass.*"));
-        String usual =
-                switch (entity) {
-                    case "users" ->
-                            "User,DefaultAccount,AdminLevel"
-                                    + (all ? ",Cluster,Account,Partition," + LIMITS : "");
-                    case "accounts" ->
-                            "Account,Description,Organization"
-                                    + (all ? ",Cluster,ParentName,User," + LIMITS : "");
-                    case "clusters" -> "Cluster,ControlHost,ControlPort,RPC";
-                    case "qos" -> "Name,Priority,GrpTRES,MaxTRES,MaxWall,MaxTRESPU,MaxJobsPU";
-                    default -> "Cluster,Account,User,Partition," + LIMITS;
-                };
-        String format = Objects.requireNonNullElse(conditions.remove("format"), usual);
+        String format =
+                Objects.requireNonNullElse(conditions.remove("format"), usualFormat(entity, all));
         var table =
                 new ColumnTable<>(
                         fields(entity),
                         Map.of("GrpTRES", 13, "MaxWall", 11, "QOS", 20),
                         question.options());
         Stream<Row> rows =
-                entity.matches("clusters|qos")
-                        ? Stream.of(new Row("", ""))
-                        : rows(conditions.getOrDefault(
-                                        "user",
-                                        entity.equals("users")
-                                                ? conditions.getOrDefault("name", "")
-                                                : ""))
-                                .filter(row -> !entity.equals("users") || !row.user().isEmpty());
+                entity.equals("qos")
+                        ? qosRows()
+                        : entity.equals("clusters")
+                                ? Stream.of(new Row("", ""))
+                                : rows(conditions.getOrDefault(
+                                                "user",
+                                                entity.equals("users")
+                                                        ? conditions.getOrDefault("name", "")
+                                                        : ""))
+                                        .filter(row ->
+                                                !entity.equals("users") || !row.user().isEmpty());
         for (String key : conditions.keySet()) {
             Function<Row, String> value = table.fields().getOrDefault(table.named(key), _ -> "");
             List<String> wanted = JobFilter.list(conditions, key);
@@ -91,6 +84,36 @@ record Associations(Views views, Question question) {
                                                 ? new Row("", row.user())
                                                 : new Row(row.account(), ""))
                                 .distinct());
+    }
+
+    private static String usualFormat(String entity, boolean all) {
+        return switch (entity) {
+            case "users" ->
+                    "User,DefaultAccount,AdminLevel"
+                            + (all ? ",Cluster,Account,Partition," + LIMITS : "");
+            case "accounts" ->
+                    "Account,Description,Organization"
+                            + (all ? ",Cluster,ParentName,User," + LIMITS : "");
+            case "clusters" -> "Cluster,ControlHost,ControlPort,RPC";
+            case "qos" -> "Name,Priority,GrpTRES,MaxTRES,MaxWall,MaxTRESPU,MaxJobsPU";
+            default -> "Cluster,Account,User,Partition," + LIMITS;
+        };
+    }
+
+    /// Where users have accounts, partitions are none.
+    private boolean isAccount(QueueSpec queue) {
+        return !views.isQos(queue.name())
+                && (queue.admission().nodes().isEmpty()
+                        || queue.hasQuota()
+                        || queue.hasBudget()
+                        || queue.name().equals(views.defaultQueue(question.user())));
+    }
+
+    private Stream<Row> qosRows() {
+        Stream<String> defined = views.queues().stream().map(QueueSpec::name).filter(views::isQos);
+        return Stream.concat(Stream.of(JobQueues.QOS_PREFIX + "normal"), defined)
+                .distinct()
+                .map(queue -> new Row(queue, ""));
     }
 
     private static IllegalArgumentException refused(String verb, String noun) {
@@ -131,9 +154,16 @@ record Associations(Views views, Question question) {
             accounts.computeIfAbsent(SlurmWords.account(job), _ -> new TreeSet<>())
                     .add(job.spec().user());
         }
-        views.queues().forEach(queue -> users.addAll(queue.admission().members()));
+        views.queues()
+                .forEach(queue ->
+                        queue.admission()
+                                .members()
+                                .forEach(member -> users.add(QueueAdmission.userOf(member))));
         users.removeIf(user -> user.startsWith("@") || !only.isEmpty() && !only.contains(user));
         for (QueueSpec queue : views.queues()) {
+            if (!isAccount(queue)) {
+                continue;
+            }
             QueueAdmission rules = views.admission(queue.name());
             // The groups of other users are not for the asker to learn.
             Function<String, User> known =
@@ -171,14 +201,20 @@ record Associations(Views views, Question question) {
         put.accept("Account Acct Description Organization", Row::account);
         put.accept("User", Row::user);
         put.accept("Cluster", _ -> "stoker");
-        put.accept("QOS QOSLevel DefaultQOS DefQOS", _ -> "normal");
+        put.accept("DefaultQOS DefQOS", _ -> "normal");
+        String known =
+                qosRows()
+                        .map(row -> row.account().substring(JobQueues.QOS_PREFIX.length()))
+                        .sorted()
+                        .collect(Collectors.joining(","));
+        put.accept("QOS QOSLevel", _ -> known);
         put.accept(
                 "Name",
                 row ->
                         switch (entity) {
                             case "users" -> row.user();
                             case "clusters" -> "stoker";
-                            case "qos" -> "normal";
+                            case "qos" -> row.account().substring(JobQueues.QOS_PREFIX.length());
                             default -> row.account();
                         });
         put.accept(
@@ -186,7 +222,18 @@ record Associations(Views views, Question question) {
                 row -> row.user().equals(question.user()) ? views.defaultQueue(row.user()) : "");
         put.accept(EMPTY, _ -> "");
         put.accept("ParentName", row -> row.user().isEmpty() ? parent(row.account()) : "");
+        limits(ofQueue);
+        return all;
+    }
+
+    private void limits(BiConsumer<String, Function<QueueSpec, String>> ofQueue) {
         ofQueue.accept("Share Shares Fairshare", queue -> "" + queue.weight());
+        ofQueue.accept(
+                "Priority",
+                queue ->
+                        queue.admission().priority().isPresent()
+                                ? "" + queue.admission().usualPriority()
+                                : "");
         ofQueue.accept("GrpJobs", queue -> limit("", queue.maxJobsRunning()));
         ofQueue.accept(
                 "GrpTRES", queue -> limit("gres/gpu=", Math.ceilDiv(queue.maxGpuMilli(), 1_000)));
@@ -206,7 +253,6 @@ record Associations(Views views, Question question) {
                     long millis = views.admission(queue.name()).maxTimeMillis();
                     return millis == 0 ? "" : SlurmWords.clock(millis);
                 });
-        return all;
     }
 
     static String parent(String account) {

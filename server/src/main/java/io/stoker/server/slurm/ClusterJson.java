@@ -12,7 +12,7 @@ import java.util.LongSummaryStatistics;
 
 /// Nodes, partitions and reservations in `--json`.
 record ClusterJson(Views views, String user) {
-    JsonTree node(NodeImage node) {
+    JsonTree node(NodeImage node, List<String> partitions) {
         NodeSpec spec = node.spec();
         int cores = NodeWords.cores(node);
         int held = NodeWords.heldCores(node);
@@ -20,7 +20,7 @@ record ClusterJson(Views views, String user) {
                 .all("name hostname", spec.name())
                 .put("address", NodeWords.address(node))
                 .put("state", NodeWords.states(node))
-                .put("partitions", views.queues().stream().map(QueueSpec::name).toList())
+                .put("partitions", partitions)
                 .all("cpus effective_cpus cores", cores)
                 .put("alloc_cpus", held)
                 .put("alloc_idle_cpus", cores - held)
@@ -31,7 +31,7 @@ record ClusterJson(Views views, String user) {
                 .put("temporary_disk", spec.scratchMib())
                 .all("features active_features", NodeWords.features(node))
                 .text("gres", NodeWords.gres(node))
-                .put("gres_used", "gpu:" + NodeWords.heldGpus(node))
+                .put("gres_used", NodeWords.gresUsed(node))
                 .put("tres", NodeWords.resources(List.of(node)))
                 .put(
                         "tres_used",
@@ -45,7 +45,7 @@ record ClusterJson(Views views, String user) {
     }
 
     JsonTree partition(QueueSpec queue) {
-        List<NodeImage> nodes = NodeWords.real(views);
+        List<NodeImage> nodes = NodeWords.of(views, queue, NodeWords.real(views));
         QueueAdmission rules = views.admission(queue.name());
         return new JsonTree()
                 .put("name", queue.name())
@@ -53,7 +53,7 @@ record ClusterJson(Views views, String user) {
                 .put("partition.state", List.of(queue.paused() ? "DOWN" : "UP"))
                 .put(
                         "flags",
-                        queue.name().equals(views.defaultQueue(user))
+                        queue.name().equals(NodeWords.defaultPartition(views, user))
                                 ? List.of("DEFAULT")
                                 : List.of())
                 .put("nodes.configured", NodeWords.names(nodes))
@@ -117,7 +117,7 @@ record ClusterJson(Views views, String user) {
                 .put("memory.allocated", memory.getMax())
                 .all("features.total features.active", String.join(",", NodeWords.features(first)))
                 .text("gres.total", NodeWords.gres(first))
-                .put("gres.used", "gpu:" + NodeWords.heldGpus(first))
+                .put("gres.used", NodeWords.gresUsed(first))
                 .put("reason.description", reason(first))
                 .put("cluster", "stoker")
                 .all("comment extra reservation reason.user", "")

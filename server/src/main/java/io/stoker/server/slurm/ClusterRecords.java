@@ -10,12 +10,15 @@ import io.stoker.model.ReservationImage;
 import io.stoker.server.view.Views;
 import io.stoker.spec.slurm.SlurmText;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// What `scontrol show` prints of nodes, partitions, reservations and the configuration.
 record ClusterRecords(Views views, String user, TimeStyle style) {
 
-    List<String> node(NodeImage node) {
+    List<String> node(NodeImage node, List<String> partitions) {
         NodeSpec spec = node.spec();
         String tres = "cpu=%d,mem=%dM,gres/gpu=%d";
         return List.of(
@@ -25,7 +28,7 @@ record ClusterRecords(Views views, String user, TimeStyle style) {
                 "AvailableFeatures=" + NodeWords.featureText(node),
                 "ActiveFeatures=" + NodeWords.featureText(node),
                 "Gres=" + NodeWords.gres(node),
-                "GresUsed=gpu:" + NodeWords.heldGpus(node),
+                "GresUsed=" + NodeWords.gresUsed(node),
                 "NodeAddr=%s NodeHostName=%s Version=%s"
                         .formatted(NodeWords.address(node), spec.name(), SlurmText.RELEASE),
                 "RealMemory=%d AllocMem=%d FreeMem=%d Sockets=1 Boards=1"
@@ -35,8 +38,7 @@ record ClusterRecords(Views views, String user, TimeStyle style) {
                                 spec.memoryMib() - node.heldMemoryMib()),
                 "State=%s ThreadsPerCore=1 TmpDisk=%d Weight=1"
                         .formatted(String.join("+", NodeWords.states(node)), spec.scratchMib()),
-                "Partitions="
-                        + String.join(",", views.queues().stream().map(QueueSpec::name).toList()),
+                "Partitions=" + String.join(",", partitions),
                 "CfgTRES="
                         + tres.formatted(
                                 NodeWords.cores(node), spec.memoryMib(), spec.gpus().size()),
@@ -50,15 +52,21 @@ record ClusterRecords(Views views, String user, TimeStyle style) {
 
     List<String> partition(QueueSpec queue) {
         QueueAdmission rules = views.admission(queue.name());
-        List<NodeImage> nodes = NodeWords.real(views);
+        List<NodeImage> nodes = NodeWords.of(views, queue, NodeWords.real(views));
         return List.of(
                 "PartitionName=" + queue.name(),
                 "AllowGroups=ALL AllowAccounts=ALL AllowQos=ALL QoS=N/A",
                 "Default=%s DefaultTime=%s MaxTime=%s MaxNodes=UNLIMITED MinNodes=0 MaxCPUsPerNode=UNLIMITED"
                         .formatted(
-                                queue.name().equals(views.defaultQueue(user)) ? "YES" : "NO",
-                                SlurmWords.spanOr(rules.defaultTimeMillis(), "NONE"),
-                                SlurmWords.spanOr(rules.maxTimeMillis(), "UNLIMITED")),
+                                queue.name().equals(NodeWords.defaultPartition(views, user))
+                                        ? "YES"
+                                        : "NO",
+                                rules.defaultTimeMillis() == 0
+                                        ? "NONE"
+                                        : SlurmWords.clock(rules.defaultTimeMillis()),
+                                rules.maxTimeMillis() == 0
+                                        ? "UNLIMITED"
+                                        : SlurmWords.clock(rules.maxTimeMillis())),
                 "Nodes=" + (nodes.isEmpty() ? "(null)" : NodeWords.names(nodes)),
                 "PriorityJobFactor=1 PriorityTier=1 OverSubscribe=NO",
                 "State=%s TotalCPUs=%d TotalNodes=%d"
@@ -91,6 +99,23 @@ record ClusterRecords(Views views, String user, TimeStyle style) {
                 "State=" + (one.open() ? "ACTIVE" : "INACTIVE"));
     }
 
+    /// Racks are Slurm's leaf switches.
+    String topology() {
+        Map<String, List<NodeImage>> racks =
+                NodeWords.real(views).stream()
+                        .filter(node -> !node.spec().rack().isEmpty())
+                        .collect(
+                                Collectors.groupingBy(
+                                        node -> node.spec().rack(),
+                                        TreeMap::new,
+                                        Collectors.toList()));
+        return racks.entrySet().stream()
+                .map(rack ->
+                        "SwitchName=%s Level=0 LinkSpeed=1 Nodes=%s\n"
+                                .formatted(rack.getKey(), NodeWords.names(rack.getValue())))
+                .collect(Collectors.joining());
+    }
+
     String config(long now) {
         String line = "%-23s = %s\n";
         return "Configuration data as of "
@@ -101,6 +126,7 @@ record ClusterRecords(Views views, String user, TimeStyle style) {
                 + line.formatted("ClusterName", "stoker")
                 + line.formatted("GresTypes", "gpu")
                 + line.formatted("MaxArraySize", ArrayRules.MAX_TASKS)
+                + line.formatted("MaxJobCount", QueueSpec.MAX_JOBS)
                 + line.formatted("MinJobAge", JobLines.MIN_JOB_AGE_SECONDS + " sec")
                 + line.formatted("MpiDefault", "(null)")
                 + line.formatted(

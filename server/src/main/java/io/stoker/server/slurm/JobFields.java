@@ -3,6 +3,7 @@ package io.stoker.server.slurm;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.server.slurm.LineFormat.Field;
 import io.stoker.server.view.Views;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,7 +27,7 @@ record JobFields(Views views, long now, TimeStyle style) {
                         "ArrayTaskID",
                         "ARRAY_TASK_ID",
                         job -> SlurmWords.indices(job).orElse("N/A")),
-                new Field<>("P", "Partition", "PARTITION", job -> job.spec().queue()),
+                new Field<>("P", "Partition", "PARTITION", job -> SlurmWords.partition(job)),
                 new Field<>("j", "Name", "NAME", job -> job.spec().name()),
                 new Field<>("u", "UserName", "USER", job -> job.spec().user()),
                 new Field<>("a", "Account", "ACCOUNT", SlurmWords::account),

@@ -142,7 +142,7 @@ record JobJson(Views views, long now) {
                 .put("job_id", job.id())
                 .put("name", job.spec().name())
                 .put("account", SlurmWords.account(job))
-                .put("partition", job.spec().queue())
+                .put("partition", SlurmWords.partition(job))
                 .put("qos", SlurmWords.qos(job))
                 .put("cluster", "stoker")
                 .put("hold", !job.heldBy().isEmpty())

@@ -3,6 +3,7 @@ package io.stoker.server.slurm;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.server.port.ScriptCommands.Question;
+import io.stoker.server.slurm.LineFormat.Field;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,7 +24,7 @@ record JobLines(Views views, long now, TimeStyle style) {
 
     /// Slurm's `--sort=P,t,-p`.
     private static final Comparator<JobImage> USUAL_ORDER =
-            Comparator.comparing((JobImage job) -> job.spec().queue())
+            Comparator.comparing((JobImage job) -> SlurmWords.partition(job))
                     .thenComparing(SlurmWords::letters)
                     .thenComparing(job -> -job.spec().priority());
 
@@ -57,7 +58,7 @@ record JobLines(Views views, long now, TimeStyle style) {
                 new ArrayList<>(
                         List.of(
                                 new Field<>("i", "", "JOBID", job -> "" + job.id()),
-                                new Field<>("r", "", "PARTITION", job -> job.spec().queue()),
+                                new Field<>("r", "", "PARTITION", job -> SlurmWords.partition(job)),
                                 new Field<>("u", "", "USER", job -> job.spec().user()),
                                 new Field<>("o", "", "ACCOUNT", SlurmWords::account),
                                 new Field<>("n", "", "QOSNAME", SlurmWords::qos),

@@ -81,7 +81,7 @@ record JobRecord(Views views, long now, TimeStyle style) {
     private List<String> resources(JobImage job) {
         String nodes = SlurmWords.nodes(job, views);
         return List.of(
-                "Partition=" + job.spec().queue(),
+                "Partition=" + SlurmWords.partition(job),
                 // Scripts grep for " NodeList=" and cut at the equals sign, so it has a line of its
                 // own.
                 "NodeList=" + (nodes.isEmpty() ? "(null)" : nodes),

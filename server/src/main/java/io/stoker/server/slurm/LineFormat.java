@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -180,4 +181,10 @@ final class LineFormat<T> {
         String pad = " ".repeat(width - cut.length());
         return right ? pad + cut : cut + pad;
     }
+
+    /// A column of `squeue` or `sinfo`.
+    ///
+    /// @param letters its letters in `--format`; empty when it has none
+    /// @param names its names in `--Format`, separated by spaces
+    record Field<T>(String letters, String names, String title, Function<T, String> value) {}
 }

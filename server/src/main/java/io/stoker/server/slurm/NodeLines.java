@@ -7,21 +7,24 @@ import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.server.port.ScriptCommands.Question;
+import io.stoker.server.slurm.LineFormat.Field;
 import io.stoker.server.slurm.NodeWords.Use;
 import io.stoker.server.view.Views;
 import io.stoker.spec.slurm.SlurmText;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
-/// `sinfo`: real nodes by queue and state. Every queue may use every node, so each is a partition
-/// with all of them.
+/// `sinfo`: real nodes by queue and state.
 record NodeLines(Views views, String defaultQueue, TimeStyle style) {
     private static final String USUAL = "%#P %.5a %.10l %.6D %.6t %N";
     private static final String LONG = "%#P %.5a %.10l %.10s %.4r %.8h %.10g %.6D %.11T %.11i %N";
@@ -116,10 +119,7 @@ record NodeLines(Views views, String defaultQueue, TimeStyle style) {
                             "d", "Disk", "TMP_DISK", line -> "" + line.first().spec().scratchMib()),
                     new Field<>("G", "Gres", "GRES", line -> NodeWords.gres(line.first())),
                     new Field<>(
-                            "",
-                            "GresUsed",
-                            "GRES_USED",
-                            line -> "gpu:" + NodeWords.heldGpus(line.first())),
+                            "", "GresUsed", "GRES_USED", line -> NodeWords.gresUsed(line.first())),
                     new Field<>("E", "Reason", "REASON", line -> NodeWords.reason(line.first())),
                     new Field<>("uU", "User UserLong", "USER", _ -> "Unknown"),
                     new Field<>(
@@ -207,13 +207,26 @@ record NodeLines(Views views, String defaultQueue, TimeStyle style) {
         List<Line> lines = new ArrayList<>();
         List<NodeImage> nodes = nodes(options, reasons);
         Optional<List<String>> wanted = words(options, "partition");
-        for (QueueSpec queue : views.queues()) {
-            if (wanted.isEmpty() || wanted.get().contains(queue.name().toLowerCase(Locale.ROOT))) {
-                lines.addAll(lines(queue, nodes, format, byNode));
-            }
-            if ((reasons || once) && !lines.isEmpty()) {
-                break;
-            }
+        List<QueueSpec> chosen =
+                wanted.map(names ->
+                                views.queues().stream()
+                                        .filter(queue ->
+                                                names.contains(
+                                                        queue.name().toLowerCase(Locale.ROOT)))
+                                        .toList())
+                        .orElseGet(() -> NodeWords.partitions(views));
+        if ((reasons || once) && !chosen.isEmpty()) {
+            Set<NodeImage> inAny = Collections.newSetFromMap(new IdentityHashMap<>());
+            chosen.forEach(queue -> inAny.addAll(NodeWords.of(views, queue, nodes)));
+            lines.addAll(
+                    lines(
+                            chosen.getFirst(),
+                            nodes.stream().filter(inAny::contains).toList(),
+                            format,
+                            byNode));
+        } else {
+            chosen.forEach(queue ->
+                    lines.addAll(lines(queue, NodeWords.of(views, queue, nodes), format, byNode)));
         }
         lines.sort(LineFormat.order(FIELDS, options.getOrDefault("sort", byNode ? "N" : "")));
         if (json) {

@@ -2,15 +2,23 @@ package io.stoker.server.slurm;
 
 import io.stoker.model.GpuRequest;
 import io.stoker.model.HostList;
+import io.stoker.model.JobSpec;
 import io.stoker.model.NodeImage;
+import io.stoker.model.NodeSelector;
+import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.server.api.node.NodeShape;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Nodes in the words that Slurm's commands print.
@@ -46,7 +54,7 @@ final class NodeWords {
         }
         int gpus = node.spec().gpus().size();
         boolean full =
-                gpus > 0 ? heldGpus(node) == gpus : node.heldCpuMilli() >= node.spec().cpuMilli();
+                gpus > 0 && heldGpus(node) == gpus || node.heldCpuMilli() >= node.spec().cpuMilli();
         return full && busy ? Use.ALLOCATED : busy ? Use.MIXED : Use.IDLE;
     }
 
@@ -72,6 +80,76 @@ final class NodeWords {
                                                 type, types.stream().filter(type::equals).count()))
                         .collect(Collectors.joining(","));
         return gres.isEmpty() ? "(null)" : gres;
+    }
+
+    /// {@return the same for those in use, such as `gpu:H100:3(IDX:0-2)`}
+    static String gresUsed(NodeImage node) {
+        List<String> types = node.spec().gpus().stream().map(gpu -> gpu.type()).toList();
+        return types.isEmpty()
+                ? "(null)"
+                : types.stream()
+                        .distinct()
+                        .map(type -> {
+                            int[] used =
+                                    IntStream.range(
+                                                    0,
+                                                    Math.min(types.size(), node.heldMilli().size()))
+                                            .filter(gpu ->
+                                                    types.get(gpu).equals(type)
+                                                            && node.heldMilli().get(gpu) > 0)
+                                            .toArray();
+                            return "gpu:%s:%d(IDX:%s)"
+                                    .formatted(
+                                            type,
+                                            used.length,
+                                            used.length == 0 ? "N/A" : SlurmWords.ranges(used));
+                        })
+                        .collect(Collectors.joining(","));
+    }
+
+    /// {@return the queues that are shown as partitions: all, or where some have nodes, those and
+    /// the default}
+    static List<QueueSpec> partitions(Views views) {
+        boolean anyNodes =
+                views.queues().stream().anyMatch(queue -> !queue.admission().nodes().isEmpty());
+        boolean renamed = !views.defaultPartition().equals(JobSpec.DEFAULT_QUEUE);
+        return views.queues().stream()
+                .filter(queue ->
+                        !views.isQos(queue.name())
+                                && !(renamed && queue.name().equals(JobSpec.DEFAULT_QUEUE)))
+                .filter(queue ->
+                        !anyNodes
+                                || queue.name().equals(JobSpec.DEFAULT_QUEUE)
+                                || !views.admission(queue.name()).nodes().isEmpty())
+                .toList();
+    }
+
+    static String defaultPartition(Views views, String user) {
+        String queue = views.defaultQueue(user);
+        return partitions(views).stream().anyMatch(one -> one.name().equals(queue))
+                ? queue
+                : views.defaultPartition();
+    }
+
+    /// {@return those of the nodes that a queue's jobs may use}
+    static List<NodeImage> of(Views views, QueueSpec queue, List<NodeImage> nodes) {
+        Predicate<NodeSpec> matches = NodeSelector.matcher(views.admission(queue.name()).nodes());
+        return nodes.stream().filter(node -> matches.test(node.spec())).toList();
+    }
+
+    /// {@return the names of the partitions of each node}
+    static Function<NodeImage, List<String>> partitionsOf(Views views) {
+        var matchers = new LinkedHashMap<String, Predicate<NodeSpec>>();
+        partitions(views)
+                .forEach(queue ->
+                        matchers.put(
+                                queue.name(),
+                                NodeSelector.matcher(views.admission(queue.name()).nodes())));
+        return node ->
+                matchers.entrySet().stream()
+                        .filter(one -> one.getValue().test(node.spec()))
+                        .map(Map.Entry::getKey)
+                        .toList();
     }
 
     static int cores(NodeImage node) {

@@ -53,7 +53,13 @@ record PastJobs(Views views, long now, TimeStyle style) {
                     8);
 
     /// @param step whether it is the row of the job's script
-    private record Row(JobImage job, boolean step) {}
+    /// @param earlier the state of a run that another has followed; empty for the last
+    private record Row(JobImage job, boolean step, String earlier) {
+        String value(String field, Function<JobImage, String> of) {
+            String value = field.equals("State") && !earlier.isEmpty() ? earlier : of.apply(job);
+            return step ? AccountingFields.ofStep(field, value) : value;
+        }
+    }
 
     /// {@return what `sacct` prints; by default, of the asker's own jobs}
     Answer answer(Question question) {
@@ -62,7 +68,10 @@ record PastJobs(Views views, long now, TimeStyle style) {
         String text =
                 options.containsKey("json")
                         ? JsonTree.document(
-                                question, now, "jobs", jobs.map(new JobJson(views, now)::accounted))
+                                question,
+                                now,
+                                "jobs",
+                                jobs.flatMap(job -> runs(job, options)).map(row -> json(row)))
                         : text(options, jobs);
         long from = time(options, "starttime").orElse(midnight());
         String gaps =
@@ -79,18 +88,16 @@ record PastJobs(Views views, long now, TimeStyle style) {
         return new ScriptCommands.Reply.Answer(0, text, gaps);
     }
 
+    private JsonTree json(Row row) {
+        JsonTree job = new JobJson(views, now).accounted(row.job());
+        return row.earlier().isEmpty() ? job : job.put("state.current", List.of(row.earlier()));
+    }
+
     private String text(Map<String, String> options, Stream<JobImage> jobs) {
         Map<String, Function<Row, String>> fields = new LinkedHashMap<>();
         new AccountingFields(views, now, style, options)
                 .all()
-                .forEach((name, value) ->
-                        fields.put(
-                                name,
-                                row ->
-                                        row.step()
-                                                ? AccountingFields.ofStep(
-                                                        name, value.apply(row.job()))
-                                                : value.apply(row.job())));
+                .forEach((name, value) -> fields.put(name, row -> row.value(name, value)));
         var table = new ColumnTable<>(fields, WIDTHS, options);
         String format =
                 options.getOrDefault(
@@ -108,11 +115,26 @@ record PastJobs(Views views, long now, TimeStyle style) {
                                         .anyMatch(column -> column.name().matches("(Max|Ave).*")));
         return table.text(
                 format,
-                jobs.flatMap(job -> Stream.of(new Row(job, false), new Row(job, true)))
+                jobs.flatMap(job -> runs(job, options))
+                        .flatMap(row -> Stream.of(row, new Row(row.job(), true, row.earlier())))
                         .filter(row ->
                                 row.step()
                                         ? steps && SlurmWords.attempt(row.job()).isPresent()
                                         : !(steps && onlySteps)));
+    }
+
+    /// {@return the job's row; with `--duplicates`, behind one for each earlier run}
+    private Stream<Row> runs(JobImage job, Map<String, String> options) {
+        Stream<Row> last = Stream.of(new Row(job, false, ""));
+        if (!options.containsKey("duplicates")) {
+            return last;
+        }
+        long from = time(options, "starttime").orElse(options.containsKey("jobs") ? 0 : midnight());
+        return Stream.concat(
+                EarlierRuns.of(job, views).stream()
+                        .filter(run -> run.finishedAt() >= from)
+                        .map(run -> new Row(run, false, EarlierRuns.state(run))),
+                last);
     }
 
     private Stream<JobImage> chosen(Map<String, String> options, String user) {

@@ -10,6 +10,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Rejection.NotAdmitted.Rule;
 import io.stoker.model.StateImage;
+import io.stoker.model.feature.JobQueues;
 import io.stoker.server.access.NotAllowedException;
 import io.stoker.server.http.AdmittedCommand;
 import io.stoker.server.http.Asking;
@@ -199,8 +200,13 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
         if (!job.state().terminal()) {
             return new Reply.Later(id, "", "");
         }
-        return new Answer(
-                job.state() == JobState.COMPLETED ? 0 : Math.clamp(job.exitCode(), 1, 255), "", "");
+        int code =
+                controller
+                        .views()
+                        .tasksOf(job)
+                        .mapToInt(JobImage::exitCode)
+                        .reduce(job.exitCode(), Math::max);
+        return new Answer(job.state() == JobState.COMPLETED ? 0 : Math.clamp(code, 1, 255), "", "");
     }
 
     /// No job is made, so its number is 0.
@@ -237,7 +243,7 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
                                             Math.max(1, spec.worker().cpuMilli() / 1_000)
                                                     * spec.workers(),
                                             nodes.isEmpty() ? "(null)" : HostList.of(nodes),
-                                            spec.queue()));
+                                            JobQueues.partition(spec)));
         } finally {
             forecasts.release();
         }

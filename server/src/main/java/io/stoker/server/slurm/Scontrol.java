@@ -2,9 +2,13 @@ package io.stoker.server.slurm;
 
 import io.stoker.model.Command;
 import io.stoker.model.DependencyRules;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.HostList;
 import io.stoker.model.JobImage;
+import io.stoker.model.NodeImage;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.feature.NoRequeue;
+import io.stoker.server.http.Asking;
 import io.stoker.server.port.JobSignals;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.port.ScriptCommands.Reply.Answer;
@@ -14,6 +18,7 @@ import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Mark;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.jobfile.JobFile;
+import io.stoker.spec.sbatch.SlurmScript;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -40,11 +45,12 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
                     "hostlist",
                     "hostlistsorted",
                     "config",
-                    "licenses");
+                    "licenses",
+                    "topology");
 
     /// They change nothing about how a job runs, so a script goes on without them.
     private static final List<String> ANNOTATIONS =
-            List.of("comment", "admincomment", "name", "jobname", "wckey", "mailuser", "mailtype");
+            List.of("admincomment", "mailuser", "mailtype", "timemin");
 
     Answer answer() {
         List<String> words = question.words();
@@ -85,16 +91,32 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
     private void act(String verb, JobImage job) {
         String by = question.user();
         if (verb.startsWith("requeue")) {
-            actions.requireOwn(job);
-            actions.running(job)
-                    .forEach(one -> actions.controller().tell(one.id(), new JobSignals.Requeue()));
-            actions.act(job, at -> new Command.RequeueJob(at, job.id(), by, "scontrol"));
+            requeue(job, verb.endsWith("hold"));
         }
         if (verb.endsWith("hold")) {
             actions.act(job, at -> new Command.HoldJob(at, job.id(), by));
         }
         if (verb.equals("release")) {
             actions.act(job, at -> new Command.ReleaseJob(at, job.id(), by));
+        }
+    }
+
+    private void requeue(JobImage job, boolean held) {
+        String by = question.user();
+        actions.requireOwn(job);
+        if (NoRequeue.of(job.spec())) {
+            throw new SlurmError("Requested operation is presently disabled");
+        }
+        if (!job.state().terminal()) {
+            actions.running(job)
+                    .forEach(one -> actions.controller().tell(one.id(), new JobSignals.Requeue()));
+            actions.act(job, at -> new Command.RequeueJob(at, job.id(), by, "scontrol"));
+        }
+        if (job.state().terminal()
+                || job.tasks().isPresent() && views.featureLevel() >= FeatureLevel.RELEASE_0_3) {
+            new Asking(actions.controller())
+                    .requireFeatureLevel(FeatureLevel.RELEASE_0_3, "requeues of ended jobs");
+            actions.act(job, at -> new Command.ReopenJob(at, job.id(), held, by));
         }
     }
 
@@ -117,12 +139,14 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
                     "update: expected JobId=JOB; for nodes use `stoker drain` and `stoker undrain`");
         }
         List<Consumer<JobImage>> changes = new ArrayList<>();
-        var updates = new JobUpdates();
+        var updates = new JobUpdates(now, TimeStyle.of(question).zone());
         StringBuilder notes = new StringBuilder();
         pairs.forEach((key, value) -> {
-            if (ANNOTATIONS.contains(key)) {
+            if (ANNOTATIONS.contains(key)
+                    || views.featureLevel() < FeatureLevel.RELEASE_0_3
+                            && key.matches("comment|name|jobname|wckey")) {
                 notes.append(
-                        "scontrol: note: %s is not changed: a job keeps the one it was submitted with\n"
+                        "scontrol: warning: %s is not changed: a job keeps the one it was submitted with\n"
                                 .formatted(key));
             } else if (!updates.take(key, value)) {
                 changes.add(change(key, value));
@@ -138,6 +162,8 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
                             updates.apply(job, actions);
                             changes.forEach(change -> change.accept(job));
                         });
+        updates.warnings.forEach(
+                warning -> notes.append("scontrol: warning: ").append(warning).append('\n'));
         return new Answer(answer.code(), "", notes + answer.errors());
     }
 
@@ -150,15 +176,19 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
         }
         if (!key.equals("priority")) {
             throw new IllegalArgumentException(
-                    "update: expected TimeLimit, Partition, Priority, Nice or Dependency, found %s; for anything else, submit the job again"
-                            .formatted(key));
+                    "update: expected one of %s, found %s; for anything else, submit the job again"
+                            .formatted(JobUpdates.KEYS, key));
         }
         return job -> act("hold", job);
     }
 
     private DependencyRules dependencies(String text) {
         Mark mark = new Mark(1, 1);
-        Tree value = new Tree.Scalar(Tree.Kind.TEXT, text.equals("0") ? "" : text, mark);
+        Tree value =
+                new Tree.Scalar(
+                        Tree.Kind.TEXT,
+                        text.equals("0") ? "" : SlurmScript.dependencies(text),
+                        mark);
         List<FileProblem> problems = new ArrayList<>();
         Fields fields =
                 Fields.ofFile(
@@ -199,19 +229,12 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
                             SlurmWords::id,
                             new JobRecord(views, now, records.style())::lines,
                             new JobJson(views, now)::queued);
-            case "nodes" ->
-                    records(
-                            "Node",
-                            HostList.names(names),
-                            views.nodes(),
-                            node -> node.spec().name(),
-                            records::node,
-                            json::node);
+            case "nodes" -> nodes(HostList.names(names), records, json);
             case "partitions" ->
                     records(
                             "Partition",
                             listed,
-                            views.queues(),
+                            listed.isEmpty() ? NodeWords.partitions(views) : views.queues(),
                             QueueSpec::name,
                             records::partition,
                             json::partition);
@@ -224,6 +247,7 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
                             records::reservation,
                             json::reservation);
             case "licenses" -> plain("No licenses configured in Slurm.\n");
+            case "topology" -> plain(records.topology());
             case "config" -> plain(records.config(now));
             case String _ when names.isEmpty() ->
                     throw new IllegalArgumentException("host list is empty");
@@ -239,6 +263,22 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
                                     + "\n");
             default -> plain(HostList.of(HostList.names(names)) + "\n");
         };
+    }
+
+    /// A job names its first node by its address where the name does not resolve.
+    private Answer nodes(List<String> names, ClusterRecords records, ClusterJson json) {
+        Function<NodeImage, List<String>> partitions = NodeWords.partitionsOf(views);
+        return records(
+                "Node",
+                names,
+                views.nodes(),
+                node ->
+                        names.contains(node.spec().address())
+                                        && views.nodeByName(node.spec().address()).isEmpty()
+                                ? node.spec().address()
+                                : node.spec().name(),
+                node -> records.node(node, partitions.apply(node)),
+                node -> json.node(node, partitions.apply(node)));
     }
 
     private Answer plain(String text) {

@@ -82,7 +82,11 @@ public final class SlurmCommands implements ScriptCommands {
                     case "sprio" -> printed(new JobLines(views, now, style).priorities(question));
                     case "sinfo" ->
                             printed(
-                                    new NodeLines(views, views.defaultQueue(question.user()), style)
+                                    new NodeLines(
+                                                    views,
+                                                    NodeWords.defaultPartition(
+                                                            views, question.user()),
+                                                    style)
                                             .text(question, now));
                     case "sacct" -> new PastJobs(views, now, style).answer(question);
                     case "scancel" -> new Scancel(views, question, actions).answer();
@@ -138,9 +142,7 @@ public final class SlurmCommands implements ScriptCommands {
         if (question.options().containsKey("truncate")) {
             notes.append(command).append(": note: --truncate is ignored: times are not cut\n");
         }
-        if (question.options().containsKey("duplicates")) {
-            notes.append(command).append(": note: --duplicates is ignored: a job has one row\n");
-        }
+
         return notes.toString();
     }
 

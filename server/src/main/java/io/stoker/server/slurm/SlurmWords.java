@@ -11,6 +11,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Workload;
+import io.stoker.model.feature.JobQueues;
 import io.stoker.server.view.Ranks;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.WorkerUse;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -67,6 +69,7 @@ final class SlurmWords {
                     switch (ending(job)) {
                         case "OUT_OF_MEMORY" -> "OOM";
                         case "NODE_FAIL" -> "NF";
+                        case "PREEMPTED" -> "PR";
                         default -> "F";
                     };
             case CANCELLED -> "CA";
@@ -96,6 +99,7 @@ final class SlurmWords {
         return switch (cause) {
             case OUT_OF_MEMORY -> "OUT_OF_MEMORY";
             case NODE, GPU, NETWORK -> "NODE_FAIL";
+            case PREEMPTED -> "PREEMPTED";
             default -> word(state(job));
         };
     }
@@ -208,16 +212,7 @@ final class SlurmWords {
         if (waiting.length == 0 || waiting.length == array.count()) {
             return Optional.of(array.text());
         }
-        List<String> runs = new ArrayList<>();
-        int first = 0;
-        for (int i = 1; i <= waiting.length; i++) {
-            if (i == waiting.length || waiting[i] != waiting[i - 1] + 1) {
-                runs.add(waiting[first] + (i - 1 == first ? "" : "-" + waiting[i - 1]));
-                first = i;
-            }
-        }
-        return Optional.of(
-                String.join(",", runs) + (array.throttle() > 0 ? "%" + array.throttle() : ""));
+        return Optional.of(ranges(waiting) + (array.throttle() > 0 ? "%" + array.throttle() : ""));
     }
 
     /// {@return when it started, or is expected to; 0 when that is not known}
@@ -271,11 +266,23 @@ final class SlurmWords {
     }
 
     static int tasks(JobImage job) {
-        return job.spec().workers() * job.spec().launch().ranks(job.spec().worker().gpus().count());
+        return tasks(job.spec());
+    }
+
+    static int tasks(JobSpec job) {
+        String uneven = job.environment().getOrDefault("SLURM_NTASKS", "");
+        if (uneven.matches("[1-9]\\d{0,6}")) {
+            return Integer.parseInt(uneven);
+        }
+        return job.workers() * job.launch().ranks(job.worker().gpus().count());
     }
 
     static int coresPerTask(JobImage job) {
-        return Math.max(1, cores(job) / tasks(job));
+        return Math.max(
+                1,
+                cores(job)
+                        / job.spec().workers()
+                        / job.spec().launch().ranks(job.spec().worker().gpus().count()));
     }
 
     static String gres(JobImage job) {
@@ -284,12 +291,19 @@ final class SlurmWords {
     }
 
     static String resources(JobImage job) {
+        return resources(job, SlurmWords::memory);
+    }
+
+    /// `billing` counts cores, as it does in Slurm without `TRESBillingWeights`.
+    static String resources(JobImage job, LongFunction<String> memory) {
         JobSpec spec = job.spec();
-        return "cpu=%d,gres/gpu=%d,mem=%dM,node=%d"
+        long gpus = (long) spec.worker().gpus().count() * spec.workers();
+        long mib = spec.worker().memoryMib() * spec.workers();
+        return "billing=%1$d,cpu=%1$d,%2$s%3$snode=%4$d"
                 .formatted(
                         cores(job),
-                        spec.worker().gpus().count() * spec.workers(),
-                        spec.worker().memoryMib() * spec.workers(),
+                        gpus == 0 ? "" : "gres/gpu=" + gpus + ",",
+                        mib == 0 ? "" : "mem=" + memory.apply(mib) + ",",
                         spec.workers());
     }
 
@@ -304,12 +318,16 @@ final class SlurmWords {
         return job.spec().labels().getOrDefault(name, "(null)");
     }
 
+    static String partition(JobImage job) {
+        return JobQueues.partition(job.spec());
+    }
+
     static String account(JobImage job) {
         return job.spec().labels().getOrDefault("account", job.spec().queue());
     }
 
     static String qos(JobImage job) {
-        return job.spec().labels().getOrDefault("qos", "normal");
+        return JobQueues.qosName(job.spec());
     }
 
     static String dependency(JobImage job) {
@@ -388,5 +406,18 @@ final class SlurmWords {
                 .filter(one -> one.epoch() == epoch)
                 .mapToLong(measure)
                 .summaryStatistics();
+    }
+
+    /// {@return ascending numbers in short form, such as `0-2,5`}
+    static String ranges(int[] numbers) {
+        List<String> runs = new ArrayList<>();
+        int first = 0;
+        for (int i = 1; i <= numbers.length; i++) {
+            if (i == numbers.length || numbers[i] != numbers[i - 1] + 1) {
+                runs.add(numbers[first] + (i - 1 == first ? "" : "-" + numbers[i - 1]));
+                first = i;
+            }
+        }
+        return String.join(",", runs);
     }
 }

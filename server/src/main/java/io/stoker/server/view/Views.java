@@ -31,6 +31,7 @@ import io.stoker.model.Subject;
 import io.stoker.model.SuspendedNode;
 import io.stoker.model.User;
 import io.stoker.model.cost.Prices;
+import io.stoker.model.feature.JobQueues;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.history.HistoryReader;
@@ -202,9 +203,30 @@ public interface Views {
                 .toList();
     }
 
-    /// {@return the queue of a user's jobs that name none}
+    /// {@return the partition of scripts that name none} Where `default` has nodes, another queue
+    /// with the same rules gives it its name.
+    default String defaultPartition() {
+        QueueAdmission rules = admission(JobSpec.DEFAULT_QUEUE);
+        return queues().stream()
+                .filter(queue ->
+                        !rules.nodes().isEmpty() && !queue.name().equals(JobSpec.DEFAULT_QUEUE))
+                .map(QueueSpec::name)
+                .filter(queue -> admission(queue).equals(rules))
+                .findFirst()
+                .orElse(JobSpec.DEFAULT_QUEUE);
+    }
+
+    /// {@return whether jobs that name this queue take it as their QOS}
+    default boolean isQos(String queue) {
+        return queue.startsWith(JobQueues.QOS_PREFIX) && admission(queue).priority().isPresent();
+    }
+
+    /// {@return the queue of a user's jobs that name none} An account comes before a partition.
     default String defaultQueue(String user) {
-        return queuesOf(user).stream().findFirst().orElse(JobSpec.DEFAULT_QUEUE);
+        return queuesOf(user).stream()
+                .filter(queue -> !isQos(queue))
+                .min(Comparator.comparing(queue -> !admission(queue).nodes().isEmpty()))
+                .orElse(JobSpec.DEFAULT_QUEUE);
     }
 
     /// {@return the tokens with which somebody can administer the cluster now}

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
+import io.stoker.model.LaunchRules;
 import io.stoker.model.StateImage;
 import io.stoker.model.cost.Cost;
 import io.stoker.model.cost.Curve;
@@ -79,6 +81,26 @@ abstract class HistoryContract {
             assertThat(total(replica.usage(group))).as("by %s", group).isEqualTo(total);
         }
         assertThat(stored(replica)).isEqualTo(jobs);
+    }
+
+    @Test
+    void aJobThatEndsAgainHasOneRecord() throws SQLException {
+        JobSpec script =
+                JobSpec.named("x").withLaunch(new LaunchRules(LaunchRules.Launcher.BATCH, 0));
+        List<Command> journal =
+                List.of(
+                        new Command.RaiseFeatureLevel(1, FeatureLevel.NEWEST),
+                        new Command.SubmitJob(2, script, Optional.empty()),
+                        new Command.CancelJob(3, 1, "ada", ""),
+                        new Command.ReopenJob(4, 1, false, "ada"),
+                        new Command.CancelJob(5, 1, "bo", ""));
+        try (Replica replica = new Replica(config("a")).apply(journal, 3).written()) {
+            List<JobImage> first = stored(replica);
+            assertThat(stored(replica.apply(journal, 5).written()))
+                    .isEqualTo(replica.state.image().jobs())
+                    .hasSameSizeAs(first)
+                    .isNotEqualTo(first);
+        }
     }
 
     @Seeded

@@ -112,7 +112,7 @@ class TeamsTest {
         assertThat(submit(ada, ",'memory':'7Mi'").worker().memoryMib()).isEqualTo(7);
         assertThat(submit(ada, ",'queue':'default'").queue()).isEqualTo("default");
         assertThat(post(ada, "slurm/scontrol", "{'words':['show','partition=vision']}").body())
-                .contains("Default=YES DefaultTime=1:00:00 MaxTime=2:00:00");
+                .contains("Default=YES DefaultTime=01:00:00 MaxTime=02:00:00");
         assertThat(submit(bob, "").queue()).isEqualTo("default");
         assertThat(submit(admin, ",'user':'ada'").queue()).isEqualTo("vision");
     }

@@ -143,7 +143,7 @@ class EverydayOptionsTest {
                 .contains("TimeLimit=00:10:00", "Requeue=1", "StdOut=/home/ana/train-001.out")
                 .doesNotContain("EndTime=Unknown");
         assertThat(run("scontrol update JobId=1 Comment=x"))
-                .contains("note: comment is not changed");
+                .contains("warning: comment is not changed");
         assertThat(run("scontrol show partition")).contains("PartitionName=default", "Nodes=n1");
         assertThat(run("scontrol show config")).contains("MaxArraySize");
         assertThat(run("sinfo --Format=NodeHost:3,Gres:11,GresUsed"))

@@ -251,8 +251,8 @@ class SlurmCommandsTest {
     @Test
     void saysWhatItCannotDo() {
         cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
-        assertThat(ask("scontrol", Map.of(), "update", "JobId=1", "NumNodes=2").errors())
-                .contains("Nice or Dependency, found numnodes");
+        assertThat(ask("scontrol", Map.of(), "update", "JobId=1", "Licenses=a").errors())
+                .contains("Gres, found licenses");
         assertThat(ask("scontrol", Map.of(), "show", "burst").errors())
                 .contains("invalid entity: burst\nscontrol: note: here are jobs,");
         assertThat(ask("scontrol", Map.of()).errors()).contains("invalid keyword: \n");

@@ -82,14 +82,15 @@ public final class JobFile {
             return new Defaults(now, user, named, gpuTypes, gpus, queueOfUser, admission);
         }
 
-        /// {@return the job with its user's queue, and at most that queue's highest priority, where
-        /// the file names none}
+        /// {@return the job with its user's queue, and that queue's priority, where the file names
+        /// none}
         public JobSpec queued(Fields fields, JobSpec job) {
             JobSpec queued =
                     fields.has("queue") ? job : job.withQueue(queueOfUser.apply(job.user()));
+            QueueAdmission rules = admission.apply(queued.queue());
             return fields.has("priority")
                     ? queued
-                    : queued.withPriority(admission.apply(queued.queue()).capped(job.priority()));
+                    : queued.withPriority(rules.capped(rules.priority().orElse(job.priority())));
         }
     }
 

@@ -232,13 +232,15 @@ final class GangSize {
                 : Math.max(1, gpusOfNode * tasksPerGpu);
     }
 
-    /// {@return cores of each node; 0 for a job with GPUs that names none, which may use what is
-    /// there}
+    /// {@return cores of each node; 0 for a job with GPUs that names neither cores nor tasks, which
+    /// may use what is there}
     private long cores(long ranks, long gpusOfNode) {
         long perTask = all.whole("cpus-per-task");
         long perGpu = all.whole("cpus-per-gpu");
         long together = all.has("overcommit") ? 1 : ranks;
-        long least = gpusOfNode == 0 && !NodeUse.takesWholeNodes(all) ? together : 0;
+        boolean namesTasks = ranks > 1 || tasks + tasksPerNode + tasksPerGpu > 0;
+        long least =
+                (gpusOfNode == 0 || namesTasks) && !NodeUse.takesWholeNodes(all) ? together : 0;
         long asked = perTask > 0 ? perTask * together : perGpu * gpusOfNode;
         return Math.max(all.whole("mincpus"), asked > 0 ? asked : least);
     }

@@ -15,7 +15,7 @@ public final class SbatchOptions {
             J job-name=            JOB_NAME         mapped       `name`; without it the script's file name
             p partition=           PARTITION        mapped       `queue`
             N nodes=               -                mapped       `workers` and `onePerNode`, at most one for each task; of a range, the least that holds the tasks
-            n ntasks=              -                mapped       `ranksPerWorker`, and `workers` where nodes are not given
+            n ntasks=              -                mapped       `ranksPerWorker`, a core for each, and `workers` where nodes are not given
             - ntasks-per-node=     -                mapped       `ranksPerWorker`
             - ntasks-per-gpu=      -                mapped       `ranksPerWorker`
             c cpus-per-task=       -                mapped       `cpus`, times the tasks of a node
@@ -29,7 +29,7 @@ public final class SbatchOptions {
             - mem-per-cpu=         MEM_PER_CPU      mapped       `memory`, times the cores of a node
             - mem-per-gpu=         MEM_PER_GPU      mapped       `memory`, times the GPUs of a node
             - tmp=                 -                mapped       `scratch`
-            t time=                TIMELIMIT        mapped       `time.limit`, to the second; Slurm rounds up to minutes
+            t time=                TIMELIMIT        mapped       `time.limit`, rounded up to minutes
             b begin=               -                mapped       `time.begin`
             - deadline=            -                mapped       `time.deadline`
             a array=               ARRAY_INX        mapped       `array`
@@ -39,12 +39,12 @@ public final class SbatchOptions {
             - segment=             -                mapped       `topology.segment`
             - requeue              REQUEUE          mapped       what happens anyway: a lost node or a preemption starts the job again
             - signal=              SIGNAL           mapped       `checkpoint.signal` and `checkpoint.lead`: for the tasks of steps, or with `B:` for the script alone
-            - no-requeue           NO_REQUEUE       mapped       `retries.rules` and `preemption.preemptible`: neither a lost node nor another job starts it again
+            - no-requeue           NO_REQUEUE       mapped       `retries.rules` and `STOKER_NO_REQUEUE`: a lost node or a preemption ends the job
             D chdir=               -                mapped       `workdir`; without it the directory of the submission
             - wrap=                -                mapped       `run`
             - export=              EXPORT           mapped       `env`
-            A account=             ACCOUNT          mapped       the label `account`
-            q qos=                 QOS              mapped       the label `qos`
+            A account=             ACCOUNT          mapped       the label `account`; a queue of that name is charged for the job
+            q qos=                 QOS              mapped       the label `qos`; the queue `qos/NAME` gives its priority and limits
             - comment=             -                mapped       the label `comment`
             - wckey=               WCKEY            mapped       the label `wckey`
             W wait                 WAIT             mapped       waits for the job's end and ends with its code

@@ -2,6 +2,7 @@ package io.stoker.spec.sbatch;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
+import io.stoker.model.feature.NoRequeue;
 import io.stoker.model.interactive.Notification;
 import io.stoker.spec.document.Mark;
 import io.stoker.spec.document.Tree;
@@ -163,16 +164,17 @@ record ScriptRules(Translation all, long now, ZoneId zone) {
     private void dependencies() {
         Optional<GivenOption> option = all.option("dependency");
         if (option.isPresent()) {
-            String value = option.get().value().replace("afterburstbuffer", "afterany");
-            String named = value.matches("\\d.*") ? "afterany:" + value : value;
-            all.put(option.get(), JobTree.text(named), "dependencies");
+            all.put(
+                    option.get(),
+                    JobTree.text(SlurmScript.dependencies(option.get().value())),
+                    "dependencies");
         }
     }
 
     private void times() {
         Optional<GivenOption> limit = all.option("time");
         if (limit.isPresent()) {
-            OptionalLong seconds = SlurmTimes.seconds(limit.get().value());
+            OptionalLong seconds = SlurmTimes.limitSeconds(limit.get().value());
             if (seconds.isEmpty()) {
                 all.wrong(limit.get(), SlurmTimes.SPAN);
             } else if (seconds.getAsLong() > 0) {
@@ -254,13 +256,13 @@ record ScriptRules(Translation all, long now, ZoneId zone) {
         }
     }
 
-    /// Neither a lost node nor a preemption starts it again.
+    /// A lost node or a preemption ends the job.
     private void never(GivenOption option) {
         Tree places = JobTree.texts(List.of("node", "gpu", "network"));
         Tree rule = JobTree.map(Map.of("cause", places, "action", JobTree.text("fail")));
         all.put(option, JobTree.number(0), "retries", "max");
         all.put(option, JobTree.items(List.of(rule)), "retries", "rules");
-        all.put(option, JobTree.truth(false), "preemption", "preemptible");
+        all.put(option, JobTree.text("1"), "env", NoRequeue.VARIABLE);
     }
 
     private void signal(GivenOption option) {

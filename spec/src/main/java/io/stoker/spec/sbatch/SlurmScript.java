@@ -135,6 +135,12 @@ public final class SlurmScript {
                 .reduce((_, last) -> last);
     }
 
+    /// {@return a value of `--dependency` as a job file has it} A number alone means `afterany`.
+    public static String dependencies(String value) {
+        return value.replace("afterburstbuffer", "afterany")
+                .replaceAll("(^|[,?])(?=\\d)", "$1afterany:");
+    }
+
     /// {@return the script as a job, or what is wrong with it}
     public static Result read(Submission submission) {
         return new SlurmScript(submission).read();

@@ -53,6 +53,11 @@ public final class SlurmTimes {
         return OptionalLong.of(number(clock.group(1)) * 86_400 + seconds);
     }
 
+    /// {@return the same for a job's time limit, which Slurm rounds up to minutes}
+    public static OptionalLong limitSeconds(String text) {
+        return seconds(text).stream().map(seconds -> 60 * Math.ceilDiv(seconds, 60)).findAny();
+    }
+
     private static long number(@org.jspecify.annotations.Nullable String digits) {
         return digits == null ? 0 : Long.parseLong(digits);
     }

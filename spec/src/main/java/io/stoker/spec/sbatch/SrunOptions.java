@@ -35,6 +35,7 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
             l:label u:unbuffered K:kill-on-bad-exit? :export= D:chdir= i:input= o:output= e:error=
             :open-mode= :tres-bind= m:distribution= t:time= :jobid= :mpi= :external-launcher V:version h:help :usage
             F:nodefile= :tres-per-task=
+            :mem= :mem-per-cpu= :mem-per-gpu= :cpus-per-gpu= :exact :exclusive? :whole O:overcommit I:immediate? :multi-prog
             :container-image= :container-mounts= :container-name= :container-workdir=
             :container-env= :container-save= :container-mount-home :no-container-mount-home
             :container-remap-root :no-container-remap-root :container-entrypoint
@@ -44,14 +45,14 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
     /// Options that ask for what holds anyway, or that only count when a job is made.
     private static final String WITHOUT_EFFECT =
             """
-            J:job-name= :mem= :mem-per-cpu= :mem-per-gpu= :cpu-bind= :mem-bind= :accel-bind=
-            :cpus-per-gpu= p:partition= A:account= q:qos= :comment= :hint=
+            J:job-name= :cpu-bind= :mem-bind= :accel-bind=
+            p:partition= A:account= q:qos= :comment= :hint=
             :ntasks-per-core= :ntasks-per-socket= :threads-per-core= :cores-per-socket=
             :sockets-per-node= B:extra-node-info= :gres-flags= :network= :propagate? W:wait=
-            C:constraint= L:licenses= :reservation= :exclusive? :exact :whole Q:quiet v:verbose
-            O:overcommit s:oversubscribe k:no-kill? X:disable-status E:preserve-env :slurmd-debug=
+            C:constraint= L:licenses= :reservation= Q:quiet v:verbose
+            s:oversubscribe k:no-kill? X:disable-status E:preserve-env :slurmd-debug=
             :cpu-freq= :resv-ports? :mincpus= :tmp= :gpu-freq= :priority= :nice? :use-min-nodes
-            :signal= :acctg-freq= b:begin= :deadline= d:dependency= H:hold I:immediate? :mail-type=
+            :signal= :acctg-freq= b:begin= :deadline= d:dependency= H:hold :mail-type=
             :mail-user= :msg-timeout= :profile= :quit-on-interrupt :spread-job :switches=
             :contiguous S:core-spec= :thread-spec= T:threads= :time-min= :wckey= :prefer= :segment=
             :oom-kill-step? :wait-for-children :mcs-label= :extra= :power= :reboot :delay-boot=
@@ -66,14 +67,12 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
                     NO_IMAGES,
                     ":pty? :x11?",
                     "steps have no terminal and no display; `stoker exec JOB --rank N` opens a shell on a node of the job",
-                    ":multi-prog",
-                    "choose the program by `$SLURM_PROCID` in a script",
                     ":het-group= :pack-group=",
                     SrunOptions.UNLIKE_PARTS,
                     ":prolog= :epilog= :task-prolog= :task-epilog=",
                     "run it in the script or in the task",
                     ":bcast? :bcast-exclude= :send-libs? :compress?",
-                    "put the program on a file system that the nodes share",
+                    "copy the program with `sbcast`",
                     ":gpus-per-socket=",
                     "use `--gpus-per-node` or `--gpus-per-task`",
                     "M:clusters= Z:no-allocate :uid= :gid=",
@@ -88,8 +87,6 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
                     "the other tasks go on when one ends; `--kill-on-bad-exit` ends them when one fails",
                     "signal",
                     "only the `--signal` of the job is sent; set it in an #SBATCH line",
-                    "immediate",
-                    "the step waits for its GPUs",
                     "auto-resume",
                     "a lost node starts the whole script again",
                     "preserve-env",
@@ -206,6 +203,14 @@ public record SrunOptions(Map<String, String> options, List<String> argv) {
                             .formatted(name, minimum, text.get()));
         }
         return text.map(Integer::valueOf);
+    }
+
+    /// {@return how long `--immediate` with this value waits}
+    public static long immediateMillis(String seconds) throws Misuse {
+        if (!seconds.matches("\\d{0,7}")) {
+            throw new Misuse("--immediate: expected seconds, found '%s'".formatted(seconds));
+        }
+        return 1_000 * (seconds.isEmpty() ? 1 : Long.parseLong(seconds));
     }
 
     /// {@return the step's time limit in seconds, 0 for none}

@@ -28,11 +28,11 @@ class OptionsTest {
                 "-N 4 -n 32 -c 4 --gres=gpu:h100:8          | 4 | 8 | H100:8   | 32",
                 "-n 8                                       | 1 | 8 | -        | 8",
                 "-n 16 --ntasks-per-node=4                  | 4 | 4 | -        | 4",
-                "-n 16 --gpus-per-task=1                    | 2 | 8 | 8        | -",
-                "-N 2 --ntasks-per-node=4 --gpus-per-task=2 | 2 | 4 | 8        | -",
+                "-n 16 --gpus-per-task=1                    | 2 | 8 | 8        | 8",
+                "-N 2 --ntasks-per-node=4 --gpus-per-task=2 | 2 | 4 | 8        | 4",
                 "-G 16                                      | 2 | 1 | 8        | -",
-                "-N 4 -G a100:16 --ntasks-per-gpu=1         | 4 | 4 | A100:4   | -",
-                "-n 16 --ntasks-per-gpu=2                   | 1 | 16 | 8       | -",
+                "-N 4 -G a100:16 --ntasks-per-gpu=1         | 4 | 4 | A100:4   | 4",
+                "-n 16 --ntasks-per-gpu=2                   | 1 | 16 | 8       | 16",
                 "-N 1 -G 4 --cpus-per-gpu=12                | 1 | 1 | 4        | 48",
                 "-N 2-4 --mincpus=6                         | 2 | 1 | -        | 6",
                 "-n 4 -c 2 -O                               | 1 | 4 | -        | 2",
@@ -41,7 +41,7 @@ class OptionsTest {
                 "--gres=gpu:rtx_4090:1                      | 1 | 1 | RTX4090:1 | -",
                 "--gres=gpu:a100-80gb:2 | 1 | 1 | A100-80GB:2 | -",
                 "--gres=gres/gpu:2 | 1 | 1 | 2 | -",
-                "-G 2 --gpus-per-task=a100:1 | 1 | 2 | A100:2 | -",
+                "-G 2 --gpus-per-task=a100:1 | 1 | 2 | A100:2 | 2",
                 "-N 2-8 -n 16 --ntasks-per-node=4 | 4 | 4 | - | 4",
                 "-N 4 -n 2 | 2 | 1 | - | 1",
             })
@@ -74,7 +74,7 @@ class OptionsTest {
         "90, 1h30m",
         "1, 1m",
         "30:00, 30m",
-        "0:45, 45s",
+        "0:45, 1m",
         "2:00:00, 2h",
         "1-0, 1d",
         "1-12:30, 1d12h30m",
@@ -151,10 +151,10 @@ class OptionsTest {
     void jobsThatMustNotRunTwice() {
         assertThat(new Scripts().file(Scripts.with("--no-requeue")))
                 .containsEntry("retries.max", "0")
-                .containsEntry("preemption.preemptible", "false");
+                .containsEntry("env.STOKER_NO_REQUEUE", "1");
         assertThat(new Scripts().file(Scripts.with("--no-requeue --requeue")))
                 .containsEntry("retries.max", "0")
-                .doesNotContainKey("preemption.preemptible");
+                .doesNotContainKey("env.STOKER_NO_REQUEUE");
     }
 
     /// A value for each option that has a meaning here.

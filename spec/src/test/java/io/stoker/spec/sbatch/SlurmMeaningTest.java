@@ -171,7 +171,7 @@ class SlurmMeaningTest {
                 "cd x && time srun -N \"$N\" -J \"a b\" --mpi pmi3 ./a.out | tee log",
                 "srun -l \\\n  --container=a/b \\\n  bash -c \"\n python a.py\"",
                 "/usr/bin/srun $SRUN_ARGS --pty bash",
-                "RUN=\"srun --multi-prog tasks.conf\""
+                "RUN=\"srun --bcast ./solver\""
             })
     void refusesAtSubmissionWhatSrunWouldRefuse(String line) {
         assertThat(new Scripts().problems(HEAD + line + "\n"))

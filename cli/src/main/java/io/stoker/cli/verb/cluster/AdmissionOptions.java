@@ -6,6 +6,7 @@ import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.Options;
 import io.stoker.client.RecordJson;
+import io.stoker.model.NodeSelector;
 import io.stoker.model.PriorityClass;
 import io.stoker.model.StopRules;
 import io.stoker.model.TimeRules;
@@ -13,7 +14,9 @@ import io.stoker.model.reason.Plural;
 import io.stoker.spec.document.Quantities;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,6 +32,13 @@ final class AdmissionOptions {
                 "LIST",
                 "Who may submit, such as ada,@vision (a Unix or OIDC group); or any.",
                 "--members");
+        Options.text(spec, "LIST", "The nodes of its jobs, such as gpu[01-16]; or all.", "--nodes");
+        Options.text(
+                spec,
+                "SELECTOR",
+                "The same by labels, such as zone=a,nvme; or all.",
+                "--node-selector");
+        Options.text(spec, "PRIORITY", "Priority of jobs that set none; or none.", "--priority");
         Options.text(spec, "PRIORITY", "Highest priority of its jobs; or none.", "--max-priority");
         Options.text(
                 spec, "DURATION", "Time limit of jobs that set none; or none.", "--default-time");
@@ -58,8 +68,31 @@ final class AdmissionOptions {
                                 arguments, "--memory-per-gpu", "64Gi", Quantities::memoryMib),
                         QueueOptions.amount(arguments, "--cpus-per-gpu", "8", Quantities::cpuMilli),
                         QueueOptions.jobs(arguments, "--max-waiting-per-user"),
-                        maxGrace(arguments));
+                        maxGrace(arguments),
+                        nodeSelector(arguments),
+                        arguments.textOrNull("--priority"));
         return RecordJson.write(change).fields().isEmpty() ? null : change;
+    }
+
+    private static @Nullable String nodeSelector(Arguments arguments) {
+        Optional<String> nodes = arguments.text("--nodes");
+        Optional<String> selector = arguments.text("--node-selector");
+        if (Stream.concat(nodes.stream(), selector.stream()).anyMatch(String::isBlank)) {
+            throw CliFailure.usage(
+                    "--nodes, --node-selector: expected nodes, or all; found an empty value");
+        }
+        Optional<String> hosts =
+                nodes.filter(list -> !list.equals("all"))
+                        .map(list ->
+                                NodeSelector.split(list).stream()
+                                        .map(part -> NodeSelector.HOSTNAME + "=" + part)
+                                        .collect(Collectors.joining("|")));
+        return nodes.isEmpty() && selector.isEmpty()
+                ? null
+                : Stream.concat(
+                                hosts.stream(),
+                                selector.filter(text -> !text.equals("all")).stream())
+                        .collect(Collectors.joining(","));
     }
 
     private static List<String> members(String text) {
@@ -98,6 +131,7 @@ final class AdmissionOptions {
     static List<String> lines(AdmissionRules rules) {
         return Stream.of(
                         line("members", String.join(", ", rules.members())),
+                        line("nodes", Objects.requireNonNullElse(rules.nodeSelector(), "")),
                         line(
                                 "maximum",
                                 rules.maxPriority() == null
@@ -111,6 +145,9 @@ final class AdmissionOptions {
                                                 + " per user"),
                         line(
                                 "defaults",
+                                rules.priority() == null
+                                        ? ""
+                                        : "priority " + PriorityClass.text(rules.priority()),
                                 time("time", rules.defaultTimeSeconds()),
                                 rules.memoryMibPerGpu() == 0
                                         ? ""

@@ -165,23 +165,14 @@ public final class RunVerb extends NamedVerb {
         return with(request, "labels", new Json.Obj(labels));
     }
 
-    /// Submits a job, shows its output and ends with its exit code.
+    /// Shows the output of a job, and ends with its exit code.
     ///
     /// @param cancels whether Ctrl-C cancels it
     /// @param firstOnly whether only the first worker's output is shown, as it is
     public static int watch(
-            StokerClient client,
-            JobRequest request,
-            boolean cancels,
-            boolean firstOnly,
-            Session session)
+            StokerClient client, String id, boolean cancels, boolean firstOnly, Session session)
             throws IOException {
-        return watch(
-                new Reconnect(client, session),
-                request.submit(client, session),
-                cancels,
-                firstOnly,
-                session);
+        return watch(new Reconnect(client, session), id, cancels, firstOnly, session);
     }
 
     private static int watch(

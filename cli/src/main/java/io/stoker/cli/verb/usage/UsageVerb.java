@@ -48,7 +48,7 @@ public final class UsageVerb extends NamedVerb {
         Options.text(
                 spec,
                 "GROUPS",
-                "user (default), queue, gpu-type, hour, day or month; several with commas between.",
+                "user (default), queue or account, gpu-type, hour, day or month; several with commas between.",
                 "--by");
         Options.flag(
                 spec,
@@ -173,7 +173,7 @@ public final class UsageVerb extends NamedVerb {
     private static @Nullable String name(UsageReport.Item item, String group) {
         return switch (group) {
             case "user" -> item.user();
-            case "queue" -> item.queue();
+            case "queue", "account" -> item.queue();
             case "hour" -> item.hour();
             case "day" -> item.day();
             case "month" -> item.month();

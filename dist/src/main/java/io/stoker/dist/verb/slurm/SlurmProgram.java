@@ -1,5 +1,6 @@
 package io.stoker.dist.verb.slurm;
 
+import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /// Slurm's commands for users outside a job. They print, and end, as Slurm's own do.
@@ -176,7 +178,9 @@ final class SlurmProgram {
             }
         }
         if (terminal) {
-            return hold(options, line.argv(), true);
+            return line.has("immediate")
+                    ? refused("srun", "--immediate: not supported beside --pty; leave it out")
+                    : hold(options, line.argv(), true);
         }
         // Only the log of the first worker is shown, so the other nodes send their output there.
         options.add("--export=ALL,STOKER_RELAY_STEPS=1");
@@ -192,7 +196,30 @@ final class SlurmProgram {
                                 session.workingDirectory(),
                                 false);
         StokerClient client = Servers.client(arguments, session);
-        return RunVerb.watch(client, JobRequest.ofScript(script, ""), true, true, session);
+        long waitMillis = SrunOptions.immediateMillis(line.text("immediate").orElse("0"));
+        String id = JobRequest.ofScript(script, "").submit(client, session);
+        if (line.has("immediate") && !starts(client, id, waitMillis)) {
+            client.jobs().cancel(id, "srun --immediate");
+            return refused("srun", "Unable to allocate resources: Requested nodes are busy");
+        }
+        return RunVerb.watch(client, id, true, true, session);
+    }
+
+    /// A job counts as waiting only once the scheduler has tried it.
+    private static boolean starts(StokerClient client, String id, long waitMillis) {
+        long begunAt = System.nanoTime();
+        while (true) {
+            JobStatus status = client.jobs().get(id).value().status();
+            if (!status.state().equals("PENDING")) {
+                return true;
+            }
+            if (status.reason() instanceof JobStatus.Reason reason
+                    && !reason.code().equals("NotEvaluated")
+                    && System.nanoTime() - begunAt >= waitMillis * 1_000_000) {
+                return false;
+            }
+            LockSupport.parkNanos(100_000_000);
+        }
     }
 
     /// The shell runs on the job's first node, as with Slurm's `use_interactive_step`.

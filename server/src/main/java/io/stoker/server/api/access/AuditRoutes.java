@@ -4,8 +4,8 @@ import static io.stoker.api.ApiVersion.V1;
 
 import io.stoker.api.access.AuditList;
 import io.stoker.model.AccessRole;
-import io.stoker.server.access.AuditLog;
 import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.audit.AuditLog;
 import io.stoker.server.http.Json;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.Reply;

@@ -7,6 +7,7 @@ import io.stoker.model.AccessToken;
 import io.stoker.model.IssuerUser;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
+import io.stoker.model.QueueAdmission;
 import io.stoker.model.User;
 import io.stoker.model.WorkerImage;
 import io.stoker.server.port.Controller;
@@ -41,7 +42,7 @@ final class UserList {
         views.resources(User.KIND, User.class).forEach(one -> use(one.name()));
         views.resources(IssuerUser.KIND, IssuerUser.class).forEach(one -> use(one.name()));
         views.queues().stream()
-                .flatMap(queue -> queue.admission().members().stream())
+                .flatMap(queue -> queue.admission().members().stream().map(QueueAdmission::userOf))
                 .filter(member -> !member.startsWith("@"))
                 .forEach(this::use);
     }

@@ -48,7 +48,7 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
                         .query(
                                 "by",
                                 "string",
-                                "user (default), queue, gpu-type, hour, day or month; several separated by commas")
+                                "user (default), queue or account, gpu-type, hour, day or month; several separated by commas")
                         .query(
                                 "since",
                                 "string",
@@ -159,6 +159,9 @@ public record HistoryRoutes(Controller controller) implements ResourceApi {
     }
 
     private static UsageQuery.Group group(String word) {
+        if (word.strip().equalsIgnoreCase("account")) {
+            return UsageQuery.Group.QUEUE;
+        }
         return Arrays.stream(UsageQuery.Group.values())
                 .filter(one ->
                         one.name().replace("_", "").equalsIgnoreCase(word.strip().replace("-", "")))

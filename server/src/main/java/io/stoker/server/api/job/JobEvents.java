@@ -69,6 +69,9 @@ final class JobEvents {
             case Event.GraceSkipped e ->
                     EventText.of("%s is killed without a grace period by %s", job, e.by())
                             .by(e.by());
+            case Event.JobReopened e ->
+                    of("%s waits to run again, requeued by %s", job, e.by()).by(e.by());
+            case Event.JobAmended e -> amended(job, e);
             case Event.JobScaled e -> scaled(job, e);
             case Event.DependenciesChanged e -> dependencies(job, e);
             case Event.GangClaimed e -> claimed(job, e.workers());
@@ -99,6 +102,11 @@ final class JobEvents {
             case Event.JobForgotten e ->
                     of("job %d was dropped from the list of recently finished jobs", e.jobId());
         };
+    }
+
+    private static EventText amended(String job, Event.JobAmended e) {
+        String keys = String.join(", ", e.changes().keySet());
+        return of("%s was changed by %s: %s", job, e.by(), keys).by(e.by());
     }
 
     private static EventText limitChanged(String job, Event.TimeLimitChanged e) {

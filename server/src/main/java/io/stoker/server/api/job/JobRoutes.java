@@ -473,7 +473,9 @@ public final class JobRoutes implements ResourceApi {
     private Reply update(Request request) {
         JobImage job = job(request);
         LongFunction<Command> command =
-                Bodies.fields(request, fields -> UpdateBody.read(fields, job, Callers.by(request)));
+                Bodies.fields(
+                        request,
+                        fields -> UpdateBody.read(fields, job, Callers.by(request), views));
         asking.requireFeatureLevel(FeatureLevel.TEAMS, "updates of jobs");
         return act(job.id(), command);
     }

@@ -3,9 +3,12 @@ package io.stoker.server.api.job;
 import io.stoker.model.Command;
 import io.stoker.model.JobImage;
 import io.stoker.model.QueueAdmission;
+import io.stoker.server.http.QueueChoice;
+import io.stoker.server.view.Views;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.jobfile.JobFile;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -17,7 +20,7 @@ final class UpdateBody {
 
     private UpdateBody() {}
 
-    static LongFunction<Command> read(Fields fields, JobImage job, String by) {
+    static LongFunction<Command> read(Fields fields, JobImage job, String by, Views views) {
         OptionalLong limit =
                 fields.quantity(
                         "time",
@@ -35,7 +38,11 @@ final class UpdateBody {
         if (Stream.of("time", "priority", "queue").noneMatch(fields::has)) {
             fields.missing("time", "expected time, priority or queue");
         }
-        return at -> new Command.UpdateJob(at, job.id(), limit, priority, queue, by);
+        return new QueueChoice(views, _ -> {})
+                .update(
+                        job.spec(),
+                        new Command.UpdateJob(0, job.id(), limit, priority, queue, by),
+                        Collections.emptySortedMap());
     }
 
     private static OptionalLong limitMillis(String text, long before) {

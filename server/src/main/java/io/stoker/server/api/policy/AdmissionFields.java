@@ -1,6 +1,7 @@
 package io.stoker.server.api.policy;
 
 import io.stoker.api.policy.AdmissionRules;
+import io.stoker.model.NodeSelector;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.StopRules;
@@ -28,7 +29,9 @@ record AdmissionFields(Views views, Optional<IssuerConfig> issuer) {
                 rules.memoryMibPerGpu(),
                 rules.cpuMilliPerGpu(),
                 rules.maxWaitingPerUser(),
-                rules.maxGraceMillis() / 1_000.0);
+                rules.maxGraceMillis() / 1_000.0,
+                rules.nodes().isEmpty() ? null : rules.nodes(),
+                rules.priority().isPresent() ? rules.priority().getAsInt() : null);
     }
 
     /// Fields that the body leaves out stay as they are.
@@ -41,7 +44,9 @@ record AdmissionFields(Views views, Optional<IssuerConfig> issuer) {
     private QueueAdmission read(QueueSpec queue, Fields fields) {
         QueueAdmission known = queue.admission();
         List<String> members = fields.texts("members").orElse(known.members());
-        OptionalInt priority = maxPriority(fields, known);
+        OptionalInt priority = priority(fields, "maxPriority", known.maxPriority());
+        OptionalInt usual = priority(fields, "priority", known.priority());
+        String nodes = nodes(fields, known);
         long defaultTime =
                 fields.thousandths("defaultTimeSeconds", 0, QueueAdmission.MAX_TIME_MILLIS)
                         .orElse(known.defaultTimeMillis());
@@ -63,11 +68,9 @@ record AdmissionFields(Views views, Optional<IssuerConfig> issuer) {
                 fields.thousandths("maxGraceSeconds", 0, StopRules.LONGEST_MILLIS)
                         .orElse(known.maxGraceMillis());
         fields.finish();
-
-        int slash = queue.name().lastIndexOf('/');
         long bound =
-                maxTime == 0 && slash > 0 && fields.has("defaultTimeSeconds")
-                        ? views.admission(queue.name().substring(0, slash)).maxTimeMillis()
+                maxTime == 0 && fields.has("defaultTimeSeconds")
+                        ? maxTimeAbove(queue.name())
                         : maxTime;
         if (bound > 0 && defaultTime > bound) {
             fields.wrong(
@@ -90,21 +93,48 @@ record AdmissionFields(Views views, Optional<IssuerConfig> issuer) {
                                         memory,
                                         cpu,
                                         waiting,
-                                        maxGrace));
+                                        maxGrace,
+                                        nodes,
+                                        usual));
         rules.groups().stream()
                 .filter(group -> !known.groups().contains(group))
                 .forEach(group -> requireGroup(fields, group));
         return rules;
     }
 
-    private static OptionalInt maxPriority(Fields fields, QueueAdmission known) {
-        Optional<String> text = fields.text("maxPriority");
+    private long maxTimeAbove(String queue) {
+        int slash = queue.lastIndexOf('/');
+        return slash > 0 ? views.admission(queue.substring(0, slash)).maxTimeMillis() : 0;
+    }
+
+    private static OptionalInt priority(Fields fields, String name, OptionalInt known) {
+        Optional<String> text = fields.text(name);
         if (text.isEmpty()) {
-            return known.maxPriority();
+            return known;
         }
         return text.get().equals("none")
                 ? OptionalInt.empty()
-                : OptionalInt.of(JobFile.priority(fields, "maxPriority"));
+                : OptionalInt.of(JobFile.priority(fields, name));
+    }
+
+    private static String nodes(Fields fields, QueueAdmission known) {
+        String text = fields.text("nodeSelector").orElse(known.nodes()).strip();
+        if (text.length() > QueueAdmission.MAX_NODES_LENGTH) {
+            fields.wrong(
+                    "nodeSelector",
+                    "expected at most %d characters, found %d; use ranges such as n[1-99], or a label"
+                            .formatted(QueueAdmission.MAX_NODES_LENGTH, text.length()));
+            return known.nodes();
+        }
+        return text.isEmpty()
+                ? text
+                : fields.made(
+                        "nodeSelector",
+                        known.nodes(),
+                        () -> {
+                            NodeSelector.parse(text);
+                            return text;
+                        });
     }
 
     /// An issuer has no list of groups, so its groups are known from grants and from sign-ins.

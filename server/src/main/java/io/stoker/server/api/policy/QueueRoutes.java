@@ -259,7 +259,7 @@ public final class QueueRoutes implements ResourceApi {
     private Reply change(Request request, QueueSpec queue) {
         if (!queue.admission().isOpen()) {
             asking.requireFeatureLevel(
-                    queue.admission().maxGraceMillis() > 0
+                    queue.admission().needsRelease03()
                             ? FeatureLevel.RELEASE_0_3
                             : FeatureLevel.TEAMS,
                     "admission rules of queues");

@@ -34,6 +34,15 @@ final class QueueWords {
                     new Part("storage", queue -> amount(queue.limits().maxStorageMib(), "MiB")),
                     new Part("members", queue -> queue.admission().members().toString()),
                     new Part(
+                            "nodes",
+                            queue ->
+                                    queue.admission().nodes().isEmpty()
+                                            ? "all"
+                                            : queue.admission().nodes()),
+                    new Part(
+                            "priority",
+                            queue -> Integer.toString(queue.admission().usualPriority())),
+                    new Part(
                             "max priority",
                             queue ->
                                     queue.admission().maxPriority().stream()

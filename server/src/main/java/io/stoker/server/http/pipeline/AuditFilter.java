@@ -1,9 +1,9 @@
 package io.stoker.server.http.pipeline;
 
 import io.stoker.model.AccessRole;
-import io.stoker.server.access.AuditEntry;
-import io.stoker.server.access.AuditLog;
 import io.stoker.server.access.Identity;
+import io.stoker.server.audit.AuditEntry;
+import io.stoker.server.audit.AuditLog;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;

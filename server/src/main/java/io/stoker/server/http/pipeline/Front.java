@@ -1,9 +1,9 @@
 package io.stoker.server.http.pipeline;
 
 import io.stoker.server.access.Allowances;
-import io.stoker.server.access.AuditLog;
 import io.stoker.server.access.Caller;
 import io.stoker.server.access.Tokens;
+import io.stoker.server.audit.AuditLog;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemCode;
 import io.stoker.server.http.ProblemException;

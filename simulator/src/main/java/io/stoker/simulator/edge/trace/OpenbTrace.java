@@ -65,8 +65,8 @@ public final class OpenbTrace {
                 specs,
                 (int) row.number("cpu_milli", 0, Integer.MAX_VALUE),
                 row.number("memory_mib", 0, 1L << 40),
-                "",
-                "",
+                row.has("block") ? row.text("block") : "",
+                row.has("rack") ? row.text("rack") : "",
                 0,
                 Collections.emptySortedMap());
     }

@@ -1,4 +1,4 @@
-package io.stoker.server.access;
+package io.stoker.server.audit;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

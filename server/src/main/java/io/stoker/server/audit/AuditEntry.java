@@ -1,7 +1,8 @@
-package io.stoker.server.access;
+package io.stoker.server.audit;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.server.access.TokenText;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 

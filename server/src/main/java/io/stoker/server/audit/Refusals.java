@@ -1,4 +1,4 @@
-package io.stoker.server.access;
+package io.stoker.server.audit;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-package io.stoker.server.access;
+package io.stoker.server.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
