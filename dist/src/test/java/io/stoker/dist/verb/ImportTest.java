@@ -472,7 +472,8 @@ class ImportTest {
         Shell shell = new Shell(folder);
 
         assertThat(shell.run("import", "kubernetes", "file").err())
-                .contains("expected one of slurm, skypilot, k8s, torchx, ray, found kubernetes");
+                .contains(
+                        "expected one of slurm, slurm-site, skypilot, k8s, torchx, ray, found kubernetes");
         Shell.Ran service = shell.run("import", "k8s", "file");
         assertThat(service.code()).isEqualTo(ExitCode.USAGE);
         assertThat(service.err()).contains("found Service");

@@ -6,6 +6,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.model.reason.Plural;
 import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.document.MalformedException;
@@ -23,7 +24,11 @@ import io.stoker.spec.json.YamlWriter;
 import io.stoker.spec.sbatch.Fate;
 import io.stoker.spec.sbatch.Note;
 import io.stoker.spec.sbatch.SlurmScript;
+import io.stoker.spec.site.SlurmSite;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -34,14 +39,17 @@ import picocli.CommandLine.Model.CommandSpec;
 /// `stoker import`: prints a job file made of another system's.
 public final class ImportVerb extends NamedVerb {
     private static final String SLURM = "slurm";
+    private static final String SITE = "slurm-site";
+    private static final int MAX_SHOWN = 200;
 
     public ImportVerb() {
         super(
                 "import",
                 Group.JOBS,
-                "Convert a Slurm, SkyPilot, Kubernetes, TorchX or Ray job to a job file.",
+                "Convert a Slurm, SkyPilot, Kubernetes, TorchX or Ray job to a job file, or a Slurm site to settings and queues.",
                 List.of(
                         "stoker import slurm train.sh > train.yaml",
+                        "stoker import slurm-site /etc/slurm --out site",
                         "stoker import skypilot task.yaml",
                         "stoker import k8s job.yaml   # Job, CronJob, Pod, JobSet, PyTorchJob, TrainJob, RayJob, Volcano, Deployment",
                         "torchx run --dryrun dist.ddp -j 2x8 --script train.py 2>&1 | stoker import torchx -",
@@ -53,7 +61,8 @@ public final class ImportVerb extends NamedVerb {
         Options.words(
                 spec,
                 "SYSTEM FILE",
-                "slurm, skypilot, k8s, torchx or ray, and a file of it; - reads standard input.");
+                "slurm, skypilot, k8s, torchx or ray, and a file of it; - reads standard input. Or slurm-site and a folder.");
+        Options.text(spec, "FOLDER", "For slurm-site: a new folder for the results.", "--out");
         Options.text(
                 spec,
                 "KEYS",
@@ -69,6 +78,53 @@ public final class ImportVerb extends NamedVerb {
                     "expected a system and a file, such as `stoker import slurm train.sh`, found "
                             + (words.isEmpty() ? "neither" : String.join(" ", words)));
         }
+        if (words.getFirst().equals(SITE) != arguments.has("--out")) {
+            throw CliFailure.usage(
+                    "--out: expected with slurm-site alone, as in `stoker import slurm-site /etc/slurm --out site`");
+        }
+        return words.getFirst().equals(SITE)
+                ? site(
+                        session.path(words.get(1)),
+                        session.path(arguments.text("--out").orElseThrow()),
+                        session)
+                : job(words, arguments, session);
+    }
+
+    private static int site(Path folder, Path out, Session session) {
+        try {
+            SlurmSite site = SlurmSite.read(folder);
+            Files.createDirectories(out);
+            try (Stream<Path> present = Files.list(out)) {
+                if (present.findAny().isPresent()) {
+                    throw CliFailure.usage(
+                            "--out: expected a new or empty folder, found files in " + out);
+                }
+            }
+            Files.createDirectory(out.resolve("agents"));
+            for (Map.Entry<String, String> file : site.files().entrySet()) {
+                Files.writeString(out.resolve(file.getKey()), file.getValue());
+            }
+            Files.setPosixFilePermissions(
+                    out.resolve(SlurmSite.SCRIPT), PosixFilePermissions.fromString("rwxr-xr-x"));
+            site.leftOut().stream().limit(MAX_SHOWN).forEach(session::say);
+            session.out()
+                    .printf(
+                            "Wrote %s: agents/ for %s, %s for %s, experiment.yaml, and %s with %s.%n",
+                            out,
+                            Plural.of(site.nodes(), "node"),
+                            SlurmSite.SCRIPT,
+                            Plural.of(site.queues(), "queue"),
+                            SlurmSite.LEFT_OUT,
+                            Plural.of(site.leftOut().size(), "line"));
+            return ExitCode.OK;
+        } catch (IllegalArgumentException wrong) {
+            throw CliFailure.usage(String.valueOf(wrong.getMessage()).replaceAll("\\p{Cc}", "?"));
+        } catch (IOException failed) {
+            throw CliFailure.usage("cannot import %s into %s: %s".formatted(folder, out, failed));
+        }
+    }
+
+    private static int job(List<String> words, Arguments arguments, Session session) {
         List<String> without =
                 arguments.text("--without").map(keys -> List.of(keys.split(","))).orElse(List.of());
         if (!Imported.OPTIONAL_KEYS.containsAll(without)) {
@@ -129,7 +185,7 @@ public final class ImportVerb extends NamedVerb {
                 }
             }
         }
-        List<String> all = new ArrayList<>(List.of(SLURM));
+        List<String> all = new ArrayList<>(List.of(SLURM, SITE));
         Arrays.stream(ForeignSystem.values()).map(ForeignSystem::word).forEach(all::add);
         throw CliFailure.usage(
                 "expected one of %s, found %s%s"

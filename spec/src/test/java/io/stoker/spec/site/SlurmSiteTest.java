@@ -1,0 +1,114 @@
+package io.stoker.spec.site;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SlurmSiteTest {
+    private static final String CONF =
+            """
+            ClusterName=hill
+            Include /etc/slurm/%c-nodes.conf
+            Prolog=/etc/slurm/prolog.sh # a comment
+            PartitionName=DEFAULT MaxTime=2-00:00:00
+            PartitionName=gpu Nodes=g[01-02] Default=YES \\
+              DefaultTime=30 OverSubscribe=FORCE
+            PartitionName=cpu Nodes=c1 AllowAccounts=vision State=DOWN
+            """;
+
+    @TempDir Path folder;
+
+    @BeforeEach
+    void writeSite() throws IOException {
+        Files.writeString(folder.resolve("slurm.conf"), CONF);
+        Files.writeString(
+                folder.resolve("hill-nodes.conf"),
+                "NodeName=g[01-02] Sockets=2 CoresPerSocket=16 RealMemory=500000 Gres=gpu:8 Features=ib\nNodeName=c1 CPUs=64\n");
+        Files.writeString(folder.resolve("gres.conf"), "NodeName=g[01-02] Name=gpu Type=h100\n");
+        Files.writeString(
+                folder.resolve("hill.cfg"),
+                """
+                QOS - 'high':Priority=10:MaxWallDurationPerJob=60
+                Cluster - 'hill':QOS='normal'
+                Parent - 'root'
+                Account - 'lab':Description='a: b':GrpTRES=gres/gpu=12
+                Parent - 'lab'
+                Account - 'vision':Fairshare=3:GrpTRES=cpu=9,gres/gpu=4
+                User - 'ada':DefaultAccount='lab'
+                Parent - 'vision'
+                User - 'ada':DefaultAccount='lab':QOS='+high'
+                User - 'bo':DefaultAccount='vision'
+                """);
+    }
+
+    @Test
+    void partitionsAccountsAndQosBecomeQueues() throws IOException {
+        assertThat(SlurmSite.read(folder).files().get(SlurmSite.SCRIPT).replace("'", ""))
+                .contains(
+                        "queue gpu --nodes g[01-02] --max-time 2880m --default-time 30m\n",
+                        "queue default --nodes g[01-02] ",
+                        "queue cpu --nodes c1 --max-time 2880m --members ada,bo\n\"$stoker\" queue pause cpu\n",
+                        "queue lab --members ada --quota 12 --borrow 0\n",
+                        "queue lab/vision --members (ada),bo --weight 3 --max-gpus 4\n",
+                        "queue qos/high --max-time 60m --priority 750 --members ada\n");
+    }
+
+    @Test
+    void nodesBecomeSettingsAndASimulatedCluster() throws IOException {
+        assertThat(SlurmSite.read(folder).files())
+                .containsEntry(
+                        "agents/g02.yaml",
+                        "nodeName: \"g02\"\nnodeLabels: \"ib\"\nexpectedGpus: 8\n")
+                .hasEntrySatisfying(
+                        "nodes.csv", text -> assertThat(text).contains("g01,32000,500000,8,h100"));
+    }
+
+    @Test
+    void whatIsLeftOutIsListedWithItsLine() throws IOException {
+        assertThat(String.join("\n", SlurmSite.read(folder).leftOut()))
+                .contains(
+                        "slurm.conf:3: Prolog=/etc/slurm/prolog.sh: left out",
+                        "slurm.conf:5: OverSubscribe=FORCE: left out",
+                        "hill.cfg:6: GrpTRES=cpu=9,gres/gpu=4: left out in part")
+                .doesNotContain("MaxTime");
+    }
+
+    @Test
+    void filesSavedOnWindowsReadTheSame() throws IOException {
+        SlurmSite clean = SlurmSite.read(folder);
+        for (String name :
+                new String[] {"slurm.conf", "hill-nodes.conf", "gres.conf", "hill.cfg"}) {
+            Path file = folder.resolve(name);
+            Files.writeString(
+                    file, Files.readString(file).replace("\n", "\r\n"), StandardCharsets.UTF_16);
+        }
+        assertThat(SlurmSite.read(folder)).isEqualTo(clean);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    Include slurm.conf | each included once
+                    Include gone.conf | slurm.conf:8: Include: there is no file gone.conf
+                    NodeName=x CPUs=many | slurm.conf:8: CPUs: expected a whole number
+                    NodeName=../x | slurm.conf:8: NodeName: expected
+                    PartitionName=p Nodes=x9 | which x9 lacks
+                    PartitionName=$(id) Nodes=c1 | slurm.conf:8: PartitionName: expected a name
+                    some words | slurm.conf:8: expected Key=value
+                    """)
+    void aWrongLineIsNamed(String line, String message) throws IOException {
+        Files.writeString(folder.resolve("slurm.conf"), CONF + line);
+        assertThatThrownBy(() -> SlurmSite.read(folder)).hasMessageContaining(message);
+    }
+}
