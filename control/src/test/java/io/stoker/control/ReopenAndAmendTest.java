@@ -86,7 +86,7 @@ class ReopenAndAmendTest extends RulesCluster {
         amend(array, Map.of(JobChanges.THROTTLE, "1"));
         reopen(array + 1);
 
-        assertThat(reason(array + 1)).isEqualTo("ArrayLimit");
+        assertThat(reason(array + 1)).isEqualTo("JobArrayTaskLimit");
     }
 
     @Test
