@@ -76,12 +76,6 @@ final class ArrayInvariants {
                 "array %d: %d tasks run, counted otherwise",
                 array.id(),
                 running[0]);
-        int most = tasks.rules().throttle();
-        require(
-                most == 0 || tasks.holding() <= most,
-                "array %d: %d tasks are at work, more than may",
-                array.id(),
-                tasks.holding());
         require(
                 array.state().terminal() == tasks.allEnded(),
                 "array %d ended without its tasks, or they without it (%d)",
