@@ -56,8 +56,8 @@ final class NodeKeys implements AutoCloseable {
                         directory,
                         directory,
                         InstantSource.system(),
-                        stranger ->
-                                LOG.debug("certificate not trusted: {}", stranger.getMessage()));
+                        rejected ->
+                                LOG.debug("certificate not trusted: {}", rejected.getMessage()));
         this.faces = Faces.read(directory).orElse(Faces.NONE);
     }
 
