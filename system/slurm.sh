@@ -1,6 +1,7 @@
 #!/bin/bash
 # Debian's Slurm with its accounting database: it must still give the answers that ./verify compares Stoker's with.
 # usage: system/slurm.sh [check | record | steps] [WORD]     record: rewrites the answers; steps: times 1,000 short steps on both
+#        system/slurm.sh dump                                prints examples/traces/small-site.txt anew
 # piece: all 420s shared
 # covers: system/slurm
 # needs: python3 python3
@@ -30,5 +31,6 @@ if [[ ! -d $SLURM_FILES ]]; then
   ) || { rm -rf "$next"; unavailable "apt-get did not download Slurm"; }
   mv -T "$next" "$SLURM_FILES" || rm -rf "$next"
 fi
+[[ ${1:-} != dump ]] || exec system/test-host python3 system/slurm/dump.py
 [[ ${1:-} != steps ]] || .ci/build --optimize || exit
 exec system/test-host python3 system/slurm/compare.py "${1:-check}" "${@:2}"

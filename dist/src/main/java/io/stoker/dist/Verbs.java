@@ -67,6 +67,7 @@ import io.stoker.dist.verb.profile.ProfileVerb;
 import io.stoker.dist.verb.simulate.ChaosVerb;
 import io.stoker.dist.verb.simulate.CompareVerb;
 import io.stoker.dist.verb.simulate.LearnVerb;
+import io.stoker.dist.verb.simulate.PlanVerb;
 import io.stoker.dist.verb.simulate.SimulateVerb;
 import io.stoker.dist.verb.simulate.TraceVerb;
 import io.stoker.dist.verb.simulate.WhatIfVerb;
@@ -156,6 +157,7 @@ public final class Verbs {
                 SimVerb.verb(),
                 new SimulateVerb(),
                 new CompareVerb(),
+                new PlanVerb(),
                 new LearnVerb(),
                 new WhatIfVerb(),
                 new ChaosVerb(),

@@ -83,14 +83,36 @@ final class Catalog {
                 keys.containsKey("efficiency")
                         ? positive("efficiency of model " + model, keys.remove("efficiency"))
                         : DEFAULT_EFFICIENCY;
-        double tokens =
-                find("datasets", dataset)
-                        .map(known ->
-                                positive(
-                                        "tokens of dataset " + dataset,
-                                        known.fields().get("tokens")))
-                        .orElse(TOKENS_PER_PARAMETER * parameters);
-        return new Training(model, dataset, parameters, tokens, efficiency, keys);
+        double epochs =
+                keys.containsKey("epochs")
+                        ? positive("epochs of model " + model, keys.remove("epochs"))
+                        : 1;
+        Optional<Json> data = find("datasets", dataset);
+        double operations;
+        if (keys.containsKey("operationsPerSample")) {
+            operations =
+                    positive(
+                                    "operationsPerSample of model " + model,
+                                    keys.remove("operationsPerSample"))
+                            * positive(
+                                    "samples of dataset " + dataset,
+                                    data.orElse(shipped.at("datasets").at("imagenet"))
+                                            .fields()
+                                            .get("samples"));
+        } else {
+            operations =
+                    6
+                            * parameters
+                            * data.filter(known ->
+                                            known.fields().containsKey("tokens")
+                                                    || !known.fields().containsKey("samples"))
+                                    .map(known ->
+                                            positive(
+                                                    "tokens of dataset " + dataset,
+                                                    known.fields().get("tokens")))
+                                    .orElse(TOKENS_PER_PARAMETER * parameters);
+        }
+        return new Training(model, dataset, epochs * operations, efficiency, keys);
     }
 
     /// {@return dense 16-bit operations a second of one GPU}

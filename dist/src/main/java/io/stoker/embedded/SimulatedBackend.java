@@ -54,6 +54,7 @@ final class SimulatedBackend implements Backend, Observer {
     private final SimulatedCluster cluster;
     private final List<NodeSpec> nodes;
     private final Catalog catalog;
+    private final List<String> notices;
 
     /// The last image of each submitted job that has ended; the state forgets old ones.
     private final Map<Long, Optional<JobImage>> submitted = new TreeMap<>();
@@ -71,6 +72,7 @@ final class SimulatedBackend implements Backend, Observer {
             Experiment experiment =
                     new Experiments(traces).withOptionalWorkload().load(file, Map.of());
             this.nodes = experiment.world().nodes();
+            this.notices = experiment.notices();
             long gpuMilli = 1_000L * nodes.stream().mapToInt(node -> node.gpus().size()).sum();
             this.cluster =
                     new SimulatedCluster(
@@ -93,6 +95,7 @@ final class SimulatedBackend implements Backend, Observer {
     @Override
     public void startMonitoring(Consumer<String> events) {
         listener = events;
+        notices.forEach(notice -> events.accept("note: " + notice));
         if (!cluster.state().policy().actsOnHealth()) {
             setPolicy(cluster.state().policy().withHealth("record"));
         }

@@ -8,19 +8,11 @@ import java.util.Map;
 /// @param efficiency the share of a GPU's peak rate that training reaches
 /// @param job keys of a job file that the model brings, such as `run`
 record Training(
-        String model,
-        String dataset,
-        double parameters,
-        double tokens,
-        double efficiency,
-        Map<String, Json> job) {
+        String model, String dataset, double operations, double efficiency, Map<String, Json> job) {
 
-    /// {@return the time of one pass over the data: six operations for each parameter and token}
+    /// {@return the time of the whole training}
     long millis(double gpus, double flopsEach) {
         return Math.round(
-                Math.clamp(
-                        6_000 * parameters * tokens / (gpus * flopsEach * efficiency),
-                        1_000,
-                        1e13));
+                Math.clamp(1_000 * operations / (gpus * flopsEach * efficiency), 1_000, 1e13));
     }
 }

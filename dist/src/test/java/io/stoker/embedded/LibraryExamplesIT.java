@@ -66,4 +66,10 @@ class LibraryExamplesIT {
     void optimisation() throws Exception {
         assertThat(run("Optimisation")).contains("choose 2048 GPUs");
     }
+
+    /// 90 epochs of 1,281,167 images at 24.6e9 operations take 28 s, after a start of 30 s.
+    @Test
+    void resnetOnImagenet() throws Exception {
+        assertThat(run("Resiliency")).contains("(resnet50, simulated) is COMPLETED after 58s");
+    }
 }

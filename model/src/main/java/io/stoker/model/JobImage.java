@@ -33,6 +33,8 @@ import java.util.Optional;
 /// @param retriesSince when the first of its retries was, where they count within a window; else 0
 /// @param cost of the GPU time that it has released, with that of its tasks; booked from feature
 ///   level 6 on
+/// @param releasedAt when its last hold or dependency ended before its first start; 0 for never,
+///   and below feature level 15
 public record JobImage(
         long id,
         JobSpec spec,
@@ -58,7 +60,8 @@ public record JobImage(
         Checkpoints checkpoints,
         long retriesSince,
         Cost cost,
-        CancelSource cancelSource) {
+        CancelSource cancelSource,
+        long releasedAt) {
     public JobImage {
         claim = List.copyOf(claim);
         attempts = List.copyOf(attempts);
@@ -116,7 +119,8 @@ public record JobImage(
                 checkpoints,
                 retriesSince,
                 cost,
-                LegacyCodes.cancel(state == JobState.CANCELLED, message));
+                LegacyCodes.cancel(state == JobState.CANCELLED, message),
+                0);
     }
 
     /// A job without a booked cost.
@@ -236,7 +240,8 @@ public record JobImage(
                 checkpoints,
                 retriesSince,
                 cost,
-                cancelSource);
+                cancelSource,
+                releasedAt);
     }
 
     /// The state's digest is made of this text, so a job without a cost keeps the text that it had
@@ -293,6 +298,7 @@ public record JobImage(
                 + (cancelSource == LegacyCodes.cancel(state == JobState.CANCELLED, message)
                         ? ""
                         : ", cancelSource=" + cancelSource)
+                + (releasedAt == 0 ? "" : ", releasedAt=" + releasedAt)
                 + "]";
     }
 }

@@ -62,6 +62,7 @@ final class ImageCodec {
                                         legacySource(job.state(), job.message())))
                         .setAccount(encode(job.account()))
                         .setKeptMillis(job.keptMillis())
+                        .setReleasedAt(job.releasedAt())
                         .setRetriesSince(job.retriesSince());
         for (Allocation worker : job.claim()) {
             record.addClaim(WordsCodec.encode(worker));
@@ -118,7 +119,8 @@ final class ImageCodec {
                 record.hasCost() ? CostCodec.decode(record.getCost()) : Cost.ZERO,
                 ReasonCodes.decode(
                         record.getCancelSource(),
-                        legacySource(decode(record.getState()), record.getMessage())));
+                        legacySource(decode(record.getState()), record.getMessage())),
+                record.getReleasedAt());
     }
 
     private static CancelSource legacySource(JobState state, String message) {

@@ -145,7 +145,10 @@ public final class RunTimeHistory {
         }
         if (spec.time().expectedMillis() > 0) {
             double least = declared / SPREAD;
-            double most = declared * SPREAD;
+            long limit = spec.time().limitMillis();
+            // A job that is expected to end within its limit is not drawn to time out.
+            double most =
+                    limit >= declared ? Math.min(declared * SPREAD, limit - 1) : declared * SPREAD;
             return flat(least, most, elapsedMillis, RunTimeBasis.EXPECTED, draws);
         }
         if (declared > 0) {

@@ -41,6 +41,7 @@ public final class ArrayEvolver {
         var task = new Job(jobId, spec, array.submittedAt);
         task.array = array;
         task.queuedAt = array.queuedAt;
+        task.releasedAt = array.releasedAt;
         task.heldBy = array.heldBy;
         task.pausedUntil = array.pausedUntil;
         return task;
@@ -63,6 +64,7 @@ public final class ArrayEvolver {
                         e.jobId(),
                         e.arrayId());
         if (e.freed()) {
+            task.released(state);
             task.spec = task.spec.withDependencies(DependencyRules.NONE);
         }
         state.jobs.put(task);

@@ -55,6 +55,7 @@ public final class Job {
     int exitCode;
     String message = "";
     CancelSource cancelSource = CancelSource.OTHER;
+    long releasedAt;
     GpuTime account = GpuTime.ZERO;
     Cost cost = Cost.ZERO;
     @Nullable Promise promise;
@@ -238,7 +239,8 @@ public final class Job {
                 checkpoints,
                 retriesSince,
                 cost,
-                cancelSource);
+                cancelSource,
+                releasedAt);
     }
 
     /// {@return whether a return to the queue is the first retry of a window}
@@ -349,5 +351,12 @@ public final class Job {
 
     public long submittedAt() {
         return submittedAt;
+    }
+
+    /// Notes the end of a hold or a dependency, which a replay of the job needs.
+    void released(ClusterState cluster) {
+        if (firstStartedAt == 0 && cluster.featureLevel() >= FeatureLevel.RELEASE_0_3) {
+            releasedAt = cluster.lastAt();
+        }
     }
 }

@@ -49,7 +49,10 @@ final class JobEvolver {
             case Event.JobForgotten _ -> forgotten(state, job);
             case Event.JobRequeued e -> requeued(state, at, job, e);
             case Event.JobHeld e -> hold(state, job, e.by());
-            case Event.JobReleased _ -> hold(state, job, "");
+            case Event.JobReleased _ -> {
+                job.released(state);
+                hold(state, job, "");
+            }
             case Event.JobResumed _ -> resumed(state, job);
             case Event.PriorityChanged e -> priorityChanged(state, job, e);
             case Event.JobReopened _ -> reopened(state, at, job);
@@ -177,6 +180,7 @@ final class JobEvolver {
                         .withDependencies(e.dependencies());
         PromisesEvolver.keepPlace(state, job);
         state.waits.add(state, job);
+        job.released(state);
         ArrayEvolver.dependenciesChanged(state, job, e);
         reindex(state, job);
     }

@@ -119,6 +119,7 @@ public final class StateRestorer {
         job.exitCode = image.exitCode();
         job.message = image.message();
         job.cancelSource = image.cancelSource();
+        job.releasedAt = image.releasedAt();
         job.account = image.account();
         job.cost = image.cost();
         job.promise = image.promise().orElse(null);

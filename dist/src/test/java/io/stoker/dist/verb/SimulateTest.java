@@ -80,7 +80,7 @@ class SimulateTest {
                         "invariantViolations");
         assertThat(result.at("jobsSubmitted").whole()).isEqualTo(40);
         assertThat(result.at("waitSeconds").fields().keySet())
-                .containsExactly("mean", "p50", "p90", "p99");
+                .containsExactly("mean", "p50", "p90", "p95", "p99");
     }
 
     @Test
@@ -166,7 +166,7 @@ class SimulateTest {
                         "--measure",
                         "costDollars,carbonKilo");
 
-        assertThat(ran.out()).contains("costDollars").contains("carbonKilo");
+        assertThat(ran.code()).isEqualTo(2);
         assertThat(ran.err())
                 .contains("no measure is called carbonKilo; did you mean carbonKg?")
                 .doesNotContain("costDollars");

@@ -21,7 +21,7 @@ class TraceTest {
             7|ana|2026-03-02T09:00:00|01:00:00|02:00:00|COMPLETED|gres/gpu=16
             7.batch||2026-03-02T09:00:00|01:00:00||COMPLETED|
             8|bo|2026-03-02T10:00:00|00:30:00|UNLIMITED|FAILED|gres/gpu=1
-            9|bo|2026-03-02T10:00:00|00:30:00|UNLIMITED|COMPLETED|cpu=1
+            9|bo|2026-03-02T10:00:00|00:30:00|UNLIMITED|COMPLETED|node=1
             10|bo|2026-03-02T11:00:00|00:30:00|UNLIMITED|COMPLETED|gres/gpu=1
             """;
 

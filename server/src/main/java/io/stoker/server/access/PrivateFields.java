@@ -94,7 +94,8 @@ final class PrivateFields {
                 hidden(job.checkpoints()),
                 job.retriesSince(),
                 job.cost(),
-                job.cancelSource());
+                job.cancelSource(),
+                job.releasedAt());
     }
 
     private AttemptImage hidden(JobImage job, AttemptImage attempt) {

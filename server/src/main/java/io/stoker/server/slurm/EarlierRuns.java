@@ -96,6 +96,7 @@ final class EarlierRuns {
                 job.checkpoints(),
                 0,
                 job.cost(),
-                job.cancelSource());
+                job.cancelSource(),
+                job.releasedAt());
     }
 }

@@ -7,6 +7,8 @@ import io.stoker.model.Checkpoints;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
+import io.stoker.model.cost.Cost;
+import io.stoker.model.reason.CancelSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -65,7 +67,10 @@ final class WaitingTask {
                 Optional.empty(),
                 Optional.empty(),
                 Checkpoints.NONE,
-                0);
+                0,
+                Cost.ZERO,
+                CancelSource.OTHER,
+                array.releasedAt());
     }
 
     /// {@return where the task of an array stands that has the same index as another task; the

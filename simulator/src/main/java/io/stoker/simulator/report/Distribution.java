@@ -2,11 +2,16 @@ package io.stoker.simulator.report;
 
 import java.util.Arrays;
 
-/// A distribution in four numbers.
+/// A distribution in five numbers.
 ///
 /// @param count how many values
 /// @param p50 half of the values are at most this (nearest rank), and so on
-public record Distribution(int count, double mean, double p50, double p90, double p99) {
+public record Distribution(int count, double mean, double p50, double p90, double p99, double p95) {
+
+    /// The constructor of release 0.2.0; `p99` stands in for `p95`.
+    public Distribution(int count, double mean, double p50, double p90, double p99) {
+        this(count, mean, p50, p90, p99, p99);
+    }
 
     /// {@return the distribution of these values; at least one}
     public static Distribution of(double[] values) {
@@ -24,7 +29,8 @@ public record Distribution(int count, double mean, double p50, double p90, doubl
                 sum / sorted.length,
                 rank(sorted, 0.50),
                 rank(sorted, 0.90),
-                rank(sorted, 0.99));
+                rank(sorted, 0.99),
+                rank(sorted, 0.95));
     }
 
     static double rank(double[] sorted, double share) {

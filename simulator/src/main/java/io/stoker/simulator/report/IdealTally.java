@@ -52,12 +52,8 @@ public final class IdealTally extends Totals {
         JobLine line = line(jobId);
         facts++;
         started++;
-        line.state = JobState.RUNNING;
+        line.started(lastChangeAt);
         line.attempts++;
-        line.runningSince = lastChangeAt;
-        if (line.firstStartedAt == JobLine.NEVER) {
-            line.firstStartedAt = lastChangeAt;
-        }
         heldMilli += line.gpuMilli;
         pendingJobs--;
         runningJobs++;
@@ -68,7 +64,7 @@ public final class IdealTally extends Totals {
         JobLine line = line(jobId);
         stop(line);
         stopped++;
-        line.state = JobState.PENDING;
+        line.waitsFrom(lastChangeAt);
         line.requeues++;
         pendingJobs++;
     }
@@ -200,5 +196,13 @@ public final class IdealTally extends Totals {
     @Override
     double fragmentedGpus() {
         return 0;
+    }
+
+    @Override
+    double unplacedArea() {
+        return jobs.stream()
+                .mapToDouble(
+                        job -> (double) job.gpuMilli * Math.max(0, job.waitMillis(lastChangeAt)))
+                .sum();
     }
 }

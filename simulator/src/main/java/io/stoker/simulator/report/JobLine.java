@@ -8,14 +8,17 @@ import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.WorkerRetries;
+import io.stoker.model.cost.WaitFor;
 import io.stoker.simulator.physics.AttemptCost;
 import io.stoker.simulator.physics.RequestedSaves;
 import io.stoker.simulator.physics.WorkMeter;
+import io.stoker.simulator.recorded.JobDetails;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// What a run remembers of one job. Times are epoch milliseconds, -1 for never.
 final class JobLine {
@@ -34,6 +37,22 @@ final class JobLine {
     final long submittedAt;
     final CheckpointRules checkpoint;
     final boolean replacesWorkers;
+    final String queue;
+    final long eligibleAt;
+    final long recordedWaitMillis;
+
+    /// The beginning of the wait that has not ended, and the sum of those that have.
+    long waitingSince;
+
+    long waitedMillis;
+
+    /// Its place in [WaitMeter], -1 while it has none, and what that needs until the job ends.
+    int waitIndex = -1;
+
+    @Nullable JobSpec spec;
+    long pausedUntil;
+    long unplacedSince;
+
     JobState state = JobState.PENDING;
     String cause = "";
     long firstStartedAt = NEVER;
@@ -94,6 +113,15 @@ final class JobLine {
         this.submittedAt = submittedAt;
         this.checkpoint = spec.checkpoint();
         this.replacesWorkers = WorkerRetries.of(spec).isPresent();
+        this.queue = spec.queue();
+        // The scheduler chooses the begin time under `waitFor`, so that wait counts.
+        this.eligibleAt =
+                spec.time().waitFor() == WaitFor.NONE
+                        ? Math.max(submittedAt, spec.time().beginAt())
+                        : submittedAt;
+        this.waitingSince = eligibleAt;
+        this.unplacedSince = eligibleAt;
+        this.recordedWaitMillis = JobDetails.recordedWaitMillis(spec);
     }
 
     void attemptEnded(long at, Cause why) {
@@ -103,7 +131,30 @@ final class JobLine {
         }
     }
 
+    /// {@return all its waits until the end of the run; [#NEVER] if it could not wait}
+    long waitMillis(long endAt) {
+        long until = finishedAt == NEVER ? endAt : finishedAt;
+        if (state == JobState.REJECTED || until < eligibleAt) {
+            return NEVER;
+        }
+        return waitedMillis + (waitingSince == NEVER ? 0 : Math.max(0, until - waitingSince));
+    }
+
+    long firstWaitMillis(long endAt) {
+        return firstStartedAt == NEVER
+                ? waitMillis(endAt)
+                : Math.max(0, firstStartedAt - eligibleAt);
+    }
+
+    /// It is back in the queue, perhaps before its gang ever ran.
+    void waitsFrom(long at) {
+        state = JobState.PENDING;
+        waitingSince = waitingSince == NEVER ? at : waitingSince;
+    }
+
     void started(long at) {
+        waitedMillis += waitingSince == NEVER ? 0 : Math.max(0, at - waitingSince);
+        waitingSince = NEVER;
         state = JobState.RUNNING;
         runningSince = at;
         if (firstStartedAt == NEVER) {

@@ -1,10 +1,18 @@
 package io.stoker.simulator.report;
 
+import io.stoker.model.JobSpec;
+
 /// One job of a finished run, as `jobs.csv` shows it. Seconds count from the start of the run; a
 /// negative one means never.
 ///
 /// @param gpus GPUs over the whole gang
 /// @param ranSeconds time in which the whole gang ran, over all attempts
+/// @param eligibleSeconds when it could first have started, had there been room
+/// @param waitSeconds all its waits, until the end of the run; negative for a job that was rejected
+///   or never eligible
+/// @param firstWaitSeconds the first of them
+/// @param recordedWaitSeconds what its trace says of that one; negative for nothing
+
 public record JobRow(
         long id,
         String name,
@@ -19,4 +27,48 @@ public record JobRow(
         int attempts,
         int requeues,
         String state,
-        String cause) {}
+        String cause,
+        String queue,
+        double eligibleSeconds,
+        double waitSeconds,
+        double firstWaitSeconds,
+        double recordedWaitSeconds) {
+
+    /// The constructor of release 0.2.0.
+    public JobRow(
+            long id,
+            String name,
+            String user,
+            int priority,
+            int workers,
+            double gpus,
+            double submittedSeconds,
+            double startedSeconds,
+            double finishedSeconds,
+            double ranSeconds,
+            int attempts,
+            int requeues,
+            String state,
+            String cause) {
+        this(
+                id,
+                name,
+                user,
+                priority,
+                workers,
+                gpus,
+                submittedSeconds,
+                startedSeconds,
+                finishedSeconds,
+                ranSeconds,
+                attempts,
+                requeues,
+                state,
+                cause,
+                JobSpec.DEFAULT_QUEUE,
+                submittedSeconds,
+                startedSeconds - submittedSeconds,
+                startedSeconds - submittedSeconds,
+                -1);
+    }
+}

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.TreeMap;
 
 /// What all jobs of a run add up to, found in one pass: a million of them lie far apart in memory,
@@ -21,6 +22,18 @@ final class JobSummary {
     int completed;
     int failed;
     int unplaced;
+    int rejected;
+    int waiting;
+
+    /// Rejected jobs of the measured part, which are below no threshold of waiting.
+    int rejectedMeasured;
+
+    /// Thousandths of GPUs times milliseconds since jobs first ran, and the part in which they
+    /// recovered from failures.
+    double sinceStartArea;
+
+    double downArea;
+
     int promised;
     int promisesBroken;
 
@@ -34,6 +47,10 @@ final class JobSummary {
 
     final Seconds completions = new Seconds();
     final Seconds waits = new Seconds();
+    final Seconds firstWaits = new Seconds();
+    final Seconds recordedWaits = new Seconds();
+    final Map<String, Seconds> waitsByQueue = new TreeMap<>();
+    final Map<String, Double> gpuHoursByQueue = new TreeMap<>();
     final Map<String, Seconds> waitsByPriority = classes("low", "normal", "high");
     final Map<String, Seconds> waitsBySize = classes("small", "large");
 
@@ -41,9 +58,13 @@ final class JobSummary {
     final Map<String, Mean> shares = new TreeMap<>();
 
     JobSummary(Totals run) {
+        rejected = run.refused;
+        rejectedMeasured = run.refused;
         for (JobLine line : run.jobs()) {
             count(line);
             if (run.measures(line.submittedAt)) {
+                waits(line, run.endAt());
+                downTime(line, run.endAt());
                 time(line);
             }
         }
@@ -56,6 +77,8 @@ final class JobSummary {
             failed++;
         }
         unplaced += line.attempts == 0 ? 1 : 0;
+        rejected += line.state == JobState.REJECTED ? 1 : 0;
+        waiting += line.state == JobState.PENDING ? 1 : 0;
         if (line.promised) {
             promised++;
             promisesBroken += line.state.terminal() && !line.inTime() ? 1 : 0;
@@ -64,15 +87,41 @@ final class JobSummary {
         lastFinishedAt = Math.max(lastFinishedAt, line.finishedAt);
     }
 
-    private void time(JobLine line) {
-        if (line.firstStartedAt != JobLine.NEVER) {
-            long waited = line.firstStartedAt - line.submittedAt;
+    private void waits(JobLine line, long endAt) {
+        rejectedMeasured += line.state == JobState.REJECTED ? 1 : 0;
+        long waited = line.waitMillis(endAt);
+        if (waited != JobLine.NEVER) {
+            firstWaits.add(line.firstWaitMillis(endAt));
+            waitsByQueue.computeIfAbsent(line.queue, _ -> new Seconds()).add(waited);
+            long ran =
+                    line.ranMillis
+                            + (line.runningSince == JobLine.NEVER ? 0 : endAt - line.runningSince);
+            gpuHoursByQueue.merge(line.queue, line.gpuMilli / 3.6e9 * ran, Double::sum);
+            if (line.recordedWaitMillis >= 0) {
+                recordedWaits.add(line.recordedWaitMillis);
+            }
             String size = line.gpuMilli >= LARGE_GPU_MILLI ? "large" : "small";
             waits.add(waited);
             Objects.requireNonNull(waitsByPriority.get(Measures.priorityClass(line.priority)))
                     .add(waited);
             Objects.requireNonNull(waitsBySize.get(size)).add(waited);
         }
+    }
+
+    private void downTime(JobLine line, long endAt) {
+        if (line.firstStartedAt == JobLine.NEVER) {
+            return;
+        }
+        long until = line.finishedAt == JobLine.NEVER ? endAt : line.finishedAt;
+        double down = line.interruptedAt == JobLine.NEVER ? 0 : until - line.interruptedAt;
+        for (double seconds : line.recoveries) {
+            down += 1_000 * seconds + line.checkpoint.restartMillis();
+        }
+        sinceStartArea += (double) line.gpuMilli * (until - line.firstStartedAt);
+        downArea += line.gpuMilli * Math.min(down, until - line.firstStartedAt);
+    }
+
+    private void time(JobLine line) {
         if (line.state == JobState.COMPLETED) {
             long took = line.finishedAt - line.submittedAt;
             completions.add(took);
@@ -98,6 +147,7 @@ final class JobSummary {
     /// Spans of time.
     static final class Seconds {
         private double[] values = new double[16];
+        private Optional<Distribution> known = Optional.empty();
         private int count;
 
         private void add(long millis) {
@@ -108,9 +158,18 @@ final class JobSummary {
         }
 
         Optional<Distribution> distribution() {
-            return count == 0
-                    ? Optional.empty()
-                    : Optional.of(Distribution.of(Arrays.copyOf(values, count)));
+            if (count > 0 && known.isEmpty()) {
+                known = Optional.of(Distribution.of(Arrays.copyOf(values, count)));
+            }
+            return known;
+        }
+
+        /// @param others further values, which are not below any threshold
+        OptionalDouble shareBelow(double seconds, int others) {
+            double below = Arrays.stream(values, 0, count).filter(value -> value < seconds).count();
+            return count + others == 0
+                    ? OptionalDouble.empty()
+                    : OptionalDouble.of(below / (count + others));
         }
     }
 

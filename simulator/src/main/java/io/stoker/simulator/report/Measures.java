@@ -3,6 +3,7 @@ package io.stoker.simulator.report;
 import io.stoker.simulator.fleet.FleetUse;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -163,7 +164,70 @@ public final class Measures {
         return summary.completions.distribution();
     }
 
-    /// {@return from submission to the first moment the whole gang ran, over jobs that ever did}
+    /// {@return jobs that the cluster could never hold}
+    public int jobsRejected() {
+        return summary.rejected;
+    }
+
+    /// {@return jobs that were in the queue when the run ended}
+    public int jobsWaiting() {
+        return summary.waiting;
+    }
+
+    /// {@return useful GPU time, of the GPU time that jobs held or waited for}
+    public OptionalDouble usefulTimeRatio() {
+        double elapsed = areas.held() + tally.unplacedArea();
+        return snapshot || elapsed == 0
+                ? OptionalDouble.empty()
+                : OptionalDouble.of(areas.useful() / elapsed);
+    }
+
+    /// {@return the share of jobs' GPU time since their first start in which they were not
+    /// recovering from a failure} Empty where workers are replaced, whose pauses are no recoveries.
+    public OptionalDouble availabilityRatio() {
+        return !tally.hasNodes() || summary.sinceStartArea == 0 || replacements().isPresent()
+                ? OptionalDouble.empty()
+                : OptionalDouble.of(1 - summary.downArea / summary.sinceStartArea);
+    }
+
+    public OptionalDouble meanRecoverySeconds() {
+        return tally.jobs().stream()
+                .flatMap(line -> line.recoveries.stream())
+                .mapToDouble(Double::doubleValue)
+                .average();
+    }
+
+    /// {@return the wait until the whole gang first ran, or until the end of the run}
+    public Optional<Distribution> firstWaitSeconds() {
+        return summary.firstWaits.distribution();
+    }
+
+    /// {@return the same as the trace recorded it}
+    public Optional<Distribution> recordedWaitSeconds() {
+        return summary.recordedWaits.distribution();
+    }
+
+    /// {@return the share of all jobs that were accepted and waited less than this}
+    public OptionalDouble waitUnderRatio(double seconds) {
+        return summary.waits.shareBelow(seconds, summary.rejectedMeasured);
+    }
+
+    public Map<String, Distribution> waitSecondsByQueue() {
+        return distributions(summary.waitsByQueue);
+    }
+
+    /// {@return requested GPUs times the hours that the jobs of each queue ran}
+    public Map<String, Double> gpuHoursByQueue() {
+        return Collections.unmodifiableMap(summary.gpuHoursByQueue);
+    }
+
+    /// {@return the share of all waiting time by reason code, from a sample}
+    public Map<String, Double> waitReasonRatios() {
+        return tally.waitReasons();
+    }
+
+    /// {@return all waits of each job, also after a preemption or a failure; a job that still waits
+    /// counts until the end of the run}
     public Optional<Distribution> waitSeconds() {
         return summary.waits.distribution();
     }
@@ -329,7 +393,14 @@ public final class Measures {
                             line.attempts,
                             line.requeues,
                             line.state.name(),
-                            line.cause));
+                            line.cause,
+                            line.queue,
+                            seconds(line.eligibleAt),
+                            line.waitMillis(tally.endAt()) / 1_000.0,
+                            line.firstWaitMillis(tally.endAt()) / 1_000.0,
+                            tally.measures(line.submittedAt)
+                                    ? line.recordedWaitMillis / 1_000.0
+                                    : -1));
         }
         return rows;
     }

@@ -12,11 +12,11 @@ final class ResizeTally {
 
     static void grown(RunTally run, long at, JobLine line, Event.GangGrown e) {
         Optional<JobLine.HeldGang> gang = gang(line, e.epoch());
-        run.require(gang.isPresent(), "I2: job %d grew while it held nothing", line.id);
+        run.check.require(gang.isPresent(), "I2: job %d grew while it held nothing", line.id);
         gang.ifPresent(own -> {
             run.settle(at);
             for (Allocation joining : e.joining()) {
-                run.require(
+                run.check.require(
                         joining.rank() == own.workers.size(),
                         "I2: job %d: rank %d joined out of turn",
                         line.id,
@@ -32,11 +32,11 @@ final class ResizeTally {
 
     static void shrunk(RunTally run, long at, JobLine line, Event.GangShrunk e) {
         Optional<JobLine.HeldGang> gang = gang(line, e.epoch());
-        run.require(gang.isPresent(), "I2: job %d shrank while it held nothing", line.id);
+        run.check.require(gang.isPresent(), "I2: job %d shrank while it held nothing", line.id);
         gang.ifPresent(own -> {
             run.settle(at);
             for (int rank : e.leaving()) {
-                run.require(
+                run.check.require(
                         !own.resized().left().get(rank),
                         "I2: job %d: rank %d left twice",
                         line.id,
@@ -67,7 +67,7 @@ final class ResizeTally {
 
     /// A gang that replaces workers is smaller while it waits, and larger during a move.
     private static void requireSize(RunTally run, JobLine line, JobLine.HeldGang gang) {
-        run.require(
+        run.check.require(
                 line.replacesWorkers || line.mayHave(gang.size()),
                 "I2: job %d may not have %d workers",
                 line.id,

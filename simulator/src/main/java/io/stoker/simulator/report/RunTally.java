@@ -1,5 +1,6 @@
 package io.stoker.simulator.report;
 
+import io.stoker.control.Input;
 import io.stoker.model.Allocation;
 import io.stoker.model.ArrayTask;
 import io.stoker.model.Cause;
@@ -27,8 +28,6 @@ import java.util.function.LongFunction;
 /// while it does.
 public final class RunTally extends Totals implements Observer {
 
-    private static final int MOST_VIOLATIONS_KEPT = 20;
-
     private final long startAt;
     private final Timeline timeline;
     private SteadySpan steady;
@@ -37,11 +36,12 @@ public final class RunTally extends Totals implements Observer {
 
     private final RunIndex byNumber = new RunIndex();
     private final ArrivalCurve arrivals = new ArrivalCurve();
-    private final List<String> violations = new ArrayList<>();
+    final Violations check = new Violations();
+    private final WaitMeter waits = new WaitMeter();
 
     private final Map<Long, Integer> arrays = new LinkedHashMap<>();
     private final List<JobLine> inOrder = new ArrayList<>();
-    private long violationCount;
+
     private long eventCount;
     private long gangsPlaced;
     private long gangsConsidered;
@@ -92,6 +92,11 @@ public final class RunTally extends Totals implements Observer {
         heldCost.charge(value);
     }
 
+    /// Counts jobs that were refused at submission, of which no event tells.
+    public void refused(int jobs) {
+        refused = Math.max(0, jobs);
+    }
+
     /// Learns what attempts' time goes into beside their work, by epoch.
     public void askCosts(LongFunction<AttemptCost> value) {
         costs = value;
@@ -105,6 +110,12 @@ public final class RunTally extends Totals implements Observer {
     @Override
     public void advance(long at) {
         timeline.advance(at, this::look);
+        waits.advance(at, steady);
+    }
+
+    @Override
+    public void input(long now, Input input) {
+        waits.input(input);
     }
 
     @Override
@@ -115,6 +126,7 @@ public final class RunTally extends Totals implements Observer {
     @Override
     public void explained(CycleReport report) {
         gangsConsidered += report.considered();
+        waits.explained(report);
     }
 
     @Override
@@ -131,7 +143,7 @@ public final class RunTally extends Totals implements Observer {
             case ReplacementEvent.WorkerReplaced e -> job(e.jobId()).replacements++;
             case Event.AttemptEnded e -> attemptEnded(at, e);
             case Event.AllocationReleased e -> released(at, e);
-            case Event.JobRequeued e -> requeued(at, job(e.jobId()), e.cause());
+            case Event.JobRequeued e -> requeued(at, job(e.jobId()), e);
             case Event.JobFinished e -> finished(at, e);
             case Event.DeadlinePromised e -> job(e.jobId()).promised = true;
             case Event.NodeJoined e -> joined(at, e.nodeId(), e.spec());
@@ -159,7 +171,9 @@ public final class RunTally extends Totals implements Observer {
     public Measures measures(long endAt, FleetUse use, boolean endless) {
         this.endAt = endAt;
         settle(endAt);
+        waits.advance(endAt, steady);
         for (JobLine line : inOrder) {
+            waits.endUnplaced(line, endAt, steady);
             if (line.runningSince != JobLine.NEVER) {
                 lostArea += line.book(endAt, Cause.SUCCESS);
             }
@@ -186,10 +200,15 @@ public final class RunTally extends Totals implements Observer {
             for (int place = 0; place < tasks; place++) {
                 submitted(
                         at, ArrayTask.numberOf(jobId, place), ArrayTask.specOf(spec, jobId, place));
+                // Tasks wait for the same reasons, so they share one spec.
+                inOrder.getLast().spec = inOrder.get(inOrder.size() - 1 - place).spec;
             }
             return;
         }
         JobLine line = new JobLine(jobId, spec, at);
+        line.spec = spec;
+        line.pausedUntil = spec.time().beginAt();
+        waits.add(line);
         byNumber.add(line);
         arrivals.submitted(at, line.gpuMilli, capacityMilli(), this::fragmentedGpus);
         inOrder.add(line);
@@ -199,13 +218,14 @@ public final class RunTally extends Totals implements Observer {
 
     private void placed(long at, Event.GangPlaced e) {
         JobLine line = job(e.jobId());
-        require(
+        check.require(
                 line.state == JobState.PENDING,
                 "I3: job %d was placed while %s",
                 line.id,
                 line.state);
-        require(e.attempt() == line.attempts + 1, "I3: job %d: attempt %d", line.id, e.attempt());
-        require(
+        check.require(
+                e.attempt() == line.attempts + 1, "I3: job %d: attempt %d", line.id, e.attempt());
+        check.require(
                 line.mayHave(e.workers().size()),
                 "I2: job %d: %d workers",
                 line.id,
@@ -215,6 +235,7 @@ public final class RunTally extends Totals implements Observer {
             hold(line, allocation);
         }
         line.holds(new JobLine.HeldGang(e.epoch(), e.workers(), line.spares(e.workers().size())));
+        waits.endUnplaced(line, at, steady);
         line.attempts++;
         line.state = JobState.SCHEDULED;
         gangsPlaced++;
@@ -224,7 +245,8 @@ public final class RunTally extends Totals implements Observer {
     /// One more worker holds its place; areas must be settled.
     void hold(JobLine line, Allocation allocation) {
         NodeMirror node = byNumber.node(allocation.nodeId());
-        require(change(node, allocation, 1), "I1: job %d: node %d", line.id, allocation.nodeId());
+        check.require(
+                change(node, allocation, 1), "I1: job %d: node %d", line.id, allocation.nodeId());
         heldMilli += allocation.gpuMilli();
         heldCost.change(node.type, allocation.gpuMilli());
     }
@@ -244,13 +266,14 @@ public final class RunTally extends Totals implements Observer {
     }
 
     private void started(long at, JobLine line) {
-        require(
+        check.require(
                 line.state == JobState.SCHEDULED,
                 "I3: job %d started while %s",
                 line.id,
                 line.state);
         settle(at);
         line.started(at);
+        waits.remove(line);
         line.requested = RequestedSaves.NONE;
         runningJobs++;
         line.ranArea = 0;
@@ -277,7 +300,7 @@ public final class RunTally extends Totals implements Observer {
 
     private void attemptEnded(long at, Event.AttemptEnded e) {
         JobLine line = job(e.jobId());
-        require(
+        check.require(
                 line.state == JobState.RUNNING || line.state == JobState.SCHEDULED,
                 "I3: an attempt of job %d ended while %s",
                 line.id,
@@ -306,14 +329,14 @@ public final class RunTally extends Totals implements Observer {
         for (int i = 0; i < line.held.size(); i++) {
             JobLine.HeldGang gang = line.held.get(i);
             if (gang.epoch == e.epoch()) {
-                require(
+                check.require(
                         gang.giveBack(e.rank()),
                         "I1: job %d gave rank %d back twice",
                         line.id,
                         e.rank());
                 Allocation allocation = gang.workers.get(e.rank());
                 NodeMirror node = byNumber.node(allocation.nodeId());
-                require(
+                check.require(
                         change(node, allocation, -1),
                         "I1: job %d: node %d",
                         line.id,
@@ -322,17 +345,22 @@ public final class RunTally extends Totals implements Observer {
                 heldCost.change(node.type, -allocation.gpuMilli());
                 if (gang.stillHeld == 0) {
                     line.holdsNoMore(gang);
+                    line.unplacedSince = line.held.isEmpty() ? at : JobLine.NEVER;
                 }
                 return;
             }
         }
-        require(false, "I1: job %d gave back what it did not hold, rank %d", line.id, e.rank());
+        check.require(
+                false, "I1: job %d gave back what it did not hold, rank %d", line.id, e.rank());
     }
 
-    private void requeued(long at, JobLine line, Cause cause) {
-        require(!line.state.terminal(), "I3: job %d was requeued while %s", line.id, line.state);
-        line.state = JobState.PENDING;
-        line.cause = cause.name();
+    private void requeued(long at, JobLine line, Event.JobRequeued e) {
+        check.require(
+                !line.state.terminal(), "I3: job %d was requeued while %s", line.id, line.state);
+        line.waitsFrom(at);
+        line.pausedUntil = e.pausedUntil();
+        waits.add(line);
+        line.cause = e.cause().name();
         line.requeues++;
         requeues++;
         pendingJobs++;
@@ -354,7 +382,7 @@ public final class RunTally extends Totals implements Observer {
     }
 
     private void finished(long at, JobLine line, Event.JobFinished e) {
-        require(
+        check.require(
                 !line.state.terminal(),
                 "I3: job %d finished again, it was %s",
                 line.id,
@@ -362,6 +390,9 @@ public final class RunTally extends Totals implements Observer {
         if (line.state == JobState.PENDING) {
             pendingJobs--;
         }
+        waits.endUnplaced(line, at, steady);
+        waits.remove(line);
+        line.spec = null;
         line.state = e.state();
         line.cause = e.cause().name();
         line.finishedAt = at;
@@ -429,28 +460,6 @@ public final class RunTally extends Totals implements Observer {
         return byNumber.job(id);
     }
 
-    /// The same without a list and boxes of details, which nearly nobody reads.
-    private void require(boolean holds, String message, long first, long second) {
-        if (!holds) {
-            require(false, message, (Object) first, second);
-        }
-    }
-
-    private void require(boolean holds, String message, long jobId, JobState state) {
-        if (!holds) {
-            require(false, message, (Object) jobId, state);
-        }
-    }
-
-    void require(boolean holds, String message, Object... details) {
-        if (!holds) {
-            violationCount++;
-            if (violations.size() < MOST_VIOLATIONS_KEPT) {
-                violations.add(message.formatted(details));
-            }
-        }
-    }
-
     // What the results are made of.
 
     @Override
@@ -475,12 +484,12 @@ public final class RunTally extends Totals implements Observer {
 
     @Override
     List<String> violations() {
-        return List.copyOf(violations);
+        return check.messages();
     }
 
     @Override
     long violationCount() {
-        return violationCount;
+        return check.count();
     }
 
     @Override
@@ -566,5 +575,15 @@ public final class RunTally extends Totals implements Observer {
     @Override
     double fragmentedGpus() {
         return fragments.fragmentedGpus(nodes);
+    }
+
+    @Override
+    double unplacedArea() {
+        return waits.unplacedArea();
+    }
+
+    @Override
+    Map<String, Double> waitReasons() {
+        return waits.shares();
     }
 }

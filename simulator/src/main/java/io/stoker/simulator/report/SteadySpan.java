@@ -58,4 +58,9 @@ final class SteadySpan {
     Areas measured(Areas end) {
         return (after.equals(Areas.NONE) ? end : after).minus(before);
     }
+
+    /// {@return how much of the time between two points lies in it}
+    long overlap(long beginAt, long endAt) {
+        return Math.max(0, Math.min(endAt, untilAt) - Math.max(beginAt, fromAt));
+    }
 }

@@ -1,9 +1,14 @@
 package io.stoker.simulator.report;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 
 /// What was counted in a run: what [Measures] are made of.
 abstract class Totals {
+
+    /// Jobs that were refused at submission, and have no line.
+    int refused;
 
     /// {@return whether the run had nodes, which waste GPUs in fragments, draw power and cost
     /// money}
@@ -71,5 +76,13 @@ abstract class Totals {
     /// {@return how full the cluster was as work arrived; empty where nobody looked}
     List<ArrivalPoint> arrivalCurve() {
         return List.of();
+    }
+
+    /// {@return thousandths of GPUs times milliseconds that jobs asked for and did not hold}
+    abstract double unplacedArea();
+
+    /// {@return the share of waiting time by reason code}
+    Map<String, Double> waitReasons() {
+        return Collections.emptySortedMap();
     }
 }

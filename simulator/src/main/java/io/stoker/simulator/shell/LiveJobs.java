@@ -1,6 +1,7 @@
 package io.stoker.simulator.shell;
 
 import io.stoker.model.Event;
+import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.StateImage;
 
 /// Counts what decides whether a run is over.
@@ -8,6 +9,7 @@ final class LiveJobs {
 
     private int unfinished;
     private int paused;
+    private int submitted;
     private int registrations;
     private long latestDeadline;
     private long latestBeginAt;
@@ -27,6 +29,7 @@ final class LiveJobs {
             case Event.JobSubmitted e -> {
                 unfinished++;
                 paused += e.pausedUntil() != 0 ? 1 : 0;
+                submitted += e.spec().labels().containsKey(ReplicaTemplate.SERVICE) ? 0 : 1;
                 latestDeadline = Math.max(latestDeadline, e.spec().time().deadlineAt());
                 latestBeginAt = Math.max(latestBeginAt, e.pausedUntil());
                 lastJobEventAt = now;
@@ -77,5 +80,9 @@ final class LiveJobs {
 
     long lastJobEventAt() {
         return lastJobEventAt;
+    }
+
+    int submitted() {
+        return submitted;
     }
 }

@@ -18,6 +18,7 @@ import io.stoker.simulator.fleet.SimulatedFleet;
 import io.stoker.simulator.fleet.Timers;
 import io.stoker.simulator.pool.PoolMachines;
 import io.stoker.simulator.pool.SimulatedPool;
+import io.stoker.simulator.recorded.Stall;
 import io.stoker.simulator.serve.Serving;
 import io.stoker.simulator.workload.Arrivals;
 import java.util.ArrayDeque;
@@ -50,6 +51,7 @@ public final class SimulatedCluster {
     private static final long ARRIVAL = 1L << OWNER_SHIFT;
     private static final long WAKE = 2L << OWNER_SHIFT;
     private static final long COMMIT = 3L << OWNER_SHIFT;
+    private static final long STALL = 4L << OWNER_SHIFT;
     private static final long FINDINGS = 6L << OWNER_SHIFT;
     private static final long SERVE = 7L << OWNER_SHIFT;
     private static final long OWNER_MASK = 0xFL << OWNER_SHIFT;
@@ -85,6 +87,7 @@ public final class SimulatedCluster {
     private final ArrayDeque<Effect.Propose> proposals = new ArrayDeque<>();
     private final ArrayDeque<Outcome> answers = new ArrayDeque<>();
     private final LiveJobs live;
+    private final QuietRun quietRun;
     private final long startAt;
     private final boolean goesOn;
     private long now;
@@ -133,6 +136,11 @@ public final class SimulatedCluster {
         SetUp.afterNodes(world, now, inbox);
         serving.start(now, inbox);
         drain();
+        for (Stall stall : world.stalls()) {
+            queue.add(
+                    Math.max(now, startAt + stall.fromMillis()),
+                    STALL | startAt + stall.untilMillis());
+        }
         scheduleArrival();
     }
 
@@ -168,6 +176,7 @@ public final class SimulatedCluster {
         this.goesOn = goesOn;
         this.now = startAt;
         this.live = new LiveJobs(startAt);
+        this.quietRun = new QuietRun(world, startAt);
         this.journalIndex = state.appliedIndex();
         this.queue = new EventQueue(1_024);
         Forks.setLive(state, false);
@@ -271,6 +280,9 @@ public final class SimulatedCluster {
         } else if (owner == FINDINGS) {
             fleet.reportFindings(inbox::add);
             queue.add(now + FINDINGS_MILLIS, FINDINGS);
+        } else if (owner == STALL) {
+            quietRun.stalled(code & ~OWNER_MASK);
+            inbox.add(new Input.PausePlanning(code & ~OWNER_MASK));
         } else if (owner == ARRIVAL) {
             arrive();
         } else {
@@ -297,7 +309,11 @@ public final class SimulatedCluster {
 
     /// {@return when the run ended: the last thing that happened to a job, or the horizon}
     public long endAt() {
-        return horizonReached ? now : live.lastJobEventAt();
+        return horizonReached
+                ? now
+                : Math.max(
+                        live.lastJobEventAt(),
+                        live.unfinished() == 0 ? 0 : Math.min(now, quietRun.awaitedAt()));
     }
 
     /// {@return events so far: arrivals, wake-ups, entries committed, and timers of the fleet}
@@ -313,6 +329,16 @@ public final class SimulatedCluster {
     /// {@return jobs that have arrived so far}
     public int arrived() {
         return nextArrival;
+    }
+
+    /// {@return jobs that arrived and were refused without a record}
+    public int refused() {
+        return nextArrival
+                - live.submitted()
+                - (int)
+                        proposals.stream()
+                                .filter(one -> one.command() instanceof Command.SubmitJob)
+                                .count();
     }
 
     /// {@return whether the horizon ended the run}
@@ -352,12 +378,17 @@ public final class SimulatedCluster {
         if (nextArrival < arrivals.count()
                 || live.registrations() == 0 && pools.isEmpty()
                 || serving.active()) {
+            quietRun.progressed(now);
             return horizonReached;
         }
         if (live.unfinished() == 0) {
             return true;
         }
-        if (goesOn || fleet.workersThatWillEnd() > 0 || !proposals.isEmpty()) {
+        if (goesOn || fleet.workersThatWillEnd() > 0) {
+            quietRun.progressed(nextAt());
+            return false;
+        }
+        if (!proposals.isEmpty()) {
             return false;
         }
         boolean settled =
@@ -375,8 +406,12 @@ public final class SimulatedCluster {
                                 .sum();
         // Where nothing is left to happen, time passes until the horizon.
         long next = Math.min(nextAt(), horizonAt());
-        return next - Math.max(live.lastJobEventAt(), live.latestBeginAt())
-                > quiet + world.fleet().startupMillis();
+        long since =
+                Math.max(
+                        quietRun.awaitedAt(),
+                        Math.max(live.lastJobEventAt(), live.latestBeginAt()));
+        return next - since > quiet + world.fleet().startupMillis()
+                && !quietRun.extend(state(), now, since, fleet.liveWorkers() > 0);
     }
 
     private void arrive() {
@@ -429,7 +464,10 @@ public final class SimulatedCluster {
                 }
             }
             case Effect.WakeAt wake -> wakeAt(Math.max(now, wake.at()));
-            case Effect.Explain explain -> observer.explained(explain.report());
+            case Effect.Explain explain -> {
+                quietRun.explained(explain.report());
+                observer.explained(explain.report());
+            }
             case Effect.Recorded _ -> {}
         }
     }
@@ -503,6 +541,7 @@ public final class SimulatedCluster {
 
         @Override
         public void callAt(long at, long code) {
+            quietRun.timer(at, code);
             queue.add(at, FLEET | code);
         }
     }

@@ -11,6 +11,7 @@ import io.stoker.simulator.fleet.FleetModel;
 import io.stoker.simulator.physics.CarbonIntensity;
 import io.stoker.simulator.physics.Tariff;
 import io.stoker.simulator.pool.SimulatedPool;
+import io.stoker.simulator.recorded.Stall;
 import io.stoker.simulator.serve.SimulatedService;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 /// @param tariff what GPU time costs
 /// @param services inference services, each with its load
 /// @param pools those of the nodes that are started and stopped on demand
+/// @param stalls times in which the scheduler starts nothing
 public record World(
         List<NodeSpec> nodes,
         FleetModel fleet,
@@ -42,15 +44,47 @@ public record World(
         long seed,
         Tariff tariff,
         List<SimulatedService> services,
-        List<SimulatedPool> pools) {
+        List<SimulatedPool> pools,
+        List<Stall> stalls) {
 
     public World {
         pools = List.copyOf(pools);
+        stalls = List.copyOf(stalls);
         services = List.copyOf(services);
         nodes = List.copyOf(nodes);
         queues = List.copyOf(queues);
         powerBudgets = List.copyOf(powerBudgets);
         reservations = List.copyOf(reservations);
+    }
+
+    /// A world without stalls.
+    public World(
+            List<NodeSpec> nodes,
+            FleetModel fleet,
+            PolicySpec policy,
+            List<QueueSpec> queues,
+            List<PowerBudget> powerBudgets,
+            List<ReservationSpec> reservations,
+            long commitDelayMillis,
+            long horizonMillis,
+            long seed,
+            Tariff tariff,
+            List<SimulatedService> services,
+            List<SimulatedPool> pools) {
+        this(
+                nodes,
+                fleet,
+                policy,
+                queues,
+                powerBudgets,
+                reservations,
+                commitDelayMillis,
+                horizonMillis,
+                seed,
+                tariff,
+                services,
+                pools,
+                List.of());
     }
 
     /// A world without services and pools.
@@ -130,6 +164,7 @@ public record World(
         private Tariff tariff;
         private List<SimulatedService> services;
         private List<SimulatedPool> pools;
+        private List<Stall> stalls;
 
         private Builder(World from) {
             nodes = from.nodes;
@@ -144,6 +179,7 @@ public record World(
             tariff = from.tariff;
             services = from.services;
             pools = from.pools;
+            stalls = from.stalls;
         }
 
         public Builder nodes(List<NodeSpec> value) {
@@ -206,6 +242,11 @@ public record World(
             return this;
         }
 
+        public Builder stalls(List<Stall> value) {
+            stalls = value;
+            return this;
+        }
+
         /// {@return the finished value}
         public World build() {
             return new World(
@@ -220,7 +261,8 @@ public record World(
                     seed,
                     tariff,
                     services,
-                    pools);
+                    pools,
+                    stalls);
         }
     }
 }

@@ -121,7 +121,8 @@ public final class OpenbArrivals implements ArrivalSource {
                     durationMillis == AS_RECORDED
                             ? (pod.deletedSecond() - pod.createdSecond()) * 1_000
                             : durationMillis;
-            return SimulatedJobs.job(pod.name(), 1, request(pod), duration).build();
+            JobSpec job = SimulatedJobs.job(pod.name(), 1, request(pod), duration).build();
+            return traceTimes ? pod.details().applyTo(job, startAt + atMillis(index)) : job;
         }
 
         private static WorkerRequest request(OpenbPod pod) {

@@ -1,5 +1,6 @@
 package io.stoker.simulator.workload;
 
+import io.stoker.simulator.recorded.JobDetails;
 import java.util.List;
 
 /// One pod of the openb trace.
@@ -18,7 +19,22 @@ public record OpenbPod(
         int gpuMilli,
         List<String> types,
         long createdSecond,
-        long deletedSecond) {
+        long deletedSecond,
+        long scheduledSecond) {
+
+    /// A pod whose file does not say when it was scheduled.
+    public OpenbPod(
+            String name,
+            int cpuMilli,
+            long memoryMib,
+            int gpus,
+            int gpuMilli,
+            List<String> types,
+            long createdSecond,
+            long deletedSecond) {
+        this(name, cpuMilli, memoryMib, gpus, gpuMilli, types, createdSecond, deletedSecond, -1);
+    }
+
     public OpenbPod {
         types = List.copyOf(types);
     }
@@ -31,5 +47,11 @@ public record OpenbPod(
     /// {@return whether the file said when it came and went}
     public boolean timed() {
         return createdSecond >= 0;
+    }
+
+    public JobDetails details() {
+        return timed() && scheduledSecond >= createdSecond
+                ? JobDetails.waited(1_000 * (scheduledSecond - createdSecond))
+                : JobDetails.NONE;
     }
 }

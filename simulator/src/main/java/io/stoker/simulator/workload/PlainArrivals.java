@@ -56,8 +56,12 @@ public final class PlainArrivals implements ArrivalSource {
                 spec.time(new TimeRules(0, 0, 0, row.expectedMillis()));
             }
             long deadline = row.deadlineMillis();
-            return SimulatedJobs.due(
-                    spec.build(), deadline == 0 ? 0 : startAt + row.submitMillis() + deadline);
+            long submittedAt = startAt + row.submitMillis();
+            return row.details()
+                    .applyTo(
+                            SimulatedJobs.due(
+                                    spec.build(), deadline == 0 ? 0 : submittedAt + deadline),
+                            submittedAt);
         }
     }
 }

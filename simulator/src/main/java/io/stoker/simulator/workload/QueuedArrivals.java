@@ -5,21 +5,32 @@ import io.stoker.model.JobSpec;
 import java.util.List;
 import java.util.Optional;
 
-/// A workload whose jobs go to queues that the seed draws, whatever queue they named.
+/// A workload whose jobs go to queues that the seed draws.
 ///
 /// @param inner the jobs
 /// @param lots queues, each as often as it has lots in the draw
-public record QueuedArrivals(ArrivalSource inner, List<String> lots) implements ArrivalSource {
+/// @param keepsNamed whether only the jobs of [#UNNAMED] are drawn
+public record QueuedArrivals(ArrivalSource inner, List<String> lots, boolean keepsNamed)
+        implements ArrivalSource {
+    /// The queue of a recorded job whose trace names none.
+    public static final String UNNAMED = "(not recorded)";
+
+    /// Draws a queue for every job.
+    public QueuedArrivals(ArrivalSource inner, List<String> lots) {
+        this(inner, lots, false);
+    }
+
     public QueuedArrivals {
         lots = List.copyOf(lots);
     }
 
     @Override
     public Arrivals arrivals(long seed, long gpuCapacityMilli) {
-        return new Spread(inner.arrivals(seed, gpuCapacityMilli), lots, seed);
+        return new Spread(inner.arrivals(seed, gpuCapacityMilli), lots, keepsNamed, seed);
     }
 
-    private record Spread(Arrivals jobs, List<String> lots, long seed) implements Arrivals {
+    private record Spread(Arrivals jobs, List<String> lots, boolean keepsNamed, long seed)
+            implements Arrivals {
         @Override
         public int count() {
             return jobs.count();
@@ -33,7 +44,10 @@ public record QueuedArrivals(ArrivalSource inner, List<String> lots) implements 
         @Override
         public JobSpec spec(int index, long startAt) {
             Draws draws = Draws.stream(seed + index * 0x9E3779B97F4A7C15L, "workload/queue");
-            return jobs.spec(index, startAt).withQueue(lots.get(draws.below(lots.size())));
+            JobSpec job = jobs.spec(index, startAt);
+            return keepsNamed && !job.queue().equals(UNNAMED)
+                    ? job
+                    : job.withQueue(lots.get(draws.below(lots.size())));
         }
 
         @Override

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /// The jobs of a recorded trace, by submission time; jobs of one time keep the file's order.
 ///
-/// Such traces say nothing about CPU and memory, so these jobs ask for GPUs alone.
+/// A job asks for cores and memory only where its details name them.
 public final class RecordedArrivals implements ArrivalSource {
 
     private final List<RecordedJob> jobs;
@@ -79,6 +79,23 @@ public final class RecordedArrivals implements ArrivalSource {
             }
             return each;
         }
+
+        /// {@return the same for a job whose trace may say on how many nodes it ran}
+        public int perWorker(RecordedJob job) {
+            int nodes = job.details().request().workers();
+            if (job.gpus() == 0) {
+                return 0;
+            }
+            return nodes == 0
+                    ? perWorker(job.gpus())
+                    : new Making(
+                                    Math.min(
+                                            Math.ceilDiv(job.gpus(), nodes),
+                                            GpuRequest.MAX_PER_NODE),
+                                    1,
+                                    1)
+                            .perWorker(job.gpus());
+        }
     }
 
     /// Jobs that come when the trace says.
@@ -126,18 +143,24 @@ public final class RecordedArrivals implements ArrivalSource {
         @Override
         public JobSpec spec(int index, long startAt) {
             RecordedJob job = jobs.get(index);
-            int each = making.perWorker(job.gpus());
-            WorkerRequest worker = new WorkerRequest(GpuRequest.whole(each), 0, 0);
+            int each = making.perWorker(job);
+            WorkerRequest worker =
+                    new WorkerRequest(each == 0 ? GpuRequest.NONE : GpuRequest.whole(each), 0, 0);
             long run = Math.round(job.runMillis() * making.stretch());
             long due =
                     job.deadlineMillis() == 0
                             ? 0
                             : startAt + job.submitMillis() + job.deadlineMillis();
             JobSpecBuilder spec =
-                    SimulatedJobs.job(job.name(), job.gpus() / each, worker, run)
+                    SimulatedJobs.job(job.name(), job.workers(each), worker, run)
                             .user(job.user())
                             .time(time(expected(job, run), run, due));
-            return job.model().isEmpty() ? spec.build() : spec.labels(labels(job.model())).build();
+            return job.details()
+                    .applyTo(
+                            job.model().isEmpty()
+                                    ? spec.build()
+                                    : spec.labels(labels(job.model())).build(),
+                            startAt + job.submitMillis());
         }
 
         private TimeRules time(long expected, long run, long due) {

@@ -2,12 +2,12 @@ package io.stoker.simulator.workload;
 
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
-import java.util.List;
+import io.stoker.simulator.recorded.JobDetails;
 
-/// One job of a recorded trace that says how many GPUs a job held and how long, and no more.
+/// One job of a recorded trace that says how many GPUs a job held and how long.
 ///
 /// @param submitMillis when it is submitted, after the start
-/// @param gpus whole GPUs over the whole job, at least 1
+/// @param gpus whole GPUs over the whole job; 0 only where the details name cores
 /// @param runMillis how long it runs once all of it has started
 /// @param deadlineMillis when it must have ended, after its submission; 0 for none
 /// @param model the model it trains, empty when the trace does not say
@@ -20,11 +20,34 @@ public record RecordedJob(
         long runMillis,
         long deadlineMillis,
         String model,
-        long limitMillis) {
+        long limitMillis,
+        JobDetails details) {
     public RecordedJob {
-        if (gpus < 1) {
+        if (gpus < (details.request().cpuMilli() < 0 ? 1 : 0)) {
             throw new IllegalArgumentException("gpus: expected at least 1, found " + gpus);
         }
+    }
+
+    /// A job of a trace without details.
+    public RecordedJob(
+            long submitMillis,
+            String name,
+            String user,
+            int gpus,
+            long runMillis,
+            long deadlineMillis,
+            String model,
+            long limitMillis) {
+        this(
+                submitMillis,
+                name,
+                user,
+                gpus,
+                runMillis,
+                deadlineMillis,
+                model,
+                limitMillis,
+                JobDetails.NONE);
     }
 
     /// A job of a trace without time limits.
@@ -60,7 +83,8 @@ public record RecordedJob(
                 runMillis,
                 deadlineMillis,
                 model,
-                limitMillis);
+                limitMillis,
+                details);
     }
 
     /// {@return the same job in equal workers}
@@ -70,14 +94,36 @@ public record RecordedJob(
         return new PlainRow(
                 submitMillis,
                 name,
-                gpus / gpusPerWorker,
+                workers(gpusPerWorker),
                 gpusPerWorker,
-                GpuRequest.WHOLE_MILLI,
-                List.of(),
+                gpus == 0 ? 0 : GpuRequest.WHOLE_MILLI,
+                details.request().types(),
                 runMillis,
-                JobSpec.NORMAL_PRIORITY,
+                Math.clamp(
+                        details.priority().orElse(JobSpec.NORMAL_PRIORITY),
+                        -JobSpec.MAX_PRIORITY,
+                        JobSpec.MAX_PRIORITY),
                 deadlineMillis,
                 user,
-                limitMillis);
+                limitMillis,
+                details);
+    }
+
+    /// {@return how many workers of this size it has}
+    public int workers(int gpusPerWorker) {
+        return gpus == 0 ? Math.max(1, details.request().workers()) : gpus / gpusPerWorker;
+    }
+
+    public RecordedJob withDetails(JobDetails others) {
+        return new RecordedJob(
+                submitMillis,
+                name,
+                user,
+                gpus,
+                runMillis,
+                deadlineMillis,
+                model,
+                limitMillis,
+                others);
     }
 }

@@ -7,7 +7,7 @@ import io.stoker.scheduler.score.WorkMix;
 import java.util.List;
 import java.util.Optional;
 
-/// Jobs of another source, each with a node selector that the seed draws.
+/// Jobs of another source, each with a node selector that the seed draws, unless it has one.
 ///
 /// @param selectors each as often as it has lots in the draw; an empty one leaves the job as it is
 public record SelectorArrivals(ArrivalSource source, List<String> selectors)
@@ -27,7 +27,9 @@ public record SelectorArrivals(ArrivalSource source, List<String> selectors)
             Draws draws = Draws.stream(seed + index * 0x9E3779B97F4A7C15L, "workload/selector");
             String selector = selectors.get(draws.below(selectors.size()));
             JobSpec job = jobs.spec(index, startAt);
-            return selector.isEmpty() ? job : NodeSelector.with(job, "", selector);
+            return selector.isEmpty() || !NodeSelector.of(job).isEmpty()
+                    ? job
+                    : NodeSelector.with(job, "", selector);
         }
 
         @Override

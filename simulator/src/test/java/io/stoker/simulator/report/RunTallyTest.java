@@ -160,6 +160,6 @@ class RunTallyTest {
             values[i] = 100 - i;
         }
 
-        assertThat(Distribution.of(values)).isEqualTo(new Distribution(100, 50.5, 50, 90, 99));
+        assertThat(Distribution.of(values)).isEqualTo(new Distribution(100, 50.5, 50, 90, 99, 95));
     }
 }

@@ -3,15 +3,38 @@ package io.stoker.spec.site;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
 import io.stoker.spec.document.Quantities;
+import io.stoker.spec.json.JsonWriter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// A queue to be made, as the options of `stoker queue create`.
 final class SiteQueue {
+    private static final Map<String, String> EXPERIMENT_KEYS =
+            Map.of(
+                    "--nodes",
+                    "nodeSelector",
+                    "--weight",
+                    "weight",
+                    "--priority",
+                    "priority",
+                    "--quota",
+                    "quota",
+                    "--borrow",
+                    "borrow",
+                    "--max-gpus",
+                    "maxGpus",
+                    "--max-jobs",
+                    "maxJobs",
+                    "--max-gpus-per-user",
+                    "maxGpusPerUser",
+                    "--max-jobs-per-user",
+                    "maxJobsPerUser");
+
     private final Map<String, String> options = new LinkedHashMap<>();
     private long maxMinutes = Long.MAX_VALUE;
     private boolean paused;
@@ -137,5 +160,18 @@ final class SiteQueue {
                         part.regionMatches(true, 0, resource + "=", 0, resource.length() + 1))
                 .map(part -> part.substring(resource.length() + 1))
                 .findFirst();
+    }
+
+    /// {@return what an experiment can say of it, as the inside of a YAML map}
+    String experimentKeys() {
+        return options.entrySet().stream()
+                .filter(option -> EXPERIMENT_KEYS.containsKey(option.getKey()))
+                .map(option ->
+                        EXPERIMENT_KEYS.get(option.getKey())
+                                + ": "
+                                + (option.getKey().equals("--nodes")
+                                        ? JsonWriter.quoted("hostname=" + option.getValue())
+                                        : option.getValue()))
+                .collect(Collectors.joining(", "));
     }
 }

@@ -72,7 +72,10 @@ public record SlurmSite(
         files.put(
                 "nodes.csv",
                 nodeTable(nodes.all(), topology.map(SlurmSite::locations).orElse(Map.of())));
-        files.put("experiment.yaml", experiment(nodes.all(), policy, dumps.stream().findFirst()));
+        files.put(
+                "experiment.yaml",
+                experiment(nodes.all(), policy, dumps.stream().findFirst())
+                        + queueKeys(queues, dumps));
         List<String> leftOut =
                 Stream.concat(input.lines().stream().flatMap(SiteLine::report), notes.stream())
                         .map(line -> line.replaceAll("\\p{Cc}", "?"))
@@ -219,7 +222,7 @@ public record SlurmSite(
                             locations.getOrDefault(
                                     node.name(), new TopologyConf.Location("", "", ""));
                     String model = node.type().matches("\\w[\\w.+-]*") ? node.type() : "GPU";
-                    return "%s,%d,%d,%d,%s,%s,%s\n"
+                    return "%s,%d,%d,%d,%s,%s,%s,%s\n"
                             .formatted(
                                     node.name(),
                                     1_000 * node.cores(),
@@ -227,11 +230,12 @@ public record SlurmSite(
                                     anyGpus ? node.gpus() : 1,
                                     model,
                                     where.rack(),
-                                    where.block());
+                                    where.block(),
+                                    String.join(" ", node.features()));
                 })
                 .collect(
                         Collectors.joining(
-                                "", "sn,cpu_milli,memory_mib,gpu,model,rack,block\n", ""));
+                                "", "sn,cpu_milli,memory_mib,gpu,model,rack,block,labels\n", ""));
     }
 
     private static String experiment(
@@ -249,12 +253,33 @@ public record SlurmSite(
                         .orElse(
                                 "# Drawn jobs, because the folder has no dump of sacct.\nworkload: {generate: poisson, jobs: 2000, load: 0.9, meanDuration: 2h, gpus: [%s]}"
                                         .formatted(sizes));
-        return "# The site's nodes%s and policies, without its queues.\ncluster: nodes.csv\n%s\norder: %s\nbackfill: %s\npreemption: \"%s\"\nseed: 1\n"
+        return "# The site's nodes%s and policies.\ncluster: nodes.csv\n%s\norder: %s\nbackfill: %s\npreemption: \"%s\"\nseed: 1\n"
                 .formatted(
                         largest == 0 ? ", each as one GPU," : "",
                         workload,
                         policy.get("order"),
                         policy.get("backfill"),
                         policy.get("preemption"));
+    }
+
+    /// Only jobs that name their partition or account are put under the site's queues.
+    private static String queueKeys(Map<String, SiteQueue> queues, List<Path> dumps)
+            throws IOException {
+        if (queues.isEmpty()
+                || dumps.isEmpty()
+                || !SiteFiles.head(dumps.getFirst())
+                        .matches("(?is).*\\b(Partition|Account)\\b.*")) {
+            return "";
+        }
+        return queues.entrySet().stream()
+                .map(queue ->
+                        "  %s: {%s}\n"
+                                .formatted(
+                                        quoted(queue.getKey()), queue.getValue().experimentKeys()))
+                .collect(
+                        Collectors.joining(
+                                "",
+                                "# Without members, budgets, and limits on time and memory.\nqueues:\n",
+                                ""));
     }
 }

@@ -10,9 +10,10 @@ import io.stoker.cli.output.Listing;
 import io.stoker.simulator.edge.experiment.Comparison;
 import io.stoker.simulator.edge.experiment.ExperimentException;
 import io.stoker.simulator.edge.experiment.Experiments;
+import io.stoker.simulator.edge.experiment.MeasureNames;
 import io.stoker.simulator.edge.trace.TraceException;
+import io.stoker.simulator.plan.Plain;
 import io.stoker.simulator.report.MeanOverRuns;
-import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -82,6 +83,12 @@ public final class CompareVerb extends NamedVerb {
         }
         boolean bar = session.terminal().errInteractive();
         try (Interruption interruption = new Interruption()) {
+            List<String> named =
+                    arguments.texts("--measure").stream()
+                            .flatMap(text -> Stream.of(text.split(",")))
+                            .map(String::strip)
+                            .toList();
+            named.forEach(measure -> MeasureNames.requirePossible("--measure", measure));
             List<Comparison.Row> rows =
                     new Comparison(
                                     new Experiments(SimulateVerb.traces(session)),
@@ -92,7 +99,7 @@ public final class CompareVerb extends NamedVerb {
                                     vary,
                                     seeds,
                                     threads,
-                                    watching(bar, interruption, session));
+                                    watching("", bar, interruption, session));
             if (bar) {
                 session.rawErr().print("\r\u001b[K");
             }
@@ -102,25 +109,29 @@ public final class CompareVerb extends NamedVerb {
                     return ExitCode.INTERRUPTED;
                 }
             }
-            List<String> named =
-                    arguments.texts("--measure").stream()
-                            .flatMap(text -> Stream.of(text.split(",")))
-                            .map(String::strip)
-                            .toList();
-            List<String> known = List.copyOf(rows.getFirst().cells().keySet());
-            for (String measure : named) {
-                if (!known.contains(measure)) {
-                    session.say(
-                            "note: no measure is called %s%s"
-                                    .formatted(measure, Suggestions.hint(measure, known)));
-                }
-            }
+            List<String> known =
+                    rows.stream().flatMap(row -> row.cells().keySet().stream()).distinct().toList();
+            named.forEach(measure -> MeasureNames.require("--measure", measure, known));
             print(rows, vary, named.isEmpty() ? usual(rows.getFirst()) : named, arguments, session);
             session.out().flush();
+            notices(rows).forEach(notice -> session.say("note: " + notice));
             return interruption.asked() ? ExitCode.INTERRUPTED : ExitCode.OK;
         } catch (ExperimentException | TraceException wrong) {
             throw CliFailure.usage(String.valueOf(wrong.getMessage()));
         }
+    }
+
+    /// {@return what all rows have in common, then the rest behind the settings of its row}
+    private static List<String> notices(List<Comparison.Row> rows) {
+        List<String> common = new ArrayList<>(rows.getFirst().notices());
+        rows.forEach(row -> common.retainAll(row.notices()));
+        List<String> all = new ArrayList<>(common);
+        for (Comparison.Row row : rows) {
+            row.notices().stream()
+                    .filter(notice -> !common.contains(notice))
+                    .forEach(notice -> all.add(Plain.settings(row.settings()) + ": " + notice));
+        }
+        return all;
     }
 
     /// {@return the measures that are shown unless others are named}
@@ -140,7 +151,10 @@ public final class CompareVerb extends NamedVerb {
                         .filter(name -> SERVICE_MEASURES.matcher(name).matches())
                         .toList();
         if (services.isEmpty()) {
-            return MEASURES;
+            return Stream.concat(
+                            MEASURES.stream(),
+                            Stream.of("recordedWaitSeconds.mean").filter(row.cells()::containsKey))
+                    .toList();
         }
         boolean jobs =
                 row.cells().get("jctSeconds.mean") instanceof MeanOverRuns cell && cell.runs() > 0;
@@ -150,13 +164,14 @@ public final class CompareVerb extends NamedVerb {
                 .toList();
     }
 
-    private static Comparison.Watcher watching(
-            boolean bar, Interruption interruption, Session session) {
+    /// @param label stands before the bar
+    static Comparison.Watcher watching(
+            String label, boolean bar, Interruption interruption, Session session) {
         return new Comparison.Watcher() {
             @Override
             public void progressed(Comparison.Standing standing) {
                 if (bar) {
-                    session.rawErr().print("\r\u001b[K" + line(standing));
+                    session.rawErr().print("\r\u001b[K" + label + line(standing));
                 }
             }
 
@@ -255,6 +270,7 @@ public final class CompareVerb extends NamedVerb {
         Map<String, Json> members = new LinkedHashMap<>();
         members.put("settings", new Json.Obj(settings));
         members.put("measures", new Json.Obj(measures));
+        members.put("notices", new Json.Arr(row.notices().stream().map(Json::of).toList()));
         members.put("stateHashes", new Json.Arr(row.stateHashes().stream().map(Json::of).toList()));
         return new Json.Obj(members);
     }

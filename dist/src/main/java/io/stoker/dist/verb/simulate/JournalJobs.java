@@ -2,11 +2,13 @@ package io.stoker.dist.verb.simulate;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Event;
-import io.stoker.model.GpuRequest;
+import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.raft.JournalReplay;
 import io.stoker.raft.api.JournalException;
+import io.stoker.simulator.edge.export.ArrayThrottles;
+import io.stoker.simulator.edge.export.StateJobs;
 import io.stoker.simulator.edge.trace.BrokenRow;
 import io.stoker.simulator.edge.trace.TraceRead;
 import io.stoker.simulator.workload.PlainRow;
@@ -53,7 +55,10 @@ final class JournalJobs implements JournalReplay.Watcher {
         long first = jobs.rows.stream().mapToLong(PlainRow::submitMillis).min().orElse(0);
         return new TraceRead<>(
                         directory.toString(),
-                        jobs.rows.stream().map(row -> row.earlier(first)).toList(),
+                        new ArrayThrottles()
+                                .applyTo(jobs.rows).stream()
+                                        .map(row -> row.earlier(first))
+                                        .toList(),
                         jobs.broken,
                         first)
                 .requireRows();
@@ -75,19 +80,23 @@ final class JournalJobs implements JournalReplay.Watcher {
                                 job.ranMillis = job.startedAt == 0 ? 0 : at - job.startedAt;
                                 job.startedAt = 0;
                             });
-            case Event.JobFinished e -> finished(e.jobId(), e.state());
+            case Event.JobFinished e -> finished(e.jobId(), e.state(), state.jobImage(e.jobId()));
             default -> {
                 // Nodes, queues and plans are not part of a workload.
             }
         }
     }
 
-    private void finished(long id, JobState state) {
+    private void finished(long id, JobState state, Optional<JobImage> image) {
         Optional<Known> known = Optional.ofNullable(live.remove(id));
         if (known.isEmpty()) {
             leaveOut(id, "expected a job whose submission is in the journal, found an older one");
         } else if (known.get().ranMillis > 0) {
-            rows.add(row(known.get()));
+            Known job = known.get();
+            rows.add(
+                    image.flatMap(StateJobs::row)
+                            .orElseGet(() ->
+                                    PlainRow.of(job.spec, job.submittedAt, 0, 0, job.ranMillis)));
         } else if (known.get().spec.array().isEmpty()) {
             leaveOut(id, "expected a job that ran, found one that was " + state);
         }
@@ -95,25 +104,5 @@ final class JournalJobs implements JournalReplay.Watcher {
 
     private void leaveOut(long id, String why) {
         broken.add(new BrokenRow(id, why));
-    }
-
-    private static PlainRow row(Known job) {
-        JobSpec spec = job.spec;
-        GpuRequest gpus = spec.worker().gpus();
-        long declared = spec.time().expectedMillis();
-        return new PlainRow(
-                job.submittedAt,
-                spec.name(),
-                spec.workers(),
-                gpus.count(),
-                gpus.milliEach(),
-                gpus.types(),
-                job.ranMillis,
-                spec.priority(),
-                spec.time().deadlineAt() == 0
-                        ? 0
-                        : Math.max(1, spec.time().deadlineAt() - job.submittedAt),
-                spec.user(),
-                declared > 0 ? declared : spec.time().limitMillis());
     }
 }

@@ -9,17 +9,21 @@ import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
+import io.stoker.cli.output.Table;
 import io.stoker.simulator.edge.experiment.Experiment;
 import io.stoker.simulator.edge.experiment.ExperimentException;
-import io.stoker.simulator.edge.experiment.Experiments;
 import io.stoker.simulator.edge.experiment.Keeping;
 import io.stoker.simulator.edge.experiment.Progress;
 import io.stoker.simulator.edge.experiment.ProgressListener;
 import io.stoker.simulator.edge.experiment.Result;
 import io.stoker.simulator.edge.experiment.ResultFiles;
 import io.stoker.simulator.edge.experiment.Simulation;
+import io.stoker.simulator.edge.plan.PlanSource;
+import io.stoker.simulator.edge.plan.StallFit;
 import io.stoker.simulator.edge.trace.TraceException;
 import io.stoker.simulator.edge.trace.TraceFolder;
+import io.stoker.simulator.plan.BackTest;
+import io.stoker.simulator.plan.Plain;
 import io.stoker.spec.json.JsonReader;
 import io.stoker.spec.json.YamlWriter;
 import java.nio.file.Path;
@@ -29,6 +33,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker simulate`: the same brain over virtual time.
@@ -43,12 +48,14 @@ public final class SimulateVerb extends NamedVerb {
                     "makespanSeconds",
                     "waitSeconds.mean",
                     "waitSeconds.p90",
+                    "waitSeconds.p95",
                     "jctSeconds.mean",
                     "jctSeconds.p90",
                     "gpuAllocatedRatio",
                     "gpuFragmentedRatio",
                     "nodeLoadVariance",
                     "goodputRatio",
+                    "usefulTimeRatio",
                     "jainIndex",
                     "deadlineMissRatio",
                     "restarts",
@@ -90,6 +97,7 @@ public final class SimulateVerb extends NamedVerb {
                 "Save the simulation to --out at this wall-clock interval, such as 5m.",
                 "--checkpoint-every");
         Options.flag(spec, "Resume the interrupted run in --out.", "--resume");
+        declareFit(spec);
         Options.output(spec);
         Options.flag(spec, "No progress bar.", "-q", "--quiet");
     }
@@ -103,7 +111,13 @@ public final class SimulateVerb extends NamedVerb {
                 .ifPresent(seed -> overrides.put("seed", Long.toString(seed)));
         try (Interruption interruption = new Interruption()) {
             Experiment experiment =
-                    new Experiments(traces(session)).load(session.path(file), overrides);
+                    fitted(
+                                    PlanSource.ofExperiment(traces(session), session.path(file))
+                                            .with(overrides),
+                                    arguments,
+                                    interruption,
+                                    session)
+                            .load();
             boolean bar = session.terminal().errInteractive() && !arguments.has("-q");
             ProgressListener listener = watching(bar, interruption, session);
             Optional<Path> out = arguments.text("--out").map(session::path);
@@ -124,6 +138,53 @@ public final class SimulateVerb extends NamedVerb {
         } catch (ExperimentException | TraceException wrong) {
             throw CliFailure.usage(String.valueOf(wrong.getMessage()));
         }
+    }
+
+    static void declareFit(CommandSpec spec) {
+        Options.flag(
+                spec,
+                "Replay the trace's stalls, from the length that fits its first half best.",
+                "--fit-stalls");
+    }
+
+    static PlanSource fitted(
+            PlanSource source, Arguments arguments, Interruption interruption, Session session) {
+        if (!arguments.has("--fit-stalls")) {
+            return source;
+        }
+        Map<String, String> setting = StallFit.of(source, watching(false, interruption, session));
+        session.say(
+                "note: fitted on the first half of the trace: --set " + Plain.settings(setting));
+        return source.with(setting);
+    }
+
+    /// Prints a table whose first column names the rows.
+    static void table(List<String> headings, List<List<String>> rows, Session session) {
+        var table =
+                new Table(
+                        Stream.concat(
+                                        Stream.of(Table.Heading.left(headings.getFirst())),
+                                        headings.stream().skip(1).map(Table.Heading::right))
+                                .toList());
+        rows.forEach(table::row);
+        table.print(session.out(), session.ink(), 0);
+    }
+
+    private static void backTest(BackTest test, boolean all, Session session) {
+        session.out().println("Back-test: " + test.verdict() + ".");
+        table(
+                BackTest.HEADINGS,
+                Stream.of(
+                                List.of(test.overall()),
+                                test.byHalf(),
+                                test.bySize(),
+                                test.byQueue(),
+                                test.byWeek())
+                        .limit(all ? Long.MAX_VALUE : 2)
+                        .flatMap(List::stream)
+                        .map(BackTest.Line::cells)
+                        .toList(),
+                session);
     }
 
     private static Keeping keeping(Arguments arguments) {
@@ -243,6 +304,8 @@ public final class SimulateVerb extends NamedVerb {
                                         number(value.getAsDouble()));
                     }
                 });
+        result.backTest().ifPresent(test -> backTest(test, all, session));
+        session.out().flush();
         if (result.horizonReached()) {
             session.say("note: the run reached its horizon with jobs unfinished");
         }

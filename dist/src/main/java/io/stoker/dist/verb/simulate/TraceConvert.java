@@ -5,6 +5,8 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.model.PreemptionRules;
+import io.stoker.model.reason.Plural;
 import io.stoker.simulator.edge.trace.PlainTrace;
 import io.stoker.simulator.edge.trace.TraceRead;
 import io.stoker.simulator.workload.PlainRow;
@@ -46,6 +48,22 @@ final class TraceConvert extends NamedVerb {
         PlainTrace.write(read.rows(), about, text);
         TraceArgument.write(arguments, session, text.toString());
         read.notices().forEach(notice -> session.say("note: " + notice));
+        long lossy =
+                read.rows().stream()
+                        .flatMap(row -> row.details().original().stream())
+                        .filter(job ->
+                                !job.roles().isEmpty()
+                                        || !job.topology().isNone()
+                                        || job.elastic().active()
+                                        || job.checkpoint().resumes()
+                                        || job.worker().special()
+                                        || !job.preemption().equals(PreemptionRules.DEFAULT))
+                        .count();
+        if (lossy > 0) {
+            session.say(
+                    "note: a plain trace has no columns for the roles, topology, elasticity, checkpoints, preemption rules or special resources of %s; an export of `stoker jobs` keeps them"
+                            .formatted(Plural.of(lossy, "job")));
+        }
         return ExitCode.OK;
     }
 }

@@ -118,7 +118,7 @@ record WhatIfSource(Outset outset, String load) {
                 outset, "%d, as the journal in %s has them".formatted(load.jobs(0).size(), name));
     }
 
-    private static StateImage live(Arguments arguments, Session session) {
+    static StateImage live(Arguments arguments, Session session) {
         return Servers.client(arguments, session)
                 .state(body -> {
                     try {

@@ -128,7 +128,8 @@ public final class JobShape {
                 full ? CheckpointShape.newest(job, views) : null,
                 full ? CheckpointShape.awaited(job) : null,
                 full ? CheckpointShape.outcomes(job) : null,
-                full ? CheckpointShape.progress(views.progress(job.id())) : null);
+                full ? CheckpointShape.progress(views.progress(job.id())) : null,
+                Json.time(job.releasedAt()));
     }
 
     private static List<String> flags(JobImage job) {

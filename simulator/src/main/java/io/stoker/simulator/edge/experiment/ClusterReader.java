@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /// Reads the `cluster` of an experiment: the preset `openb` or `lingjun`, a CSV node list with
@@ -46,11 +47,14 @@ final class ClusterReader {
         List<NodeSpec> nodes =
                 switch (tree) {
                     case Tree.Scalar scalar -> listed(scalar, notices);
-                    case Tree.Entries section -> made(Section.of(section, KEYS));
+                    case Tree.Entries section ->
+                            section.get("groups").isPresent()
+                                    ? groups(Section.of(section, List.of("groups")))
+                                    : made(Section.of(section, KEYS), "");
                     case Tree.Items items ->
                             throw new ExperimentException(
                                     items.mark(),
-                                    "cluster: expected a preset, a file or {nodes, gpus}, found a list");
+                                    "cluster: expected a preset, a file, {nodes, gpus} or {groups: {NAME: {nodes, gpus}}}, found a list");
                 };
         if (nodes.stream().allMatch(node -> node.gpus().isEmpty())) {
             throw new ExperimentException(
@@ -86,7 +90,36 @@ final class ClusterReader {
         return file;
     }
 
-    private static List<NodeSpec> made(Section fields) {
+    private static List<NodeSpec> groups(Section cluster) {
+        if (!(cluster.tree("groups").orElse(null) instanceof Tree.Entries groups)) {
+            throw new ExperimentException(
+                    cluster.at("groups"),
+                    "groups: expected names, such as {old: {nodes: 8, gpus: 4, type: V100}}");
+        }
+        List<NodeSpec> nodes = new ArrayList<>();
+        for (Tree.Entry group : groups.values()) {
+            if (!group.key().matches("[A-Za-z0-9][\\w-]{0,31}")
+                    || !(group.value() instanceof Tree.Entries keys)) {
+                throw new ExperimentException(
+                        group.keyMark(),
+                        "groups: expected a name of up to 32 letters, digits and dashes with keys such as {nodes: 8}, found \"%s\""
+                                .formatted(group.key()));
+            }
+            var labels = new TreeMap<>(Map.of(Resizing.GROUP, group.key()));
+            made(Section.of(keys, KEYS), group.key() + "-")
+                    .forEach(node -> nodes.add(node.toBuilder().labels(labels).build()));
+            if (nodes.size() > MOST_NODES) {
+                throw new ExperimentException(
+                        group.keyMark(),
+                        "groups: expected at most %d nodes in all, found %d"
+                                .formatted(MOST_NODES, nodes.size()));
+            }
+        }
+        return nodes;
+    }
+
+    /// @param prefix of the names of a group's nodes and domains; empty without groups
+    private static List<NodeSpec> made(Section fields, String prefix) {
         int count =
                 (int)
                         fields.whole("nodes", 1, MOST_NODES)
@@ -94,7 +127,14 @@ final class ClusterReader {
                                         new ExperimentException(
                                                 fields.mark(),
                                                 "cluster: key \"nodes\" is missing"));
-        int gpus = (int) fields.whole("gpus", 1, GpuRequest.MAX_PER_NODE).orElse(8);
+        int gpus =
+                (int)
+                        fields.whole("gpus", prefix.isEmpty() ? 1 : 0, GpuRequest.MAX_PER_NODE)
+                                .orElse(8);
+        if (gpus == 0 && (fields.text("cpus").isEmpty() || fields.text("memory").isEmpty())) {
+            throw new ExperimentException(
+                    fields.at("gpus"), "gpus: expected cpus and memory beside 0");
+        }
         String type = fields.text("type").orElse("H100");
         if (type.isBlank()) {
             throw fields.wrong("type", "a GPU type such as H100");
@@ -108,9 +148,15 @@ final class ClusterReader {
             int rack = (int) ((long) i * racks / count);
             int block = (int) ((long) rack * blocks / racks);
             NodeSpec node =
-                    NodeSpec.simulated("node-%05d".formatted(i), gpus, type)
-                            .in("block-%03d".formatted(block), "rack-%04d".formatted(rack))
-                            .inRow("row-%02d".formatted((int) ((long) block * rows / blocks)))
+                    NodeSpec.simulated(prefix + "node-%05d".formatted(i), gpus, type)
+                            .in(
+                                    prefix + "block-%03d".formatted(block),
+                                    prefix + "rack-%04d".formatted(rack))
+                            .inRow(
+                                    prefix
+                                            + "row-%02d"
+                                                    .formatted(
+                                                            (int) ((long) block * rows / blocks)))
                             .withIslands(
                                     island == gpus ? List.of() : NodeSpec.islandsOf(gpus, island));
             int cpuMilli =

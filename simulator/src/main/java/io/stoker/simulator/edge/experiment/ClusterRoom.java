@@ -87,8 +87,10 @@ record ClusterRoom(int gpus, int gpusPerNode, List<String> types) {
                         .formatted(jobs.size() - fit.size(), jobs.size(), gpus, most / 1_000);
         if (!leavesOut || fit.isEmpty()) {
             throw new ExperimentException(
-                    fields.mark(),
-                    "workload: %s; use a larger cluster, or tooLarge: leave-out".formatted(what));
+                            fields.mark(),
+                            "workload: %s; use a larger cluster, or tooLarge: leave-out"
+                                    .formatted(what))
+                    .ofSmallCluster();
         }
         notices.add(what + "; they are left out");
         return fit;

@@ -4,10 +4,12 @@ import io.stoker.simulator.report.MeanOverRuns;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -37,14 +39,26 @@ public final class Comparison {
     /// @param cells measures by the name that the JSON uses; one is empty in runs in which it means
     ///   nothing
     /// @param stateHashes one a seed; none when nobody asked for them
+    /// @param notices those of its runs, each once
     public record Row(
             Map<String, String> settings,
             Map<String, MeanOverRuns> cells,
-            List<String> stateHashes) {
+            List<String> stateHashes,
+            List<String> notices) {
+
+        /// A row without notices.
+        public Row(
+                Map<String, String> settings,
+                Map<String, MeanOverRuns> cells,
+                List<String> stateHashes) {
+            this(settings, cells, stateHashes, List.of());
+        }
+
         public Row {
             settings = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(settings));
             cells = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(cells));
             stateHashes = List.copyOf(stateHashes);
+            notices = List.copyOf(notices);
         }
     }
 
@@ -103,6 +117,22 @@ public final class Comparison {
             all.putAll(variant);
             prepared.add(experiments.load(file, all));
         }
+        return run(variants, prepared, seeds, threads, watcher);
+    }
+
+    /// {@return the means of one experiment over these seeds; empty when no run came to its end}
+    public Optional<Row> run(
+            Experiment experiment, List<Long> seeds, int threads, Watcher watcher) {
+        return run(List.of(Map.of()), List.of(experiment), seeds, threads, watcher).stream()
+                .findFirst();
+    }
+
+    private List<Row> run(
+            List<Map<String, String>> variants,
+            List<Experiment> prepared,
+            List<Long> seeds,
+            int threads,
+            Watcher watcher) {
         try (ExecutorService executor = Executors.newFixedThreadPool(threads)) {
             GridProgress progress = new GridProgress(prepared.size() * seeds.size(), watcher);
             List<List<Future<Optional<Result>>>> running = new ArrayList<>();
@@ -147,16 +177,23 @@ public final class Comparison {
         for (int i = 0; i < variants.size(); i++) {
             List<Map<String, OptionalDouble>> numbers = new ArrayList<>();
             List<String> stateHashes = new ArrayList<>();
+            Set<String> notices = new LinkedHashSet<>();
             for (Future<Optional<Result>> run : running.get(i)) {
                 if (await(run).orElse(null) instanceof Result result) {
                     numbers.add(result.numbers());
+                    notices.addAll(result.notices());
                     if (hashes) {
                         stateHashes.add(result.stateHash());
                     }
                 }
             }
             if (!numbers.isEmpty()) {
-                rows.add(new Row(variants.get(i), cells(numbers), stateHashes));
+                rows.add(
+                        new Row(
+                                variants.get(i),
+                                cells(numbers),
+                                stateHashes,
+                                List.copyOf(notices)));
             }
         }
         return rows;
@@ -188,13 +225,14 @@ public final class Comparison {
     private static MeanOverRuns cell(List<Map<String, OptionalDouble>> runs, String name) {
         return MeanOverRuns.of(
                 runs.stream()
-                        .map(run -> run.getOrDefault(name, OptionalDouble.empty()))
+                        .map(run -> MeasureNames.value(run, name))
                         .filter(OptionalDouble::isPresent)
                         .mapToDouble(OptionalDouble::getAsDouble)
                         .toArray());
     }
 
-    private static List<Map<String, String>> variants(Map<String, List<String>> vary) {
+    /// {@return every combination of these values; the last key varies fastest}
+    public static List<Map<String, String>> variants(Map<String, List<String>> vary) {
         List<Map<String, String>> variants = new ArrayList<>();
         variants.add(new LinkedHashMap<>());
         for (Map.Entry<String, List<String>> setting : vary.entrySet()) {

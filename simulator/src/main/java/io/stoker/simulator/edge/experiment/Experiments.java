@@ -4,16 +4,21 @@ import io.stoker.model.CheckpointRules;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.cost.Prices;
 import io.stoker.model.edge.SmallFile;
 import io.stoker.scheduler.network.Weights;
 import io.stoker.scheduler.state.Policies;
+import io.stoker.simulator.edge.replay.Replay;
 import io.stoker.simulator.edge.trace.TraceFolder;
+import io.stoker.simulator.edge.trace.TraceRead;
 import io.stoker.simulator.fleet.FleetModel;
+import io.stoker.simulator.physics.Tariff;
 import io.stoker.simulator.pool.SimulatedPool;
 import io.stoker.simulator.shell.World;
 import io.stoker.simulator.workload.ArrivalSource;
 import io.stoker.simulator.workload.CheckpointedArrivals;
 import io.stoker.simulator.workload.NoArrivals;
+import io.stoker.simulator.workload.PlainRow;
 import io.stoker.simulator.workload.QueuedArrivals;
 import io.stoker.simulator.workload.SavingArrivals;
 import io.stoker.spec.document.Quantities;
@@ -119,20 +124,42 @@ public final class Experiments {
 
     private final TraceFolder traces;
     private final boolean needsWorkload;
+    private final Optional<Given> given;
+    private final Optional<Resizing> resizing;
+
+    /// The nodes and jobs of a live cluster, which take the place of `cluster` and
+    /// `workload.trace`.
+    public record Given(List<NodeSpec> nodes, TraceRead<PlainRow> jobs, Prices prices) {}
 
     /// @param traces where trace presets lie
     public Experiments(TraceFolder traces) {
-        this(traces, true);
+        this(traces, true, Optional.empty(), Optional.empty());
     }
 
-    private Experiments(TraceFolder traces, boolean needsWorkload) {
+    private Experiments(
+            TraceFolder traces,
+            boolean needsWorkload,
+            Optional<Given> given,
+            Optional<Resizing> resizing) {
+        this.given = given;
+        this.resizing = resizing;
         this.traces = traces;
         this.needsWorkload = needsWorkload;
     }
 
     /// {@return a reader that also accepts a file without jobs, for a caller that submits its own}
     public Experiments withOptionalWorkload() {
-        return new Experiments(traces, false);
+        return new Experiments(traces, false, given, resizing);
+    }
+
+    /// {@return a reader of experiments on a live cluster}
+    public Experiments with(Given cluster) {
+        return new Experiments(traces, needsWorkload, Optional.of(cluster), resizing);
+    }
+
+    /// {@return a reader that gives the same jobs to a cluster of another size}
+    public Experiments with(Resizing size) {
+        return new Experiments(traces, needsWorkload, given, Optional.of(size));
     }
 
     /// Reads a file.
@@ -182,22 +209,52 @@ public final class Experiments {
         FailureReader.Found failures = new FailureReader(traces, folder).read(fields, notices);
         List<SimulatedPool> pools = PoolReader.read(fields);
         List<NodeSpec> fixed =
-                fields.tree("cluster").isEmpty() && !pools.isEmpty()
-                        ? List.of()
-                        : new ClusterReader(traces, folder)
-                                .read(required(fields, "cluster"), notices);
+                given.isPresent()
+                        ? given.get().nodes()
+                        : fields.tree("cluster").isEmpty() && !pools.isEmpty()
+                                ? List.of()
+                                : new ClusterReader(traces, folder)
+                                        .read(required(fields, "cluster"), notices);
+        List<QueueSpec> queues = QueueReader.read(fields.tree("queues"));
+        List<NodeSpec> labelled = LabelReader.labelled(fields, fixed);
+        List<NodeSpec> written = PoolReader.withNodes(fields, pools, labelled);
+        QueueReader.requireNodes(fields, queues, written);
         List<NodeSpec> nodes =
-                PoolReader.withNodes(fields, pools, LabelReader.labelled(fields, fixed)).stream()
+                resizing
+                        .map(size ->
+                                PoolReader.withNodes(fields, pools, size.applyTo(labelled, queues)))
+                        .orElse(written)
+                        .stream()
                         .map(node -> node.withLease(failures.leaseMillis()))
                         .toList();
-        ArrivalSource workload =
+        PolicySpec policy = policy(fields).withWeights(weights(fields, folder));
+        var replay =
+                new Replay(
+                        nodes,
+                        resizing.isPresent() ? Resizing.queues(queues) : queues,
+                        policy.order().equals("priority")
+                                || policy.preemption().equals("priority"));
+        ArrivalSource jobs =
                 PricesReader.waiting(
                         fields,
                         RetriesReader.read(
                                 fields,
                                 LabelReader.selecting(
-                                        fields, nodes, workload(fields, folder, nodes, notices))));
-        List<QueueSpec> queues = QueueReader.read(fields.tree("queues"));
+                                        fields,
+                                        nodes,
+                                        workload(fields, folder, nodes, replay, notices))));
+        // A load that is given as a share of the cluster must not grow with the size that is tried.
+        long writtenMilli = 1_000L * written.stream().mapToLong(node -> node.gpus().size()).sum();
+        ArrivalSource workload =
+                resizing.isEmpty() ? jobs : (seed, _) -> jobs.arrivals(seed, writtenMilli);
+        if (!replay.stalls().isEmpty() && RepackKeys.read(fields).isPresent()) {
+            throw new ExperimentException(
+                    fields.at("workload"), "stalls: the engine repack knows no stalls");
+        }
+        if (replay.keepsQueues() && fields.tree("nodeSelectors").isPresent()) {
+            notices.add("the seed draws a node selector for each job without a recorded one");
+        }
+        Tariff tariff = PricesReader.read(fields, written);
         if (!queues.isEmpty() && fields.text("engine").filter("repack"::equals).isPresent()) {
             throw new ExperimentException(
                     fields.at("queues"), "queues: the engine repack knows no queues");
@@ -212,9 +269,10 @@ public final class Experiments {
         World world =
                 World.of(nodes).toBuilder()
                         .fleet(fleet)
-                        .policy(policy(fields).withWeights(weights(fields, folder)))
-                        .queues(queues)
-                        .tariff(PricesReader.read(fields, nodes))
+                        .policy(policy)
+                        .queues(replay.queues())
+                        .stalls(replay.stalls())
+                        .tariff(given.map(live -> tariff.over(live.prices())).orElse(tariff))
                         .powerBudgets(PowerReader.read(fields, nodes))
                         .reservations(ReservationReader.read(fields))
                         .pools(pools)
@@ -231,20 +289,32 @@ public final class Experiments {
                 flag(fields, "shuffleNodes", false),
                 queues.isEmpty()
                         ? workload
-                        : new QueuedArrivals(workload, QueueReader.lots(fields.tree("queues"))),
+                        : new QueuedArrivals(
+                                workload,
+                                QueueReader.lots(fields.tree("queues")),
+                                replay.keepsQueues()),
                 fields.duration("warmUp").orElse(0),
                 RepackKeys.read(fields),
                 notices);
     }
 
     private ArrivalSource workload(
-            Section fields, Path folder, List<NodeSpec> nodes, List<String> notices) {
+            Section fields,
+            Path folder,
+            List<NodeSpec> nodes,
+            Replay replay,
+            List<String> notices) {
         if (fields.tree("workload").isEmpty()
                 && (!needsWorkload || fields.tree("services").isPresent())) {
             return NoArrivals.INSTANCE;
         }
         ArrivalSource workload =
-                new WorkloadReader(traces, folder, ClusterRoom.of(nodes))
+                new WorkloadReader(
+                                traces,
+                                folder,
+                                ClusterRoom.of(nodes),
+                                replay,
+                                given.map(Given::jobs))
                         .read(required(fields, "workload"), notices);
         boolean advised = fields.text("checkpoint").filter("auto"::equals).isPresent();
         boolean onRequest = fields.truth("saveOnRequest").orElse(false);

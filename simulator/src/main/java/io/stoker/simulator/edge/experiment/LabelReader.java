@@ -116,8 +116,9 @@ final class LabelReader {
             throw new ExperimentException(selector.mark(), String.valueOf(wrong.getMessage()));
         }
         throw new ExperimentException(
-                selector.mark(),
-                "nodeSelectors: no node matches \"%s\"; give nodes their labels with nodeLabels"
-                        .formatted(text));
+                        selector.mark(),
+                        "nodeSelectors: no node matches \"%s\"; give nodes their labels with nodeLabels"
+                                .formatted(text))
+                .ofSmallCluster();
     }
 }

@@ -1,5 +1,9 @@
 package io.stoker.simulator.edge.experiment;
 
+import io.stoker.model.JobSpec;
+import io.stoker.model.NodeSelector;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.cost.QueueLimits;
 import io.stoker.scheduler.state.Policies;
@@ -8,6 +12,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /// Reads the `queues` of an experiment: names with what each is allowed, and how many of the jobs
 /// go there.
@@ -19,8 +24,8 @@ import java.util.Optional;
 ///   research/vision: {budget: 500, budgetWindow: 7d, order: sjf, place: spread}      # GPU-hours
 /// ```
 ///
-/// Further keys: `budgetDollars`, `maxGpus`, `maxJobs`, `maxGpusPerUser`. Each job of the workload
-/// goes to a queue that the seed draws; one with `jobs: 0` gets none.
+/// Further keys: `budgetDollars`, `maxGpus`, `maxJobs`, `maxGpusPerUser`. Each job without a
+/// recorded queue goes to a queue that the seed draws; one with `jobs: 0` gets none.
 final class QueueReader {
 
     private static final List<String> KEYS =
@@ -38,6 +43,8 @@ final class QueueReader {
                     "budgetDollars",
                     "order",
                     "place",
+                    "nodeSelector",
+                    "priority",
                     "jobs");
 
     private static final int MOST_LOTS = 1_000;
@@ -120,6 +127,7 @@ final class QueueReader {
                             .limits(
                                     QueueLimits.NONE.withBudget(
                                             microDollars, microDollars > 0 ? window : 0))
+                            .admission(admission(fields))
                             .order(fields.oneOf("order", Policies.ownOrderNames()).orElse(""))
                             .place(fields.oneOf("place", Policies.placementNames()).orElse(""))
                             .build();
@@ -146,5 +154,34 @@ final class QueueReader {
             // Said below.
         }
         throw fields.wrong(key, "a number such as 8 or 0.5");
+    }
+
+    private static QueueAdmission admission(Section fields) {
+        String nodes = fields.text("nodeSelector").orElse("");
+        if (!nodes.isEmpty()) {
+            NodeSelector.parse(nodes);
+        }
+        OptionalInt priority =
+                fields.whole("priority", -JobSpec.MAX_PRIORITY, JobSpec.MAX_PRIORITY).stream()
+                        .mapToInt(Math::toIntExact)
+                        .findAny();
+        return admission(nodes, priority);
+    }
+
+    static QueueAdmission admission(String nodes, OptionalInt priority) {
+        return new QueueAdmission(
+                List.of(), OptionalInt.empty(), 0, 0, 0, 0, 0, 0, nodes, priority);
+    }
+
+    static void requireNodes(Section experiment, List<QueueSpec> queues, List<NodeSpec> nodes) {
+        for (QueueSpec queue : queues) {
+            String selector = queue.admission().nodes();
+            if (!selector.isEmpty() && nodes.stream().noneMatch(NodeSelector.matcher(selector))) {
+                throw new ExperimentException(
+                        experiment.at("queues"),
+                        "queues.%s.nodeSelector: no node matches \"%s\"; name a GPU type, a label or group=NAME"
+                                .formatted(queue.name(), selector));
+            }
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.stoker.simulator.edge.experiment;
 
 import io.stoker.model.Admission;
+import io.stoker.simulator.edge.replay.Replay;
 import io.stoker.simulator.edge.trace.ChronusTrace;
 import io.stoker.simulator.edge.trace.GavelTrace;
 import io.stoker.simulator.edge.trace.SurfTrace;
@@ -54,7 +55,11 @@ final class RecordedReader {
     ///
     /// @param notices gets what people should know about the file
     static ArrivalSource read(
-            Section fields, TraceSource source, ClusterRoom room, List<String> notices) {
+            Section fields,
+            TraceSource source,
+            ClusterRoom room,
+            Replay replay,
+            List<String> notices) {
         TraceRead<RecordedJob> read =
                 source.recorded(fields.text("gpuType").orElse(GavelTrace.V100));
         notices.addAll(read.notices());
@@ -73,7 +78,21 @@ final class RecordedReader {
                         .sorted(Comparator.comparingLong(RecordedJob::submitMillis))
                         .limit(most)
                         .toList();
-        return new RecordedArrivals(first, making, fields.duration("jitter").orElse(0));
+        boolean regrouped = fields.text("gang").isPresent();
+        List<RecordedJob> fitted =
+                ReplayReader.fitted(
+                        fields,
+                        replay,
+                        read.rows(),
+                        first,
+                        job ->
+                                job.inWorkers(
+                                        regrouped && job.gpus() > 0
+                                                ? making.perWorker(job.gpus())
+                                                : making.perWorker(job)),
+                        RecordedJob::withDetails,
+                        notices);
+        return new RecordedArrivals(fitted, making, fields.duration("jitter").orElse(0));
     }
 
     private static Admission admission(Section fields) {

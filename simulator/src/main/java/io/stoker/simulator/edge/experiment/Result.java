@@ -1,10 +1,12 @@
 package io.stoker.simulator.edge.experiment;
 
 import io.stoker.simulator.fleet.FleetUse;
+import io.stoker.simulator.plan.BackTest;
 import io.stoker.simulator.pool.PoolResult;
 import io.stoker.simulator.report.Distribution;
 import io.stoker.simulator.report.Measures;
 import io.stoker.simulator.serve.ServiceResult;
+import io.stoker.spec.document.Quantities;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -104,6 +106,8 @@ public record Result(
         all.put("jobsCompleted", OptionalDouble.of(measures.jobsCompleted()));
         all.put("jobsUnplaced", OptionalDouble.of(measures.jobsUnplaced()));
         all.put("jobsFailed", OptionalDouble.of(measures.jobsFailed()));
+        all.put("jobsRejected", OptionalDouble.of(measures.jobsRejected()));
+        all.put("jobsWaiting", OptionalDouble.of(measures.jobsWaiting()));
         all.put("placements", OptionalDouble.of(measures.placements()));
         all.put("decisions", OptionalDouble.of(measures.decisions()));
         all.put("events", OptionalDouble.of(events));
@@ -121,6 +125,8 @@ public record Result(
         all.put("unallocatedAt130", measures.unallocatedAt(130));
         all.put("utilizationRatio", measures.utilizationRatio());
         all.put("goodputRatio", measures.goodputRatio());
+        all.put("usefulTimeRatio", measures.usefulTimeRatio());
+        all.put("availabilityRatio", measures.availabilityRatio());
         all.put("makespanSeconds", measures.makespanSeconds());
         put(all, "jctSeconds", measures.jctSeconds());
         put(all, "waitSeconds", measures.waitSeconds());
@@ -130,6 +136,7 @@ public record Result(
         measures.waitSecondsBySize()
                 .forEach(
                         (name, found) -> put(all, "waitSecondsBySize." + name, Optional.of(found)));
+        putWaits(all);
         all.put("deadlineMissRatio", measures.deadlineMissRatio());
         all.put("deadlinesPromised", OptionalDouble.of(measures.deadlinesPromised()));
         all.put("promisesBroken", OptionalDouble.of(measures.promisesBroken()));
@@ -143,6 +150,7 @@ public record Result(
         all.put("nodeDownRatio", measures.nodeDownRatio());
         all.put("recoveries", OptionalDouble.of(measures.recoveries()));
         all.put("jobsUnrecovered", OptionalDouble.of(measures.jobsUnrecovered()));
+        all.put("recoverySeconds.mean", measures.meanRecoverySeconds());
         all.put("recoverySeconds.p50", measures.recoverySeconds(0.5));
         all.put("recoverySeconds.p95", measures.recoverySeconds(0.95));
         all.put(
@@ -169,11 +177,41 @@ public record Result(
         return all;
     }
 
+    /// {@return the simulated waits beside the recorded ones, where the trace has those}
+    public Optional<BackTest> backTest() {
+        return measures.recordedWaitSeconds().map(_ -> BackTest.of(measures.jobs()));
+    }
+
+    private void putWaits(Map<String, OptionalDouble> all) {
+        put(all, "firstWaitSeconds", measures.firstWaitSeconds());
+        if (measures.recordedWaitSeconds().isPresent()) {
+            put(all, "recordedWaitSeconds", measures.recordedWaitSeconds());
+        }
+        for (String threshold : List.of("1m", "5m", "10m", "30m", "1h", "4h", "1d")) {
+            all.put(
+                    "waitUnderRatio." + threshold,
+                    measures.waitUnderRatio(
+                            Quantities.durationMillis(threshold).orElseThrow() / 1_000.0));
+        }
+        measures.waitSecondsByQueue()
+                .forEach((queue, waits) -> {
+                    put(all, "waitSecondsByQueue." + queue, Optional.of(waits));
+                    all.put("jobsByQueue." + queue, OptionalDouble.of(waits.count()));
+                });
+        measures.gpuHoursByQueue()
+                .forEach((queue, hours) ->
+                        all.put("gpuHoursByQueue." + queue, OptionalDouble.of(hours)));
+        measures.waitReasonRatios()
+                .forEach((code, share) ->
+                        all.put(MeasureNames.REASONS + code, OptionalDouble.of(share)));
+    }
+
     private static void put(
             Map<String, OptionalDouble> all, String name, Optional<Distribution> found) {
         all.put(name + ".mean", number(found.map(Distribution::mean)));
         all.put(name + ".p50", number(found.map(Distribution::p50)));
         all.put(name + ".p90", number(found.map(Distribution::p90)));
+        all.put(name + ".p95", number(found.map(Distribution::p95)));
         all.put(name + ".p99", number(found.map(Distribution::p99)));
     }
 

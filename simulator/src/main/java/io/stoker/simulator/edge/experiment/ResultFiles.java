@@ -35,7 +35,7 @@ public final class ResultFiles {
         result.numbers()
                 .forEach((name, value) -> {
                     ObjectNode place = root;
-                    String[] path = name.split("\\.");
+                    String[] path = MeasureNames.path(name);
                     for (int i = 0; i < path.length - 1; i++) {
                         place = place.withObjectProperty(path[i]);
                     }
@@ -48,6 +48,7 @@ public final class ResultFiles {
                         place.put(last, rounded(value.getAsDouble()));
                     }
                 });
+        result.backTest().ifPresent(test -> root.set("backTest", mapper.valueToTree(test)));
         root.put("horizonReached", result.horizonReached());
         if (result.interrupted()) {
             root.put("interrupted", true);
@@ -98,12 +99,13 @@ public final class ResultFiles {
                     "attempts",
                     "requeues",
                     "state",
-                    "cause");
+                    "cause",
+                    "queue",
+                    "eligible_s",
+                    "total_wait_s",
+                    "recorded_wait_s");
             for (JobRow job : result.measures().jobs()) {
-                double wait =
-                        job.startedSeconds() < 0
-                                ? -1
-                                : job.startedSeconds() - job.submittedSeconds();
+                double wait = job.startedSeconds() < 0 ? -1 : job.firstWaitSeconds();
                 csv.writeRecord(
                         Long.toString(job.id()),
                         CsvText.guard(job.name()),
@@ -119,7 +121,11 @@ public final class ResultFiles {
                         Integer.toString(job.attempts()),
                         Integer.toString(job.requeues()),
                         job.state(),
-                        job.cause());
+                        job.cause(),
+                        CsvText.guard(job.queue()),
+                        text(job.eligibleSeconds()),
+                        orEmpty(job.waitSeconds()),
+                        orEmpty(job.recordedWaitSeconds()));
             }
         }
     }

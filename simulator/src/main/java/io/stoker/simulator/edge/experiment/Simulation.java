@@ -6,6 +6,7 @@ import io.stoker.model.Draws;
 import io.stoker.model.NodeSpec;
 import io.stoker.simulator.edge.checkpoint.RunFile;
 import io.stoker.simulator.physics.AttemptCost;
+import io.stoker.simulator.report.Measures;
 import io.stoker.simulator.report.RunTally;
 import io.stoker.simulator.serve.Serving;
 import io.stoker.simulator.shell.Observer;
@@ -178,12 +179,17 @@ public final class Simulation {
         keeper.ifPresent(each -> notices.addAll(each.notices()));
         boolean endless =
                 cluster.fleet().liveWorkers() > 0 && !cluster.horizonReached() && !interrupted;
+        tally.refused(cluster.refused());
+        Measures measures = tally.measures(endAt, cluster.fleet().use(endAt), endless);
+        if (!interrupted) {
+            notices.addAll(EndNotices.of(cluster, measures, arrivals.count()));
+        }
         return new Result(
                 experiment.name(),
                 "brain",
                 experiment.world().seed(),
                 hash.apply(cluster.state()),
-                tally.measures(endAt, cluster.fleet().use(endAt), endless),
+                measures,
                 cluster.steps(),
                 cluster.journalEntries(),
                 wallSeconds,

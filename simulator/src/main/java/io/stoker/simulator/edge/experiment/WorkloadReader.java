@@ -1,5 +1,6 @@
 package io.stoker.simulator.edge.experiment;
 
+import io.stoker.simulator.edge.replay.Replay;
 import io.stoker.simulator.edge.trace.GavelTrace;
 import io.stoker.simulator.edge.trace.OpenbTrace;
 import io.stoker.simulator.edge.trace.TraceException;
@@ -40,7 +41,8 @@ final class WorkloadReader {
             Stream.of(
                             List.of("trace", "swf", "format", "tooLarge", "topology"),
                             OPENB_KEYS,
-                            RecordedReader.KEYS)
+                            RecordedReader.KEYS,
+                            ReplayReader.KEYS)
                     .flatMap(List::stream)
                     .toList();
     private static final String COUNTS_GPUS =
@@ -49,10 +51,20 @@ final class WorkloadReader {
     private final TraceFolder traces;
     private final Path folder;
     private final ClusterRoom room;
+    private final Replay replay;
+    private final Optional<TraceRead<PlainRow>> given;
 
     /// @param folder what files are relative to
     /// @param room of the cluster that gets the jobs
-    WorkloadReader(TraceFolder traces, Path folder, ClusterRoom room) {
+    /// @param given jobs that take the place of a file
+    WorkloadReader(
+            TraceFolder traces,
+            Path folder,
+            ClusterRoom room,
+            Replay replay,
+            Optional<TraceRead<PlainRow>> given) {
+        this.replay = replay;
+        this.given = given;
         this.traces = traces;
         this.folder = folder;
         this.room = room;
@@ -71,6 +83,9 @@ final class WorkloadReader {
     }
 
     private ArrivalSource recorded(Section fields, List<String> notices) {
+        if (given.isPresent()) {
+            return plain(fields, given.get(), notices);
+        }
         String key = fields.text("swf").isPresent() ? "swf" : "trace";
         try {
             return key.equals("swf")
@@ -99,19 +114,23 @@ final class WorkloadReader {
             refuse(fields, OPENB_KEYS, "only pods of the openb trace know this key");
         }
         if (source.format().countsGpus()) {
-            return RecordedReader.read(fields, source, room, notices);
+            return RecordedReader.read(fields, source, room, replay, notices);
         }
         refuse(fields, RecordedReader.KEYS, COUNTS_GPUS);
         return source.format() == TraceFormat.OPENB
                 ? openb(fields, source, notices)
-                : plain(fields, source, notices);
+                : plain(
+                        fields,
+                        source.rows(Math.max(1, room.gpusPerNode()), GavelTrace.V100),
+                        notices);
     }
 
     private ArrivalSource swf(Section fields, List<String> notices) {
         refuse(fields, List.of("trace", "format"), "a workload has either a trace or a swf file");
         refuse(fields, OPENB_KEYS, "only pods of the openb trace know this key");
         Path file = file(fields, "swf", fields.text("swf").orElse("")).file();
-        return RecordedReader.read(fields, new TraceSource(file, TraceFormat.SWF), room, notices);
+        return RecordedReader.read(
+                fields, new TraceSource(file, TraceFormat.SWF), room, replay, notices);
     }
 
     private TraceSource file(Section fields, String key, String name) {
@@ -141,6 +160,7 @@ final class WorkloadReader {
     }
 
     private static ArrivalSource openb(Section fields, TraceSource source, List<String> notices) {
+        refuse(fields, ReplayReader.KEYS, "pods of the openb trace do not know this key");
         TraceRead<OpenbPod> read = OpenbTrace.pods(source.file()).requireRows();
         notices.addAll(read.notices());
         boolean timed = read.rows().stream().allMatch(OpenbPod::timed);
@@ -186,14 +206,22 @@ final class WorkloadReader {
         };
     }
 
-    private ArrivalSource plain(Section fields, TraceSource source, List<String> notices) {
-        TraceRead<PlainRow> read = source.rows(Math.max(1, room.gpusPerNode()), GavelTrace.V100);
+    private ArrivalSource plain(Section fields, TraceRead<PlainRow> read, List<String> notices) {
         notices.addAll(read.notices());
-        return new PlainArrivals(
+        List<PlainRow> rows =
                 room.fitting(
                         fields,
                         room.withOwnTypes(read.rows(), notices),
                         PlainRow::totalMilli,
+                        notices);
+        return new PlainArrivals(
+                ReplayReader.fitted(
+                        fields,
+                        replay,
+                        read.rows(),
+                        rows,
+                        row -> row,
+                        PlainRow::withDetails,
                         notices));
     }
 }

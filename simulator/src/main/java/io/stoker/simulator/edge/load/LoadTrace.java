@@ -81,7 +81,9 @@ public final class LoadTrace {
                     new TraceRead<>(
                             azure.source(),
                             azure.rows().stream().map(trace::azure).toList(),
-                            azure.broken()));
+                            azure.broken(),
+                            0,
+                            azure.notes()));
         }
         return trace.rates(RequestTrace.rateRows(file), options);
     }

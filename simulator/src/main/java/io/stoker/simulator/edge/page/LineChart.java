@@ -1,6 +1,7 @@
 package io.stoker.simulator.edge.page;
 
 import java.util.List;
+import java.util.OptionalDouble;
 import java.util.function.DoubleFunction;
 
 /// Curves over one axis, drawn as SVG that follows the width of the page.
@@ -23,6 +24,8 @@ final class LineChart {
     private final Scale across;
     private final Scale up;
     private final boolean time;
+    private boolean timeUp;
+    private OptionalDouble goal = OptionalDouble.empty();
     private final DoubleFunction<String> upWords;
 
     /// @param time whether `across` counts seconds
@@ -34,6 +37,18 @@ final class LineChart {
         this.upWords = upWords;
     }
 
+    /// The values are seconds.
+    LineChart ofTimes() {
+        timeUp = true;
+        return this;
+    }
+
+    /// Draws this level as a dashed line, and each point as a dot.
+    LineChart withGoal(double level) {
+        goal = OptionalDouble.of(level);
+        return this;
+    }
+
     /// Draws up to four curves, with a legend where there are several.
     ///
     /// @param summary what the picture shows, for those who cannot see it
@@ -42,6 +57,14 @@ final class LineChart {
                 .text(summary)
                 .raw("\">");
         axes(out);
+        goal.ifPresent(level -> {
+            out.raw("<path class=\"goal\" d=\"M" + LEFT + " ")
+                    .at(y(level))
+                    .raw("H" + (WIDTH - RIGHT));
+            out.raw("\"/><text class=\"up\" x=\"" + (WIDTH - RIGHT) + "\" y=\"")
+                    .at(y(level) - 4)
+                    .raw("\">goal</text>");
+        });
         for (int i = 0; i < curves.size(); i++) {
             curve(out, curves.get(i), "abcd".charAt(i % 4));
         }
@@ -58,7 +81,7 @@ final class LineChart {
     }
 
     private void axes(Markup out) {
-        for (double tick : up.ticks(false)) {
+        for (double tick : up.ticks(timeUp)) {
             double y = y(tick);
             out.raw("<path class=\"grid\" d=\"M" + LEFT + " ").at(y).raw("H" + (WIDTH - RIGHT));
             out.raw("\"/><text class=\"up\" x=\"" + (LEFT - 6) + "\" y=\"").at(y + 4).raw("\">");
@@ -80,6 +103,13 @@ final class LineChart {
         Markup path = new Markup();
         for (int i = 0; i < points; i++) {
             double x = x(curve.xs()[i]);
+            if (goal.isPresent()) {
+                out.raw("<circle r=\"2.5\" class=\"line " + colour + "\" cx=\"")
+                        .at(x)
+                        .raw("\" cy=\"")
+                        .at(y(curve.ys()[i]))
+                        .raw("\"/>");
+            }
             if (i > 0 && curve.steps()) {
                 path.raw("H").at(x).raw("V").at(y(curve.ys()[i]));
             } else {

@@ -1,6 +1,7 @@
 package io.stoker.simulator.edge.page;
 
-import java.util.Locale;
+import io.stoker.simulator.plan.Plain;
+import java.util.List;
 
 /// Writes HTML and SVG. Text is always escaped; only this package's own words are markup.
 final class Markup {
@@ -35,6 +36,27 @@ final class Markup {
         return raw("</" + tag + ">");
     }
 
+    /// Begins a page, up to its content.
+    Markup begin(String title) {
+        raw("<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">");
+        raw("<meta name=\"viewport\" content=\"width=device-width\">").element("title", "", title);
+        return raw("<style>").raw(ReportPage.style()).raw("</style></head><body><main>");
+    }
+
+    Markup table(List<String> headings, List<List<String>> rows) {
+        raw("<table><tr>");
+        headings.forEach(heading -> element("th", "", heading));
+        for (List<String> row : rows) {
+            raw("</tr><tr>");
+            row.forEach(cell -> element("td", "", cell));
+        }
+        return raw("</tr></table>");
+    }
+
+    Markup figure(String what, String value) {
+        return raw("<div>").element("b", "", value).element("span", "", what).raw("</div>");
+    }
+
     /// Adds a coordinate, with a tenth at most.
     Markup at(double value) {
         long tenths = Math.round(value * 10);
@@ -45,38 +67,12 @@ final class Markup {
         return this;
     }
 
-    /// {@return a number as people read it: three significant digits, with `k` and `M`}
     static String number(double value) {
-        double size = Math.abs(value);
-        if (size >= 1e6) {
-            return trimmed(value / 1e6) + "M";
-        }
-        if (size >= 1e4) {
-            return trimmed(value / 1e3) + "k";
-        }
-        return trimmed(value);
+        return Plain.number(value);
     }
 
-    private static String trimmed(double value) {
-        double size = Math.abs(value);
-        int decimals = size >= 100 || value == Math.rint(value) ? 0 : size >= 10 ? 1 : 2;
-        String text = String.format(Locale.ROOT, "%." + decimals + "f", value);
-        return decimals > 0 ? text.replaceFirst("\\.?0+$", "") : text;
-    }
-
-    /// {@return a span of time as people say it, such as `90 s`, `2.5 h` or `12 d`}
     static String span(double seconds) {
-        double size = Math.abs(seconds);
-        if (size >= 2 * 86_400 || size == 86_400) {
-            return trimmed(seconds / 86_400) + " d";
-        }
-        if (size >= 2 * 3_600 || size == 3_600) {
-            return trimmed(seconds / 3_600) + " h";
-        }
-        if (size >= 120 || size == 60) {
-            return trimmed(seconds / 60) + " min";
-        }
-        return size > 0 && size < 1 ? trimmed(seconds * 1_000) + " ms" : trimmed(seconds) + " s";
+        return Plain.span(seconds);
     }
 
     @Override

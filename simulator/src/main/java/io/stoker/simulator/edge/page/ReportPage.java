@@ -5,6 +5,7 @@ import io.stoker.simulator.report.Detail;
 import io.stoker.simulator.report.Distribution;
 import io.stoker.simulator.report.HeldShare;
 import io.stoker.simulator.report.Interruption;
+import io.stoker.simulator.report.JobRow;
 import io.stoker.simulator.report.Measures;
 import io.stoker.simulator.report.PowerPoint;
 import io.stoker.simulator.report.TimelineRow;
@@ -67,10 +68,7 @@ public final class ReportPage {
     }
 
     private String page(Head head, List<ServiceResult> services, List<PoolResult> pools) {
-        out.raw("<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">");
-        out.raw("<meta name=\"viewport\" content=\"width=device-width\">");
-        out.element("title", "", head.title() + " · Stoker, simulated");
-        out.raw("<style>").raw(style()).raw("</style></head><body><main>");
+        out.begin(head.title() + " · Stoker, simulated");
         out.element("h1", "", head.title());
         out.element("p", "class=\"muted\"", "Simulated. " + String.join(" · ", head.facts()));
         head.notices().forEach(notice -> out.element("p", "class=\"muted\"", "Note: " + notice));
@@ -81,6 +79,7 @@ public final class ReportPage {
         PoolSections.draw(out, pools);
         overTime();
         distributions();
+        WaitSections.draw(out, measures);
         heldTime();
         interruptions();
         users();
@@ -107,6 +106,7 @@ public final class ReportPage {
         percent("GPUs held", measures.gpuAllocatedRatio());
         percent("GPUs running", measures.utilizationRatio());
         percent("goodput", measures.goodputRatio());
+        percent("useful, of elapsed time", measures.usefulTimeRatio());
         time("mean wait", measures.waitSeconds().map(Distribution::mean));
         time("99 % wait at most", measures.waitSeconds().map(Distribution::p99));
         time("mean completion time", measures.jctSeconds().map(Distribution::mean));
@@ -134,7 +134,7 @@ public final class ReportPage {
     }
 
     private void figure(String what, String value) {
-        out.raw("<div>").element("b", "", value).element("span", "", what).raw("</div>");
+        out.figure(what, value);
     }
 
     private void section(String title) {
@@ -211,8 +211,8 @@ public final class ReportPage {
     private void distributions() {
         double[] waits =
                 measures.jobs().stream()
-                        .filter(job -> job.startedSeconds() >= 0)
-                        .mapToDouble(job -> job.startedSeconds() - job.submittedSeconds())
+                        .mapToDouble(JobRow::waitSeconds)
+                        .filter(seconds -> seconds >= 0)
                         .sorted()
                         .toArray();
         double[] took =

@@ -61,10 +61,7 @@ public final class TracePage {
     }
 
     private void begin(String title, List<String> facts) {
-        out.raw("<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">");
-        out.raw("<meta name=\"viewport\" content=\"width=device-width\">");
-        out.element("title", "", title + " · trace");
-        out.raw("<style>").raw(ReportPage.style()).raw("</style></head><body><main>");
+        out.begin(title + " · trace");
         out.element("h1", "", title);
         out.element("p", "class=\"muted\"", String.join(" · ", facts));
     }

@@ -27,8 +27,8 @@ record UserLine(String name, int jobs, double gpuHours, double meanWaitSeconds, 
         double gpuHours = jobs.stream().mapToDouble(job -> job.gpus() * job.ranSeconds()).sum();
         double wait =
                 jobs.stream()
-                        .filter(job -> job.startedSeconds() >= 0)
-                        .mapToDouble(job -> job.startedSeconds() - job.submittedSeconds())
+                        .mapToDouble(JobRow::waitSeconds)
+                        .filter(seconds -> seconds >= 0)
                         .average()
                         .orElse(0);
         double share =

@@ -4,12 +4,10 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stoker.model.JobSpec;
+import io.stoker.simulator.edge.export.ArrayThrottles;
+import io.stoker.simulator.edge.export.ExportedJob;
 import io.stoker.simulator.workload.PlainRow;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
-import java.util.ArrayList;
-import java.util.List;
 
 /// Reader of the jobs of a live cluster, as `stoker jobs --all --limit 1000000 -o jsonl` prints
 /// them: one JSON object a line.
@@ -25,10 +23,12 @@ public final class JobsTrace {
 
     /// Reads a file.
     public static TraceRead<PlainRow> read(Path file) {
-        return LineRows.read(file, "#", JobsTrace::row);
+        var throttles = new ArrayThrottles();
+        TraceRead<PlainRow> read = LineRows.read(file, "#", line -> row(line, throttles));
+        return new TraceRead<>(read.source(), throttles.applyTo(read.rows()), read.broken());
     }
 
-    private static PlainRow row(String line) {
+    private static PlainRow row(String line, ArrayThrottles throttles) {
         JsonNode job;
         try {
             job = JSON.readTree(line);
@@ -39,6 +39,7 @@ public final class JobsTrace {
         JsonNode spec = job.path("spec");
         JsonNode status = job.path("status");
         if (!spec.path("array").isMissingNode() && !spec.path("array").isNull()) {
+            throttles.array(job.path("metadata").path("id").asLong(), spec.path("array").asText());
             throw new IllegalArgumentException(
                     "spec.array: an array does not run, its tasks do; they have lines of their own");
         }
@@ -47,39 +48,28 @@ public final class JobsTrace {
                     "status: expected a job that ran and has ended, found %s"
                             .formatted(status.path("state").asText("nothing")));
         }
-        JsonNode gpus = spec.path("gpus");
-        List<String> types = new ArrayList<>();
-        gpus.path("types").forEach(type -> types.add(type.asText()));
-        JsonNode time = spec.path("time");
-        double declared =
-                time.path("expectedSeconds").asDouble(time.path("limitSeconds").asDouble());
-        long submittedAt = instant("status.submittedAt", status.path("submittedAt"));
-        return new PlainRow(
-                submittedAt,
-                JobSpec.requireText("name", job.path("metadata").path("name").asText(), 128),
-                Math.clamp(spec.path("workers").asLong(1), 1, JobSpec.MAX_WORKERS),
-                gpus.path("count").asInt(),
-                gpus.path("milliEach").asInt(),
-                types,
-                Math.round(1_000 * status.path("runSeconds").asDouble()),
-                spec.path("priority").asInt(JobSpec.NORMAL_PRIORITY),
-                time.path("deadline").isTextual()
-                        ? Math.max(
-                                1,
-                                instant("spec.time.deadline", time.path("deadline")) - submittedAt)
-                        : 0,
-                JobSpec.requireText("user", spec.path("user").asText("unknown"), 64),
-                Math.round(1_000 * declared));
-    }
-
-    private static long instant(String field, JsonNode text) {
-        try {
-            return Instant.parse(text.asText()).toEpochMilli();
-        } catch (DateTimeParseException notATime) {
-            throw new IllegalArgumentException(
-                    "%s: expected a time such as 2026-01-31T09:30:00Z, found \"%s\""
-                            .formatted(field, text.asText()),
-                    notATime);
+        JobSpec asked = ExportedJob.spec(job);
+        double ran = status.path("runSeconds").asDouble();
+        if (asked.totalGpuMilli() > 0) {
+            // The newest attempt of a job that resumed or was resized is not all of its work.
+            double useful =
+                    1_000
+                            * status.path("gpuSeconds").path("useful").asDouble()
+                            / asked.totalGpuMilli();
+            ran =
+                    useful > 0 && asked.elastic().active()
+                            ? useful
+                            : status.path("attempt").asInt() > 1 ? Math.max(ran, useful) : ran;
         }
+        long startedAt =
+                ExportedJob.time(
+                        status,
+                        status.hasNonNull("firstStartedAt") ? "firstStartedAt" : "startedAt");
+        return PlainRow.of(
+                asked,
+                ExportedJob.instant("status.submittedAt", status.path("submittedAt")),
+                ExportedJob.time(status, "releasedAt"),
+                startedAt,
+                Math.round(1_000 * ran));
     }
 }

@@ -5,10 +5,13 @@ import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
 import io.stoker.simulator.workload.OpenbPod;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// Reader of the Alibaba `openb` trace: GPU nodes and pods of one cluster, 2023.
 ///
@@ -68,7 +71,17 @@ public final class OpenbTrace {
                 row.has("block") ? row.text("block") : "",
                 row.has("rack") ? row.text("rack") : "",
                 0,
-                Collections.emptySortedMap());
+                labels(row.text("labels")));
+    }
+
+    /// Reads labels such as `nvme zone=a`.
+    private static SortedMap<String, String> labels(String text) {
+        var labels = new TreeMap<String, String>();
+        for (String label : text.isEmpty() ? new String[0] : text.split("[ ,]+")) {
+            String[] parts = label.split("=", 2);
+            labels.put(parts[0], parts.length == 2 ? parts[1] : "true");
+        }
+        return labels;
     }
 
     private static OpenbPod pod(CsvRows.Row row) {
@@ -104,7 +117,8 @@ public final class OpenbTrace {
                 milli,
                 types(row.text("gpu_spec")),
                 created,
-                deleted);
+                deleted,
+                row.exact("scheduled_time").map(BigDecimal::longValue).orElse(-1L));
     }
 
     private static List<String> types(String spec) {

@@ -3,6 +3,9 @@ package io.stoker.simulator.edge.trace;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PriorityClass;
+import io.stoker.simulator.recorded.JobDetails;
+import io.stoker.simulator.recorded.RecordedQueues;
+import io.stoker.simulator.recorded.RecordedRequest;
 import io.stoker.simulator.workload.PlainRow;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.text.CsvText;
@@ -16,7 +19,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Reader of Stoker's own plain trace, a CSV file with the header
 /// `submit_s,name,workers,gpus,gpu_type,duration_s,priority,deadline_s`.
@@ -25,7 +30,7 @@ import java.util.regex.Pattern;
 /// one. `gpu_type` is empty or `A|B`. `priority` is `low`, `normal`, `high` or a number, empty for
 /// normal. `deadline_s` counts from the submission, empty for none. Lines that begin with `#` are
 /// skipped. Rows need not be sorted. Two more columns may follow: `user`, and `expected_s`, the run
-/// time that a job declares, empty for the real one.
+/// time that a job declares, empty for the real one. Further columns hold the [JobDetails].
 public final class PlainTrace {
 
     private static final List<String> COLUMNS =
@@ -39,6 +44,8 @@ public final class PlainTrace {
                     "priority",
                     "deadline_s");
 
+    private static final String DETAILS =
+            ",queue,partition,qos,cpus,memory,one_per_node,node_selector,eligible_s,wait_s";
     private static final Pattern WITH_UNIT = Pattern.compile("[A-Za-z:]");
 
     private PlainTrace() {}
@@ -82,7 +89,11 @@ public final class PlainTrace {
         for (String line : about) {
             out.append("# ").append(line.replaceAll("[\\r\\n]", " ")).append('\n');
         }
-        out.append(String.join(",", COLUMNS)).append(",user,expected_s\n");
+        boolean detailed = rows.stream().anyMatch(row -> !row.details().equals(JobDetails.NONE));
+        out.append(String.join(",", COLUMNS))
+                .append(",user,expected_s")
+                .append(detailed ? DETAILS : "")
+                .append('\n');
         for (PlainRow row : rows) {
             List<String> fields =
                     List.of(
@@ -98,7 +109,12 @@ public final class PlainTrace {
                             row.deadlineMillis() == 0 ? "" : seconds(row.deadlineMillis()),
                             row.user(),
                             row.expectedMillis() == 0 ? "" : seconds(row.expectedMillis()));
-            out.append(String.join(",", fields.stream().map(CsvText::field).toList()));
+            out.append(
+                    String.join(
+                            ",",
+                            Stream.concat(fields.stream(), detailed ? details(row) : Stream.empty())
+                                    .map(CsvText::field)
+                                    .toList()));
             out.append('\n');
         }
     }
@@ -139,7 +155,67 @@ public final class PlainTrace {
                                                 .formatted(priority))),
                 deadline.isEmpty() ? 0 : millis(row, "deadline_s"),
                 user.isEmpty() ? user : JobSpec.requireText("user", user, 64),
-                expected.isEmpty() ? 0 : millis(row, "expected_s"));
+                expected.isEmpty() ? 0 : millis(row, "expected_s"),
+                details(row));
+    }
+
+    private static Stream<String> details(PlainRow row) {
+        JobDetails details = row.details();
+        RecordedRequest request = details.request();
+        return Stream.of(
+                details.queues().queue(),
+                details.queues().partition(),
+                details.queues().qos(),
+                request.cpuMilli() < 0 ? "" : request.cpuMilli() / row.workers() + "m",
+                request.memoryMib() < 0 ? "" : request.memoryMib() / row.workers() + "Mi",
+                request.onePerNode() && request.workers() == row.workers() ? "true" : "",
+                request.selector(),
+                details.eligibleMillis() == 0 ? "" : seconds(details.eligibleMillis()),
+                details.waitMillis() < 0 ? "" : seconds(details.waitMillis()));
+    }
+
+    private static JobDetails details(CsvRows.Row row) {
+        String apart = row.text("one_per_node");
+        boolean onePerNode =
+                !apart.isEmpty()
+                        && Quantities.truth(apart)
+                                .orElseThrow(() ->
+                                        new IllegalArgumentException(
+                                                "one_per_node: expected true or false, found \"%s\""
+                                                        .formatted(apart)));
+        var details =
+                new JobDetails(
+                        new RecordedQueues(
+                                row.text("queue"), row.text("partition"), row.text("qos")),
+                        new RecordedRequest(
+                                onePerNode
+                                        ? (int) row.number("workers", 1, JobSpec.MAX_WORKERS)
+                                        : 0,
+                                onePerNode,
+                                List.of(),
+                                total(row, "cpus", "8 or 500m", Quantities::cpuMilli),
+                                total(row, "memory", "64Gi", Quantities::memoryMib),
+                                row.text("node_selector")),
+                        OptionalLong.empty(),
+                        row.text("eligible_s").isEmpty() ? 0 : millis(row, "eligible_s"),
+                        row.text("wait_s").isEmpty() ? -1 : millis(row, "wait_s"),
+                        Optional.empty());
+        return details.equals(JobDetails.NONE) ? JobDetails.NONE : details;
+    }
+
+    /// {@return a worker's amount for all workers together}
+    private static long total(
+            CsvRows.Row row, String column, String example, Function<String, OptionalLong> reader) {
+        String text = row.text(column);
+        if (text.isEmpty()) {
+            return RecordedRequest.UNKNOWN;
+        }
+        return row.number("workers", 1, JobSpec.MAX_WORKERS)
+                * reader.apply(row.exact(column).map(BigDecimal::toPlainString).orElse(text))
+                        .orElseThrow(() ->
+                                new IllegalArgumentException(
+                                        "%s: expected an amount such as %s, found \"%s\""
+                                                .formatted(column, example, text)));
     }
 
     private static long millis(CsvRows.Row row, String column) {

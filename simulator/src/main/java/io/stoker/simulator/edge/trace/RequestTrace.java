@@ -6,7 +6,9 @@ import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Requests to a model that is served: how many come when, and how long they are. This is the
@@ -98,8 +100,22 @@ public record RequestTrace(
         if (days) {
             table.note("times are read as a spreadsheet's day numbers");
         }
+        Map<Double, Double> sums = new LinkedHashMap<>();
+        rows.forEach(row ->
+                sums.merge(
+                        row.time(),
+                        row.perSecond(),
+                        (a, b) -> a.isNaN() ? b : b.isNaN() ? a : Double.valueOf(a + b)));
+        if (sums.size() < rows.size()) {
+            table.note(
+                    "%d rows repeat the time of an earlier row; the rates of one time are added up"
+                            .formatted(rows.size() - sums.size()));
+        }
         return table.namingUnused()
-                .result(rows)
+                .result(
+                        sums.entrySet().stream()
+                                .map(one -> new RateRow(one.getKey(), one.getValue()))
+                                .toList())
                 .map(row ->
                         new Rate(
                                 days

@@ -2,9 +2,14 @@ package io.stoker.simulator.edge.trace;
 
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
+import io.stoker.simulator.recorded.JobDetails;
+import io.stoker.simulator.recorded.RecordedQueues;
+import io.stoker.simulator.recorded.RecordedRequest;
 import io.stoker.simulator.workload.PlainRow;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Reader of `jobs.csv`, which a simulated run leaves: the same jobs again, each as long as it ran
 /// in all. Jobs that never ran are left out, and reported.
@@ -44,6 +49,22 @@ public final class RunTrace {
                 (int) row.number("priority", -1_000_000, 1_000_000),
                 0,
                 JobSpec.requireText("user", row.text("user"), 64),
-                0);
+                0,
+                new JobDetails(
+                        new RecordedQueues(row.text("queue"), "", ""),
+                        RecordedRequest.NONE,
+                        OptionalLong.empty(),
+                        row.text("eligible_s").isEmpty()
+                                ? 0
+                                : Math.max(
+                                        0,
+                                        Math.round(
+                                                1_000
+                                                        * (row.decimal("eligible_s")
+                                                                - row.decimal("submitted_s")))),
+                        row.text("wait_s").isEmpty()
+                                ? -1
+                                : Math.round(1_000 * row.decimal("wait_s")),
+                        Optional.empty()));
     }
 }

@@ -22,12 +22,12 @@ import java.util.regex.Pattern;
 /// too. A job holds the GPUs that `AllocTRES` names as `gres/gpu`, for `Elapsed`. Each task of an
 /// array (`12_7`) and each part of a heterogeneous job (`12+1`) is a job; steps (`12.batch`,
 /// `12.0`) are parts of a job's own row and are passed over. Left out, and reported, are jobs that
-/// never started, that had not ended yet, and that held no GPU.
+/// never started or had not ended yet. [SlurmDetails] reads the other columns.
 public final class SlurmTrace {
 
     /// How to get a dump that can be read.
     static final String COMMAND =
-            "dump the jobs with `SLURM_TIME_FORMAT=standard sacct --allusers --allocations --parsable2 --format JobID,User,Submit,Elapsed,Timelimit,State,AllocTRES`";
+            "dump the jobs with `SLURM_TIME_FORMAT=standard sacct --allusers --allocations --parsable2 --format JobID,User,Account,Partition,QOS,Priority,Submit,Eligible,Start,Elapsed,Timelimit,State,AllocTRES`";
 
     private static final List<String> COLUMNS =
             List.of(
@@ -74,19 +74,27 @@ public final class SlurmTrace {
     /// Reads a file.
     public static TraceRead<RecordedJob> read(Path file) {
         List<RecordedJob> jobs = new ArrayList<>();
-        return scan(file, jobs::add).result(jobs);
+        CsvRows table = scan(file, jobs::add);
+        SlurmDetails.scalePriorities(jobs, table);
+        return table.result(jobs);
     }
 
     static CsvRows scan(Path file, Consumer<RecordedJob> each) {
         try {
-            return new CsvRows(file, COLUMNS).scan(row -> job(row).ifPresent(each)).namingUnused();
+            var details = new SlurmDetails();
+            CsvRows table =
+                    new CsvRows(file, COLUMNS)
+                            .scan(row -> job(row, details).ifPresent(each))
+                            .namingUnused();
+            details.notes().forEach(table::note);
+            return table;
         } catch (TraceException wrong) {
             throw new TraceException(wrong.getMessage() + "; " + COMMAND, wrong);
         }
     }
 
     /// {@return the job of a line, none for a step}
-    private static Optional<RecordedJob> job(CsvRows.Row row) {
+    private static Optional<RecordedJob> job(CsvRows.Row row, SlurmDetails details) {
         String id = row.text(row.has("JobID") ? "JobID" : "JobIDRaw");
         if (id.indexOf('.') >= 0) {
             return Optional.empty();
@@ -106,16 +114,19 @@ public final class SlurmTrace {
                             .formatted(state));
         }
         String user = row.text("User");
+        long submittedAt = submitted(row);
+        String resources = row.text(row.has("AllocTRES") ? "AllocTRES" : "ReqTRES");
         return Optional.of(
                 new RecordedJob(
-                        submitted(row),
+                        submittedAt,
                         JobSpec.requireText("JobID", "job-" + id, 128),
                         user.isEmpty() ? "unknown" : JobSpec.requireText("User", user, 64),
-                        gpus(row.text(row.has("AllocTRES") ? "AllocTRES" : "ReqTRES")),
+                        gpus(resources),
                         run,
                         0,
                         "",
-                        limitMillis(row)));
+                        limitMillis(row),
+                        details.read(row, resources, submittedAt, run)));
     }
 
     /// {@return the GPUs in a list such as `cpu=8,gres/gpu=2,gres/gpu:a100=2,node=1`: the total, or
@@ -133,9 +144,9 @@ public final class SlurmTrace {
             }
         }
         long gpus = total > 0 ? total : typed;
-        if (gpus < 1 || gpus > JobSpec.MAX_WORKERS) {
+        if (gpus < (resources.contains("cpu=") ? 0 : 1) || gpus > JobSpec.MAX_WORKERS) {
             throw new IllegalArgumentException(
-                    "AllocTRES: expected gres/gpu=1 to %d, found \"%s\""
+                    "AllocTRES: expected cpu, or gres/gpu=1 to %d, found \"%s\""
                             .formatted(JobSpec.MAX_WORKERS, resources));
         }
         return (int) gpus;

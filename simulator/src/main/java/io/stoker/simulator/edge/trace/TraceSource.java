@@ -43,7 +43,8 @@ public record TraceSource(Path file, TraceFormat format) {
         }
         return switch (name) {
             case ChronusTrace.NAME -> found(folder, ChronusTrace.FILE, TraceFormat.CHRONUS);
-            case SurfTrace.NAME -> found(folder, SurfTrace.FILE, TraceFormat.SURF);
+            case "kth" -> found(folder, "kth/KTH-SP2-1996.swf.gz", TraceFormat.SWF);
+case SurfTrace.NAME -> found(folder, SurfTrace.FILE, TraceFormat.SURF);
             default -> Optional.empty();
         };
     }
@@ -85,7 +86,7 @@ public record TraceSource(Path file, TraceFormat format) {
     public TraceRead<PlainRow> rows(int gpusPerWorker, String gpuType) {
         if (format.countsGpus()) {
             Making making = new Making(gpusPerWorker, 1, 1);
-            return recorded(gpuType).map(job -> job.inWorkers(making.perWorker(job.gpus())));
+            return recorded(gpuType).map(job -> job.inWorkers(making.perWorker(job)));
         }
         TraceRead<PlainRow> read =
                 switch (format) {
@@ -118,8 +119,7 @@ public record TraceSource(Path file, TraceFormat format) {
                 format == TraceFormat.PLAIN
                         ? PlainTrace.scan(file, rows::append)
                         : SlurmTrace.scan(
-                                file,
-                                job -> rows.append(job.inWorkers(making.perWorker(job.gpus()))));
+                                file, job -> rows.append(job.inWorkers(making.perWorker(job))));
         long first = first(rows.stream().mapToLong(PlainRow::submitMillis));
         rows.countFrom(first);
         return table.result(rows).requireRows().from(first);

@@ -111,10 +111,10 @@ class SimulationTest {
                         "invariantViolations");
         assertThat(json.get("jctSeconds").fieldNames())
                 .toIterable()
-                .containsExactly("mean", "p50", "p90", "p99");
+                .containsExactly("mean", "p50", "p90", "p95", "p99");
         assertThat(json.get("waitSeconds").fieldNames())
                 .toIterable()
-                .containsExactly("mean", "p50", "p90", "p99");
+                .containsExactly("mean", "p50", "p90", "p95", "p99");
         assertThat(json.get("jobsCompleted").asInt()).isEqualTo(16);
         assertThat(json.get("jainIndex").isNull()).isTrue();
         assertThat(json.get("invariantViolations").asInt()).isZero();

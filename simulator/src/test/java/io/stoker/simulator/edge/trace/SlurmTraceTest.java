@@ -37,8 +37,7 @@ class SlurmTraceTest {
         TraceRead<RecordedJob> read = SlurmTrace.read(file);
 
         assertThat(read.broken()).isEmpty();
-        assertThat(read.rows())
-                .containsExactly(
+        assertThat(read.rows()).usingRecursiveFieldByFieldElementComparatorIgnoringFields("details").containsExactly(
                         new RecordedJob(NINE, "job-71", "ana", 8, 93_784_000, 0, "", 172_800_000),
                         new RecordedJob(NINE + 1_000, "job-72_3", "bo", 3, 5_000, 0, "", 0));
     }
@@ -51,7 +50,7 @@ class SlurmTraceTest {
                     9|u|2026-03-02T09:00:00|00:00:00|1:00:00|CANCELLED by 7|           ; a job that ran, found CANCELLED by 7
                     9_[1-4]|u|2026-03-02T09:00:00|00:00:00|1:00:00|PENDING|            ; a job that ran, found PENDING
                     9|u|2026-03-02T09:00:00|00:10:00|1:00:00|RUNNING|gres/gpu=1        ; a job that has ended, found RUNNING
-                    9|u|2026-03-02T09:00:00|00:10:00|1:00:00|COMPLETED|cpu=4,node=1    ; expected gres/gpu=1 to 100000, found "cpu=4,node=1"
+                    9|u|2026-03-02T09:00:00|00:10:00|1:00:00|COMPLETED|node=1          ; expected cpu, or gres/gpu=1 to 100000, found "node=1"
                     9|u|2026-03-02T09:00:00|00:10:00|1:00:00|COMPLETED|gres/gpu=x      ; expected a whole number of GPUs, found "gres/gpu=x"
                     9|u|Unknown|00:10:00|1:00:00|COMPLETED|gres/gpu=1                  ; Submit: expected a time such as
                     9|u|2026-03-02T09:00:00|-5|1:00:00|COMPLETED|gres/gpu=1            ; Elapsed: expected a time such as

@@ -39,7 +39,7 @@ class TracesTest {
         assertThat(read.broken()).isEmpty();
         assertThat(read.rows())
                 .containsExactly(
-                        new OpenbPod("pod-1", 6_000, 12_288, 1, 460, List.of(), 10, 70),
+                        new OpenbPod("pod-1", 6_000, 12_288, 1, 460, List.of(), 10, 70, 12),
                         new OpenbPod(
                                 "pod-2",
                                 8_000,
@@ -49,7 +49,7 @@ class TracesTest {
                                 List.of("V100M16", "V100M32"),
                                 20,
                                 50),
-                        new OpenbPod("pod-3", 4_000, 8_192, 0, 0, List.of(), 5, 6));
+                        new OpenbPod("pod-3", 4_000, 8_192, 0, 0, List.of(), 5, 6, 5));
     }
 
     @Test

@@ -1,0 +1,42 @@
+package io.stoker.simulator.edge.export;
+
+import io.stoker.control.forecast.RunTimeHistory;
+import io.stoker.model.JobImage;
+import io.stoker.simulator.workload.PlainRow;
+import java.util.Optional;
+
+/// The jobs in a cluster's state.
+public final class StateJobs {
+    private StateJobs() {}
+
+    /// {@return a job that ran and has ended, with all the work that it did}
+    public static Optional<PlainRow> row(JobImage job) {
+        long ran =
+                job.state().terminal() && job.spec().array().isEmpty()
+                        ? RunTimeHistory.ranMillis(job)
+                        : 0;
+        return ran == 0
+                ? Optional.empty()
+                : Optional.of(
+                        PlainRow.of(
+                                job.spec(),
+                                job.submittedAt(),
+                                job.releasedAt(),
+                                job.firstStartedAt(),
+                                ran));
+    }
+
+    /// {@return the same, or a running job for as long as it has run}
+    public static Optional<PlainRow> rowUntil(JobImage job, long now) {
+        return row(job).or(() ->
+                job.liveAttempt()
+                        .filter(live -> live.startedAt() != 0)
+                        .map(live ->
+                                PlainRow.of(
+                                        job.spec(),
+                                        job.submittedAt(),
+                                        job.releasedAt(),
+                                        job.firstStartedAt(),
+                                        Math.max(1, job.keptMillis() + now - live.startedAt()))));
+    }
+}

@@ -1,0 +1,274 @@
+package io.stoker.simulator.edge.plan;
+
+import io.stoker.model.GpuSpec;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.reason.Plural;
+import io.stoker.simulator.edge.experiment.Comparison;
+import io.stoker.simulator.edge.experiment.Experiment;
+import io.stoker.simulator.edge.experiment.ExperimentException;
+import io.stoker.simulator.edge.experiment.MeasureNames;
+import io.stoker.simulator.edge.experiment.Progress;
+import io.stoker.simulator.edge.experiment.ProgressListener;
+import io.stoker.simulator.edge.experiment.Resizing;
+import io.stoker.simulator.edge.experiment.Result;
+import io.stoker.simulator.edge.experiment.Simulation;
+import io.stoker.simulator.plan.Axis;
+import io.stoker.simulator.plan.BackTest;
+import io.stoker.simulator.plan.Goal;
+import io.stoker.simulator.plan.Plain;
+import io.stoker.simulator.plan.PlanResult;
+import io.stoker.simulator.plan.Point;
+import io.stoker.simulator.plan.Search;
+import io.stoker.simulator.report.MeanOverRuns;
+import io.stoker.simulator.shell.SimulatedCluster;
+import io.stoker.simulator.shell.World;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/// Runs the experiments of one plan. Every value gets the same seeds, so that all see the same jobs
+/// and failures.
+
+public final class PlanRun {
+    private static final long MONTH_MILLIS = 730 * 3_600_000L; private static final List<String> WALL_CLOCK = List.of("wallSeconds", "eventsPerSecond", "decisionsPerSecond", "peakHeapMiB");
+
+    private final Question question;
+    private final Axis axis;
+    private final List<Long> seeds;
+    private final int threads;
+    private final Watcher watcher;
+
+/// The seeds of the current search: one, once the others have been seen to change nothing.
+private List<Long> needed;
+
+    /// Is told how far a plan is.
+    public interface Watcher {
+        /// {@return who is told about the runs of one value}
+        Comparison.Watcher trying(String what);
+
+        void tried(String what, Point point);
+    }
+
+    public PlanRun(Question question, List<Long> seeds, int threads, Watcher watcher) {
+        this.question = question;
+        this.axis = question.axis();
+        this.seeds = seeds.stream().distinct().toList();
+        this.needed = this.seeds; this.threads = threads;
+        this.watcher = watcher;
+    }
+
+    /// @throws CancellationException when the watcher ends it
+    public PlanResult run(PlanSource source) {
+        List<Map<String, String>> policies = Comparison.variants(question.policies());
+        // A mistake in any variant is reported before the first run.
+        List<Experiment> largest =
+                policies.stream().map(settings -> load(source.with(settings), axis.max())).toList();
+        List<PlanResult.Variant> variants = new ArrayList<>();
+        for (Map<String, String> settings : policies) {
+            needed = seeds; int jobs = jobs(largest.get(variants.size()));
+            var search =
+                    new Search(question.goals(), value -> point(source, settings, value, jobs));
+            variants.add(
+                    new PlanResult.Variant(
+                            settings,
+                            axis.time()
+                                    ? search.scan(axis.times())
+                                    : search.bisect(axis.min(), axis.max(), this::guesses)));
+        }
+        Set<String> notices = new LinkedHashSet<>();
+        for (PlanResult.Variant variant : variants) {
+            notices.addAll(
+                    variant.search()
+                            .answer()
+                            .orElse(variant.search().points().getLast())
+                            .notices());
+        }
+        List<String> assumptions = new ArrayList<>(source.assumptions());
+        assumptions.addAll(Assumptions.of(largest.getFirst(), question, seeds.size()));
+        boolean recorded =
+                variants.getFirst()
+                                .search()
+                                .points()
+                                .getLast()
+                                .cell("recordedWaitSeconds.mean")
+                                .runs()
+                        > 0;
+        Optional<BackTest> backTest = recorded ? backTest(source, assumptions) : Optional.empty();
+        return new PlanResult(
+                largest.getFirst().name(),
+                question.goals(),
+                axis,
+                variants,
+                backTest,
+                assumptions,
+                List.copyOf(notices));
+    }
+
+    private Optional<BackTest> backTest(PlanSource source, List<String> assumptions) {
+        try {
+            Experiment written = source.load();
+            Comparison.Watcher progress = watcher.trying("back-test");
+            Result result =
+                    Simulation.measure(
+                            written,
+                            new ProgressListener() {
+                                @Override
+                                public void progressed(Progress ignored) {}
+
+                                @Override
+                                public boolean endsNow() {
+                                    return progress.endsNow();
+                                }
+                            });
+            if (result.interrupted()) {
+                throw new CancellationException();
+            }
+            assumptions.add(
+                    "The back-test takes the recorded cluster to be %s with %s, under order %s and backfill %s."
+                            .formatted(
+                                    Plural.of(written.world().nodes().size(), "node"),
+                                    Plural.of(gpus(written), "GPU"),
+                                    written.world().policy().order(),
+                                    written.world().policy().backfill()));
+            return result.backTest();
+        } catch (ExperimentException tooSmall) {
+            assumptions.add(
+                    "There is no back-test, because the cluster as written cannot run the trace: "
+                            + tooSmall.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /// The nodes that the work keeps busy are too few, and a few square roots more are usually
+    /// enough.
+    private List<Long> guesses(Point largest) {
+        double busy = largest.nodes() * largest.cell("gpuAllocatedRatio").mean();
+        return axis.name().equals("nodes")
+                ? List.of(Math.round(busy + 3 * Math.sqrt(busy) + 1), (long) busy)
+                : List.of();
+    }
+
+    private Experiment load(PlanSource source, long value) {
+        if (axis.isNodes()) {
+            return source.with(new Resizing(axis.kind(), (int) value)).load();
+        }
+        if (axis.isSpares()) {
+            World world = source.load().world();
+            int fixed =
+                    world.nodes().size()
+                            - world.pools().stream().mapToInt(pool -> pool.spec().max()).sum();
+            return source.with(new Resizing("", fixed + (int) value)).load();
+        }
+        String key =
+                axis.name().startsWith("quota.") ? "queues." + axis.kind() + ".quota" : axis.name();
+        if (key.startsWith("queues.") && value == axis.max()) {
+            List<String> known =
+                    source.load().world().queues().stream().map(QueueSpec::name).toList();
+            if (known.stream().noneMatch(queue -> key.startsWith("queues." + queue + "."))) {
+                throw new ExperimentException(
+                        "--vary: expected one of the queues %s, found %s"
+                                .formatted(known, axis.name()));
+            }
+        }
+        return source.with(Map.of(key, value + (axis.time() ? "s" : ""))).load();
+    }
+
+    private Point point(PlanSource source, Map<String, String> settings, long value, int jobs) {
+        String what =
+                axis.text(value) + (settings.isEmpty() ? "" : ", " + Plain.settings(settings));
+        Point point;
+        try {
+            Experiment experiment = load(source.with(settings), value);
+            Comparison.Row row = runs(source, experiment, what);
+point = measured(experiment, value, jobs - jobs(experiment), row);
+        } catch (ExperimentException wrong) {
+            if (!wrong.isClusterTooSmall()) {
+                throw wrong;
+            }
+            point =
+                    new Point(
+                            value,
+                            0,
+                            0,
+                            0,
+                            Map.of(),
+                            "the cluster cannot hold every job",
+                            List.of());
+        }
+        if (value == axis.max()) {
+            for (Goal goal : question.goals()) {
+                MeasureNames.require("--goal", goal.measure(), point.measures().keySet());
+            }
+        }
+        watcher.tried(what, point);
+        return point;
+    }
+
+    private Comparison.Row runs(PlanSource source, Experiment experiment, String what) {
+Comparison.Row row = new Comparison(source.reader(), false).run(experiment, needed, threads, watcher.trying(what))
+.filter(all -> all.cells().get("jobsSubmitted") instanceof MeanOverRuns cell && cell.runs() == needed.size()).orElseThrow(CancellationException::new);
+World world = experiment.world();
+// These draws may show at one size and not at another.
+boolean drawn = world.fleet().failures().active() || experiment.shuffleNodes() || !world.pools().isEmpty() || !world.services().isEmpty() || world.policy().place().equals("random");
+if (!drawn && row.cells().entrySet().stream().allMatch(cell -> WALL_CLOCK.contains(cell.getKey()) || cell.getValue().halfWidth() <= 1e-9 * cell.getValue().mean())) { needed = seeds.subList(0, 1); }
+return row;
+}
+
+private static Point measured(Experiment experiment, long value, int leftOut, Comparison.Row row) {
+        World world = experiment.world();
+        Predicate<String> any =
+                name -> row.cells().get(name) instanceof MeanOverRuns cell && cell.mean() > 0;
+        // Jobs that never run would otherwise make a small cluster look good.
+        String problem =
+                leftOut > 0 || any.test("jobsRejected")
+                        ? "the cluster cannot hold every job"
+                        : world.horizonMillis() == 0 && any.test("jobsWaiting")
+                                ? "some jobs never start"
+                                : any.test("invariantViolations")
+                                        ? "the simulation violated an invariant"
+                                        : "";
+        double dollars =
+                world.nodes().stream()
+                        .flatMap(node -> node.gpus().stream())
+                        .collect(
+                                Collectors.groupingBy(
+                                        GpuSpec::type, TreeMap::new, Collectors.counting()))
+                        .entrySet()
+                        .stream()
+                        .mapToDouble(type ->
+                                world.tariff()
+                                        .dollars(
+                                                type.getKey(),
+                                                1_000 * type.getValue(),
+                                                SimulatedCluster.START_AT,
+                                                SimulatedCluster.START_AT + MONTH_MILLIS))
+                        .sum();
+        return new Point(
+                value,
+                world.nodes().size(),
+                gpus(experiment),
+                dollars,
+                row.cells(),
+                problem,
+                row.notices());
+    }
+
+    private static long gpus(Experiment experiment) {
+        return experiment.world().nodes().stream().mapToLong(node -> node.gpus().size()).sum();
+    }
+
+    static int jobs(Experiment experiment) {
+        return experiment
+                .workload()
+                .arrivals(experiment.world().seed(), 1_000 * gpus(experiment))
+                .count();
+    }
+}

@@ -1,0 +1,267 @@
+package io.stoker.simulator.edge.plan;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.stoker.model.JobImage;
+import io.stoker.model.NodeSpec;
+import io.stoker.model.PolicySpec;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.RateImage;
+import io.stoker.model.Realm;
+import io.stoker.model.StateImage;
+import io.stoker.model.cost.Prices;
+import io.stoker.simulator.edge.experiment.Experiment;
+import io.stoker.simulator.edge.experiment.ExperimentException;
+import io.stoker.simulator.edge.experiment.Experiments;
+import io.stoker.simulator.edge.experiment.Resizing;
+import io.stoker.simulator.edge.export.ArrayThrottles;
+import io.stoker.simulator.edge.export.StateJobs;
+import io.stoker.simulator.edge.trace.GavelTrace;
+import io.stoker.simulator.edge.trace.TraceFolder;
+import io.stoker.simulator.edge.trace.TraceFormat;
+import io.stoker.simulator.edge.trace.TraceRead;
+import io.stoker.simulator.edge.trace.TraceSource;
+import io.stoker.simulator.recorded.Stall;
+import io.stoker.simulator.workload.PlainRow;
+import io.stoker.spec.document.GpuNames;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+/// The experiment that a plan varies: a file, or one that is made for a trace or a live cluster.
+///
+/// @param loader reads it with some settings changed
+/// @param assumptions what was made up for it
+public record PlanSource(
+        Experiments reader,
+        BiFunction<Experiments, Map<String, String>, Experiment> loader,
+        List<String> assumptions) {
+    private static final int USUAL_GPUS = 8;
+
+    public static PlanSource ofExperiment(TraceFolder traces, Path file) {
+        return new PlanSource(
+                new Experiments(traces),
+                (reader, settings) -> reader.load(file, settings),
+                List.of());
+    }
+
+    /// {@return the jobs of a trace on equal nodes that hold what really ran at once}
+    public static PlanSource ofTrace(TraceFolder traces, TraceSource trace) {
+        int usual = trace.format() == TraceFormat.SWF ? 1 : USUAL_GPUS;
+        List<PlainRow> rows = trace.rows(usual, GavelTrace.V100).rows();
+        boolean recordsNodes = rows.stream().anyMatch(row -> row.details().request().workers() > 0);
+        int gpus =
+                Math.max(
+                        recordsNodes ? 1 : usual,
+                        rows.stream().mapToInt(PlainRow::gpus).max().orElse(1));
+        long nodes =
+                Math.max(
+                        1,
+                        Math.ceilDiv(
+                                Stall.capacityMilli(
+                                        rows.stream().map(PlainRow::recordedRun).toList()),
+                                1_000L * gpus));
+        List<String> types =
+                rows.stream()
+                        .flatMap(row -> row.types().stream())
+                        .map(GpuNames::model)
+                        .filter(type -> !type.isEmpty())
+                        .distinct()
+                        .toList();
+        var workload =
+                new LinkedHashMap<>(
+                        Map.of(
+                                "trace",
+                                trace.file().toAbsolutePath().toString(),
+                                "format",
+                                trace.format().word()));
+        if (trace.format().countsGpus()
+                && rows.stream().anyMatch(row -> row.expectedMillis() > 0)) {
+            workload.put("estimate", "limit");
+        }
+        Map<String, Object> keys =
+                Map.of(
+                        "cluster",
+                        Map.of(
+                                "nodes",
+                                nodes,
+                                "gpus",
+                                gpus,
+                                "type",
+                                types.isEmpty() ? "H100" : types.getFirst()),
+                        "workload",
+                        workload,
+                        "order",
+                        "fifo",
+                        "backfill",
+                        "easy");
+        return made(
+                new Experiments(traces),
+                String.valueOf(trace.file().getFileName()),
+                keys,
+                List.of(
+                        "A trace describes neither cluster nor policy, so both are guessed. Correct them with --set, such as --set cluster.gpus=4 --set cluster.nodes=20, or write an experiment file."));
+    }
+
+    /// {@return the nodes, queues, policies and remembered jobs of a cluster}
+    public static PlanSource ofCluster(TraceFolder traces, StateImage state, long now) {
+        List<PlainRow> ran =
+                state.jobs().stream()
+                        .flatMap(job -> StateJobs.rowUntil(job, now).stream())
+                        .toList();
+        List<NodeSpec> nodes =
+                state.nodes().stream().map(node -> node.spec().withRealm(Realm.SIMULATED)).toList();
+        if (ran.isEmpty() || nodes.isEmpty()) {
+            throw new ExperimentException(
+                    "plan: expected a cluster with nodes on which jobs have run, found none; name a trace or an experiment");
+        }
+        long firstAt = ran.stream().mapToLong(PlainRow::submitMillis).min().orElseThrow();
+        var jobs =
+                new TraceRead<>(
+                        "the cluster",
+                        new ArrayThrottles()
+                                .applyTo(ran).stream().map(row -> row.earlier(firstAt)).toList(),
+                        List.of());
+        var prices =
+                new Prices(
+                        state.allResources()
+                                .filter(RateImage.class::isInstance)
+                                .map(one -> ((RateImage) one).rate())
+                                .toList());
+        Map<String, Object> keys = policy(state.policy());
+        keys.put("workload", Map.of());
+        keys.put(
+                "queues",
+                state.queues().stream()
+                        .collect(
+                                Collectors.toMap(
+                                        QueueSpec::name,
+                                        PlanSource::queue,
+                                        (first, _) -> first,
+                                        TreeMap::new)));
+        return made(
+                new Experiments(traces).with(new Experiments.Given(nodes, jobs, prices)),
+                "the live cluster",
+                keys,
+                List.of(
+                        "The jobs are those that the controller remembers. Running ones count for as long as they have run, and those that wait (%d) are left out, because their run times are unknown."
+                                .formatted(
+                                        state.jobs().stream()
+                                                .mapToLong(JobImage::waitingCount)
+                                                .sum()),
+                        "All known nodes are up, under today's queues and policies, without reservations, pools, learned weights, and limits on power, dollars, memory, network and storage."));
+    }
+
+    private static Map<String, Object> policy(PolicySpec policy) {
+        var keys =
+                new TreeMap<String, Object>(
+                        Map.of(
+                                "order",
+                                policy.order(),
+                                "place",
+                                policy.place(),
+                                "backfill",
+                                policy.backfill(),
+                                "backfillDepth",
+                                policy.backfillDepth(),
+                                "preemption",
+                                policy.preemption(),
+                                "defragment",
+                                policy.defragment()));
+        keys.putAll(
+                Map.of(
+                        "elastic",
+                        policy.elastic(),
+                        "strict",
+                        policy.strict(),
+                        "ageingPerHour",
+                        policy.ageingPerHour(),
+                        "reserveAfter",
+                        policy.reserveAfterMillis() + "ms",
+                        "usageHalfLife",
+                        policy.usageHalfLifeMillis() + "ms"));
+        return keys;
+    }
+
+    private static Map<String, Object> queue(QueueSpec queue) {
+        var keys =
+                new TreeMap<String, Object>(
+                        Map.of(
+                                "weight",
+                                queue.weight(),
+                                "quota",
+                                gpus(queue.quotaGpuMilli()),
+                                "borrow",
+                                gpus(queue.borrowGpuMilli()),
+                                "lend",
+                                gpus(queue.lendGpuMilli()),
+                                "maxGpus",
+                                gpus(queue.maxGpuMilli()),
+                                "maxJobs",
+                                queue.maxJobsRunning(),
+                                "maxGpusPerUser",
+                                gpus(queue.maxGpuMilliPerUser()),
+                                "maxJobsPerUser",
+                                queue.maxJobsPerUser()));
+        keys.putAll(
+                Map.of(
+                        "budget",
+                        gpus(Math.ceilDiv(queue.budgetGpuMillis(), 3_600)),
+                        "budgetWindow",
+                        queue.budgetWindowMillis() + "ms",
+                        "order",
+                        queue.order(),
+                        "place",
+                        queue.place(),
+                        "nodeSelector",
+                        queue.admission().nodes()));
+        keys.values().removeIf(""::equals);
+        return keys;
+    }
+
+    private static String gpus(long milli) {
+        return milli < 0 ? "any" : BigDecimal.valueOf(milli, 3).toPlainString();
+    }
+
+    private static PlanSource made(
+            Experiments experiments,
+            String name,
+            Map<String, Object> keys,
+            List<String> assumptions) {
+        String text = new ObjectMapper().valueToTree(keys).toPrettyString();
+        return new PlanSource(
+                experiments,
+                (reader, settings) ->
+                        reader.parse(
+                                "the experiment for " + name,
+                                text,
+                                name,
+                                Path.of("").toAbsolutePath(),
+                                settings),
+                assumptions);
+    }
+
+    /// {@return the same with these settings, unless a later call changes them again}
+    public PlanSource with(Map<String, String> settings) {
+        return new PlanSource(
+                reader,
+                (own, later) -> {
+                    var all = new LinkedHashMap<>(settings);
+                    all.putAll(later);
+                    return loader.apply(own, all);
+                },
+                assumptions);
+    }
+
+    PlanSource with(Resizing size) {
+        return new PlanSource(reader.with(size), loader, assumptions);
+    }
+
+    public Experiment load() {
+        return loader.apply(reader, Map.of());
+    }
+}

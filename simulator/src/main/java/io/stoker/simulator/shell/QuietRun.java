@@ -1,0 +1,107 @@
+package io.stoker.simulator.shell;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.JobImage;
+import io.stoker.model.PendingReason;
+import io.stoker.model.ReservationImage;
+import io.stoker.model.StateImage;
+import io.stoker.scheduler.CycleReport;
+import io.stoker.scheduler.queue.Reasons;
+import io.stoker.simulator.fleet.Timers;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether a run goes on in which nothing has happened to any job for a while.
+final class QuietRun {
+    /// Failures and recurring windows never run out, so a run without a horizon stops waiting for
+    /// them.
+    private static final long MAX_IDLE_MILLIS = 365 * 86_400_000L;
+
+    /// The same while jobs without an end are running.
+    private static final long MAX_ENDLESS_MILLIS = 86_400_000L;
+
+    private final World world;
+    private @Nullable Reasons reasons;
+    private long lastRepairAt;
+    private long lastProgressAt;
+    private long stalledUntil;
+    private long awaitedAt;
+
+    QuietRun(World world, long startAt) {
+        this.world = world;
+        this.lastProgressAt = startAt;
+    }
+
+    void explained(CycleReport report) {
+        reasons = report.reasons();
+    }
+
+    void timer(long at, long code) {
+        if (Timers.restoresCapacity(code)) {
+            lastRepairAt = Math.max(lastRepairAt, at);
+        }
+    }
+
+    void progressed(long now) {
+        lastProgressAt = now;
+    }
+
+    void stalled(long untilAt) {
+        stalledUntil = untilAt;
+    }
+
+    /// {@return the latest time for which the run was kept going}
+    long awaitedAt() {
+        return awaitedAt;
+    }
+
+    /// {@return whether something is scheduled after `quietSince` that could change a job}
+    boolean extend(ClusterState state, long now, long quietSince, boolean anyRunning) {
+        if (world.horizonMillis() == 0
+                && now - lastProgressAt > (anyRunning ? MAX_ENDLESS_MILLIS : MAX_IDLE_MILLIS)) {
+            return false;
+        }
+        long due =
+                anyRunning && world.horizonMillis() > 0 && world.fleet().failures().active()
+                        ? now + world.horizonMillis()
+                        : stalledUntil;
+        StateImage image = state.image();
+        boolean lacksRoom = false;
+        for (JobImage job : image.jobs()) {
+            if (!job.state().terminal()) {
+                due = Math.max(due, Math.max(job.spec().time().deadlineAt(), job.pausedUntil()));
+                lacksRoom = lacksRoom || job.waitingCount() > 0 && lacksRoom(job);
+            }
+        }
+        if (lacksRoom) {
+            due = Math.max(due, Math.max(lastRepairAt, state.pending().nextAlarm().orElse(0)));
+            for (ReservationImage window : image.reservations()) {
+                due =
+                        Math.max(
+                                due,
+                                window.spec().durationMillis() > 0
+                                        ? window.endAt()
+                                        : window.startAt());
+            }
+        }
+        awaitedAt = due > quietSince ? due : awaitedAt;
+        return due > quietSince;
+    }
+
+    /// No repair helps a job that its queue's limits refuse.
+    private boolean lacksRoom(JobImage job) {
+        Optional<PendingReason> reason =
+                reasons == null
+                        ? Optional.empty()
+                        : reasons.reasonFor(job.id(), job.spec(), job.avoidNodes());
+        return switch (reason.orElseGet(PendingReason.NotEvaluated::new)) {
+            case PendingReason.QueueLimit _,
+                    PendingReason.UserLimit _,
+                    PendingReason.QueueQuota _,
+                    PendingReason.QueuePaused _,
+                    PendingReason.BudgetExhausted _ ->
+                    false;
+            default -> true;
+        };
+    }
+}
