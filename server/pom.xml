@@ -6,7 +6,7 @@
   <properties>
     <!-- These tests mostly wait for sockets and heartbeats. -->
     <forkCount>2</forkCount>
-    <slow.tests>ControllerProcessTest, HttpLimitsTest, RelayTest, StreamTest</slow.tests>
+    <slow.tests>ControllerProcessTest, HttpLimitsTest, RelayTest, RotationTest, StreamTest</slow.tests>
   </properties>
   <dependencies>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-api</artifactId></dependency>

@@ -25,13 +25,14 @@ def renew(refused: Server, post: Callable[[dict[str, str]], Any]) -> None:
         fcntl.lockf(lock, fcntl.LOCK_EX)
         if read_text(token_file).strip() == refused.token:
             reply = post({"refreshToken": read_text(refresh_file).strip()})
-            _write(refresh_file, reply["refreshToken"])
-            _write(token_file, reply["token"])
+            replace_file(refresh_file, reply["refreshToken"])
+            replace_file(token_file, reply["token"])
 
 
-def _write(path: Path, secret: str) -> None:
+def replace_file(path: Path, text: str, mode: int = 0o600) -> None:
     descriptor, name = tempfile.mkstemp(dir=path.parent, prefix=".")
     with open(descriptor, "w") as file:
-        print(secret, file=file, flush=True)
+        os.fchmod(descriptor, mode)
+        print(text, file=file, flush=True)
         os.fsync(descriptor)
     os.replace(name, path)

@@ -23,6 +23,7 @@ from ._config import read_text
 from ._discovery import Server
 from ._errors import ApiError, StokerError, Unavailable
 from ._login import renew
+from ._rotation import follow_rotation
 
 T = TypeVar("T")
 MAX_FRAME_BYTES = 1 << 20
@@ -211,6 +212,7 @@ def _connect_tls(address: str, timeout: float, ca: Path | None) -> http.client.H
         with suppress(ssl.SSLCertVerificationError):
             connection, is_controller = handshake(ca, by_name=False)
             if is_controller:
+                follow_rotation(ca, connection.sock)
                 return connection
             connection.close()
     # A job gets the cluster's authority even where its URL names a proxy with a public certificate.

@@ -186,6 +186,37 @@ class ClusterTest(unittest.TestCase):
                 client = stoker.Client(f"https://127.0.0.9:{server.server_address[1]}")
                 self.assertRaisesRegex(stoker.StokerError, "status 501" if trusted else "found .*node", client.job, 1)
 
+    @unittest.skipIf(sys.version_info < (3, 10), "ssl shows no certificate chain")
+    def test_the_ca_file_follows_rotations(self) -> None:
+        old = cli("certs", "export-ca")
+        old_keys = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        Path("own.pem").write_text((Path.home() / ".local/share/stoker/keys/controller/key.pem").read_text() + old)
+        old_keys.load_cert_chain("own.pem")
+        for _ in range(2):
+            cli("certs", "rotate")
+            until(lambda: cli("certs", "export-ca").count("BEGIN") == 1)
+        new, ca = cli("certs", "export-ca"), Path("ca.pem")
+
+        def after_request(text: str) -> str:
+            ca.write_text(text)
+            list(stoker.Client(ca=ca).jobs())
+            return ca.read_text()
+
+        ca.touch()
+        ca.chmod(0o640)
+        until(lambda: after_request(old) == new)
+        self.assertEqual(after_request(new + old), new)
+        self.assertEqual(after_request("# edited\n" + old), "# edited\n" + old)
+        self.assertEqual(ca.stat().st_mode & 0o777, 0o640)
+
+        ca.write_text(new + old)
+        with TCPServer(("127.0.0.1", 0), BaseHTTPRequestHandler) as lagging, ThreadPoolExecutor() as pool:
+            lagging.socket = old_keys.wrap_socket(lagging.socket, server_side=True)
+            pool.submit(lagging.handle_request)
+            client = stoker.Client(f"https://127.0.0.1:{lagging.server_address[1]}", ca=ca)
+            self.assertRaisesRegex(stoker.StokerError, "status 501", client.job, 1)
+        self.assertEqual(ca.read_text(), new + old)
+
     def test_errors_name_their_cause(self) -> None:
         self.assertRaisesRegex(stoker.ApiError, "gpus", self.client.submit, run="true", gpsu=1)
         self.assertRaisesRegex(stoker.ApiError, "did you mean state", list, self.client.jobs(stat="active"))
