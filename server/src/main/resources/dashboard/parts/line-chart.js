@@ -71,8 +71,10 @@ class LineChart extends Part {
       data: {
         datasets: this.series.map((s) => ({
           label: s.label, data: [], borderColor: colour(s.colour), backgroundColor: `${colour(s.colour)}22`,
-          borderWidth: 1.6, borderDash: s.dashed ? [4, 3] : [], pointRadius: 0, fill: s.fill ? 'origin' : false,
+          borderWidth: 1.6, borderDash: s.dashed ? [4, 3] : [], fill: s.fill ? 'origin' : false,
           stepped: s.stepped ?? false, tension: 0,
+          // A single value makes no line.
+          pointRadius: this.whole ? ({ dataset }) => (dataset?.data.length === 1 ? 3 : 0) : 0,
         })),
       },
       options: this.options(colour),
@@ -100,7 +102,7 @@ class LineChart extends Part {
         },
       },
       scales: {
-        x: { type: 'linear', grid: { display: false }, border: { color: colour('line') }, ticks: { color: colour('faint'), font, maxTicksLimit: 6, maxRotation: 0, autoSkipPadding: 36, align: 'inner', callback: place } },
+        x: { type: 'linear', grid: { display: false }, border: { color: colour('line') }, ticks: { color: colour('faint'), font, maxTicksLimit: 6, precision: 0, maxRotation: 0, autoSkipPadding: 36, align: 'inner', callback: place } },
         y: {
           min: this.whole && !this.series[0].fill ? undefined : 0, max: this.ratio ? 1 : undefined, suggestedMax: this.ratio ? 1 : this.whole ? undefined : 4, border: { display: false },
           grid: { color: colour('line') }, ticks: { color: colour('faint'), font, maxTicksLimit: 5, precision: this.ratio || this.whole ? undefined : 0, callback: format },

@@ -32,7 +32,7 @@ const ownJobs = (state, limit) => `jobs${query({ user: myName(), state, withoutT
 /** Where an ordinary user begins: their jobs, and the quota and budget of their queues. */
 class HomeScreen extends Part {
   active = fresh(this, ownJobs('active', 20));
-  ended = fresh(this, ownJobs('SUCCEEDED,FAILED,CANCELLED,TIMED_OUT,DEADLINE_MISSED,REJECTED', 5));
+  ended = fresh(this, ownJobs('finished', 5));
   users = fresh(this, `users${query({ q: myName() })}`);
   queues = fresh(this, 'queues?limit=1000');
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserType;
+import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,16 @@ record Chromium(Playwright playwright, Browser browser) implements AutoCloseable
                                 .setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
         var options = new BrowserType.LaunchOptions().setExecutablePath(PROGRAM).setArgs(FLAGS);
         return new Chromium(playwright, playwright.chromium().launch(options));
+    }
+
+    /// Writes `target/dashboard/NAME.png` if `-Dstoker.pictures=true` is set.
+    static void screenshot(Page page, String name) {
+        if (Boolean.getBoolean("stoker.pictures")) {
+            page.waitForTimeout(1_500); // Charts are drawn after their data arrives.
+            page.screenshot(
+                    new Page.ScreenshotOptions()
+                            .setPath(Path.of("target", "dashboard", name + ".png")));
+        }
     }
 
     @Override

@@ -170,10 +170,10 @@ class DashboardBrowserIT {
 
     private void inBothThemes(String screen) {
         String first = theme();
-        keepPicture(screen);
+        Chromium.screenshot(page, screen + "-" + theme());
         page.keyboard().press("t");
         page.waitForFunction("first => document.documentElement.dataset.theme !== first", first);
-        keepPicture(screen);
+        Chromium.screenshot(page, screen + "-" + theme());
     }
 
     @Test
@@ -479,18 +479,6 @@ class DashboardBrowserIT {
 
     private void show(String screen) {
         page.navigate(demo.address() + "/#/" + screen);
-    }
-
-    // For a person who asks for them with -Dstoker.pictures=true, below target/dashboard. Drawn
-    // whole after a moment.
-    private void keepPicture(String name) {
-        if (!Boolean.getBoolean("stoker.pictures")) {
-            return;
-        }
-        page.waitForTimeout(700);
-        page.screenshot(
-                new Page.ScreenshotOptions()
-                        .setPath(Path.of("target", "dashboard", name + "-" + theme() + ".png")));
     }
 
     private int total() {

@@ -87,6 +87,7 @@ class TeamBrowserIT {
                 chromium.browser()
                         .newPage(
                                 new Browser.NewPageOptions()
+                                        .setViewportSize(1366, 900)
                                         .setIgnoreHTTPSErrors(true)
                                         .setReducedMotion(ReducedMotion.REDUCE));
         page.setDefaultTimeout(60_000);
@@ -139,6 +140,7 @@ class TeamBrowserIT {
             show(ada, "compare?jobs=" + job);
             assertThat(ada.innerText("compare-screen tr:has-text('0.25')")).contains("7");
             ada.waitForSelector("compare-screen canvas");
+            Chromium.screenshot(ada, "compare");
             opensAShell(job);
             anotherUserIsRefusedAndThenDisabled(job);
         } finally {
@@ -153,6 +155,9 @@ class TeamBrowserIT {
         assertThat(ada.innerText("[data-active]:has(tbody tr)")).contains("running");
         ada.waitForSelector("[data-quota]:not(:has-text('nlp')):has-text('of 100 GPU-hours')");
         assertThat(ada.innerText("side-nav nav")).contains("My work").doesNotContain("Faults");
+        call(ada, "POST", "jobs", "{name: 'prepare', run: 'true', gpus: 0, cpus: 0.1}");
+        ada.waitForSelector("[data-ended] tr:has-text('prepare')");
+        Chromium.screenshot(ada, "my-work");
         ada.click("side-nav button");
         ada.waitForSelector("side-nav :text('Faults')");
     }
@@ -167,6 +172,7 @@ class TeamBrowserIT {
             ada.keyboard().press("Enter");
         }
         ada.waitForSelector("job-console pre:has-text('<b>job=" + job + "'):has-text('sleep 600')");
+        Chromium.screenshot(ada, "shell");
         assertThatThrownBy(() -> call(admin, "POST", input.replace("/api/v1/", ""), "{text: 'id'}"))
                 .hasMessageContaining("an open console of this sign-in");
         ada.click("job-console :text('Close')");
