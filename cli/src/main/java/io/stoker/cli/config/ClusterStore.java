@@ -112,7 +112,8 @@ public final class ClusterStore {
         });
     }
 
-    /// Makes a cluster the default, with a new token. It is added unless it exists with these URLs.
+    /// Makes a cluster the default, with a new token. It replaces one of this name that has the
+    /// same first URL.
     ///
     /// @param ca the text of a PEM file
     public void signIn(
@@ -129,7 +130,9 @@ public final class ClusterStore {
                 refreshToken,
                 ca,
                 true,
-                one -> one.name().equals(name) && one.controllers().equals(urls));
+                one ->
+                        one.name().equals(name)
+                                && one.controllers().getFirst().equals(urls.getFirst()));
     }
 
     /// After a rename by hand, an entry still uses the files of its old name.

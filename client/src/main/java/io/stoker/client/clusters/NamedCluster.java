@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /// @param ca the certificate of the cluster's authority; empty for those that Java trusts
 public record NamedCluster(
         String name, List<URI> controllers, Optional<Path> tokenFile, Optional<Path> ca) {
-    private static final int MAX_CONTROLLERS = 16;
+    public static final int MAX_CONTROLLERS = 16;
     private static final int MAX_TOKEN_BYTES = 64 << 10;
     private static final Pattern LOOPBACK =
             Pattern.compile("(?i)localhost|127(\\.\\d{1,3}){3}|\\[::1]");

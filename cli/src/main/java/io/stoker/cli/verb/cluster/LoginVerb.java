@@ -14,9 +14,11 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.attach.HiddenInput;
+import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.clusters.ClusterFile;
 import io.stoker.client.clusters.NamedCluster;
+import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.ServerClient;
 import java.io.IOException;
 import java.net.URI;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker login`: checks a server, its authority and a token, and stores them as the default
@@ -71,10 +74,12 @@ public final class LoginVerb extends NamedVerb {
                             issued.isPresent()
                                     ? issued.get().token()
                                     : terminal ? HiddenInput.read("token", session) : piped);
-            CallerIdentity who = client(cluster, Optional.of(token), session).identity().value();
+            StokerClient client = client(cluster, Optional.of(token), session);
+            CallerIdentity who = client.identity().value();
+            List<URI> others = otherControllers(cluster, client);
             store.signIn(
                     cluster.name(),
-                    cluster.controllers(),
+                    Stream.concat(cluster.controllers().stream(), others.stream()).toList(),
                     token,
                     issued.map(OidcToken::refreshToken),
                     ca);
@@ -84,6 +89,7 @@ public final class LoginVerb extends NamedVerb {
                             Objects.requireNonNullElse(who.user(), "anybody"),
                             who.role(),
                             cluster.name());
+            others.forEach(url -> session.out().printf("Also stored its controller %s.%n", url));
             Settings settings = SettingsLoader.loadForClient(arguments, session);
             if (!settings.builtIn(Setting.SERVER)) {
                 session.say(
@@ -94,6 +100,25 @@ public final class LoginVerb extends NamedVerb {
             return ExitCode.OK;
         } catch (IllegalArgumentException wrong) {
             throw CliFailure.usage(String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    /// Only with a CA file, which then decides who gets the token at those addresses too.
+    private static List<URI> otherControllers(NamedCluster cluster, StokerClient client) {
+        if (cluster.ca().isEmpty()) {
+            return List.of();
+        }
+        try {
+            var members =
+                    client.controllers().list(Query.NONE, NamedCluster.MAX_CONTROLLERS).values();
+            return members.stream()
+                    .filter(_ -> members.size() > 1)
+                    .flatMap(one -> NamedCluster.urls("https://" + one.spec().http()).stream())
+                    .filter(url -> !cluster.controllers().contains(url))
+                    .limit(NamedCluster.MAX_CONTROLLERS - cluster.controllers().size())
+                    .toList();
+        } catch (ClientException | IllegalArgumentException notListed) {
+            return List.of(); // The given addresses work.
         }
     }
 
@@ -113,10 +138,13 @@ public final class LoginVerb extends NamedVerb {
                         .text("--name")
                         .or(file::defaultName)
                         .flatMap(file::find)
-                        .filter(one -> one.controllers().equals(urls))
+                        .filter(one -> one.controllers().getFirst().equals(urls.getFirst()))
                         .or(() ->
                                 file.clusters().stream()
-                                        .filter(one -> one.controllers().equals(urls))
+                                        .filter(one ->
+                                                one.controllers()
+                                                        .getFirst()
+                                                        .equals(urls.getFirst()))
                                         .findFirst());
         return new NamedCluster(
                 arguments
