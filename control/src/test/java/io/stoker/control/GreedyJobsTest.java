@@ -23,10 +23,13 @@ import io.stoker.model.WorkerRequest;
 import io.stoker.model.cost.Curve;
 import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.cost.Rate;
+import io.stoker.model.feature.NoRequeue;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -250,10 +253,11 @@ class GreedyJobsTest extends RulesCluster {
         assertThat(nodesOf(submit(limited(HOUR, job)))).hasSize(1);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aJobBeyondItsEstimateIsRequeuedWhenTheBudgetIsSpent(boolean dollars) {
-        QueueSpec queue = new QueueSpec("q", false);
+    /// Two GPU-hours for the queue `q`.
+    private void budget(boolean dollars, boolean hard) {
+        QueueSpec queue =
+                new QueueSpec("q", false)
+                        .toBuilder().limits(QueueLimits.NONE.withHardBudget(hard)).build();
         String type = node.gpus().getFirst().type();
         t.ask(
                 new PriceCommand.SetRate(
@@ -264,10 +268,50 @@ class GreedyJobsTest extends RulesCluster {
         queue(
                 dollars
                         ? queue.toBuilder()
-                                .limits(QueueLimits.NONE.withBudget(2_000_000, 365 * DAY))
+                                .limits(queue.limits().withBudget(2_000_000, 365 * DAY))
                                 .build()
                         : queue.withBudget(2 * HOUR, 365 * DAY));
-        long id = submit(timed(MINUTE, 0, job(1, 4).withQueue("q")));
+    }
+
+    @Test
+    void aJobWithoutARunTimeOutlastsABudgetUntilThatIsMadeHard() {
+        budget(false, false);
+        long id = submit(job(1, 4).withQueue("q"));
+        long once =
+                submit(
+                        job(1, 4)
+                                .withQueue("q")
+                                .withEnvironment(new TreeMap<>(Map.of(NoRequeue.VARIABLE, "1"))));
+        t.pass(HOUR);
+        assertThat(t.stateOf(id)).isEqualTo(JobState.RUNNING);
+
+        budget(false, true);
+        t.pass(1_000);
+        assertThat(t.stateOf(id)).isEqualTo(JobState.PENDING);
+        assertThat(t.stateOf(once)).isEqualTo(JobState.CANCELLED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHardBudgetKeepsWhatItSetAsideForAJobWithALimit(boolean dollars) {
+        budget(dollars, true);
+        long limited = submit(limited(HOUR, job(1, 1).withQueue("q")));
+        long id = submit(SLOW.withQueue("q"));
+        assertThat(grace(id)).isEqualTo(5 * MINUTE);
+
+        t.pass(14 * MINUTE);
+        assertThat(t.stateOf(id)).isEqualTo(JobState.RUNNING);
+        t.pass(MINUTE + 1_000);
+        obey();
+        assertThat(reason(id)).endsWith("BudgetExhausted");
+        assertThat(t.stateOf(limited)).isEqualTo(JobState.RUNNING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,60000", "true,60000", "false,0", "true,0"})
+    void aJobWithoutALimitIsRequeuedWhenTheBudgetIsSpent(boolean dollars, long expected) {
+        budget(dollars, expected == 0);
+        long id = submit(timed(expected, 0, job(1, 4).withQueue("q")));
         t.pass(29 * MINUTE);
         assertThat(t.stateOf(id)).isEqualTo(JobState.RUNNING);
         t.pass(MINUTE + 1_000);

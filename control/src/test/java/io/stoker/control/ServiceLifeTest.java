@@ -11,6 +11,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.RouteRules;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
@@ -20,6 +21,7 @@ import io.stoker.model.ServiceStatus.Replica;
 import io.stoker.model.StateImage;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerImage;
+import io.stoker.model.cost.QueueLimits;
 import io.stoker.testing.SeededRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +59,23 @@ class ServiceLifeTest {
 
         stage.probe(stage.endpoints().getFirst(), false, false);
         assertThat(stage.endpoints()).extracting(Replica::jobId).containsExactly(2L);
+    }
+
+    @Test
+    void aHardBudgetStopsReplicasUntilItIsRaised() {
+        QueueSpec queue =
+                new QueueSpec("default", false)
+                        .toBuilder().limits(QueueLimits.NONE.withHardBudget(true)).build();
+        long window = QueueLimits.MAX_WINDOW_MILLIS;
+        Theatre theatre = stage.theatre;
+        theatre.ask(new Command.RaiseFeatureLevel(theatre.now, FeatureLevel.RELEASE_0_3));
+        theatre.ask(new Command.PutQueue(theatre.now, queue.withBudget(120_000, window), "ada"));
+        stage.put(chat("v1", 1));
+        assertThat(stage.settle().endpoints()).hasSize(1);
+        assertThat(stage.settle().endpoints()).isEmpty();
+
+        theatre.ask(new Command.PutQueue(theatre.now, queue.withBudget(900_000, window), "ada"));
+        assertThat(stage.settle().endpoints()).hasSize(1);
     }
 
     @Test

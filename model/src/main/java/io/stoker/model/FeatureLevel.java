@@ -139,6 +139,7 @@ public final class FeatureLevel {
                     RELEASE_0_3;
             case Command.RecordUsage _ -> SHARED_SERVING;
             case Command.CreateToken c when !c.token().scope().isApi() -> SHARED_SERVING;
+            case Command.PutQueue c when c.queue().limits().hardBudget() -> RELEASE_0_3;
             case Command.PutQueue c when c.queue().admission().needsRelease03() -> RELEASE_0_3;
             case Command.PutQueue c when !c.queue().admission().isOpen() -> TEAMS;
             case Command.PutQueue c -> c.queue().limits().any() ? SIXTH : FIRST;

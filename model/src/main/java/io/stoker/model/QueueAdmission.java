@@ -86,10 +86,18 @@ public record QueueAdmission(
     /// {@return what holds in a queue} A field that it does not set comes from the nearest queue
     /// above, whose quota its jobs use.
     public static QueueAdmission of(String queue, Function<String, @Nullable QueueSpec> queues) {
+        QueueAdmission rules = inherited(queue, queues);
+        return queues.apply(queue) instanceof QueueSpec spec && spec.limits().hardBudget()
+                ? rules.withBoundedGrace()
+                : rules;
+    }
+
+    private static QueueAdmission inherited(
+            String queue, Function<String, @Nullable QueueSpec> queues) {
         QueueAdmission own =
                 queues.apply(queue) instanceof QueueSpec spec ? spec.admission() : OPEN;
         int slash = queue.lastIndexOf('/');
-        return slash < 0 ? own : own.below(of(queue.substring(0, slash), queues));
+        return slash < 0 ? own : own.below(inherited(queue.substring(0, slash), queues));
     }
 
     private QueueAdmission below(QueueAdmission above) {
@@ -114,7 +122,13 @@ public record QueueAdmission(
     /// {@return the rules as they hold at a feature level} Without a bound on the grace period, a
     /// job could outlast the maximum time by a day.
     public QueueAdmission at(int featureLevel) {
-        return featureLevel < FeatureLevel.RELEASE_0_3 || maxTimeMillis == 0 || maxGraceMillis > 0
+        return featureLevel < FeatureLevel.RELEASE_0_3 || maxTimeMillis == 0
+                ? this
+                : withBoundedGrace();
+    }
+
+    private QueueAdmission withBoundedGrace() {
+        return maxGraceMillis > 0
                 ? this
                 : new QueueAdmission(
                         members,

@@ -246,7 +246,7 @@ public record QueueSpec(
                         budgetWindowMillis,
                         order,
                         place,
-                        (limits.any() ? ", limits=" + limits : "")
+                        (limits.any() || limits.hardBudget() ? ", limits=" + limits : "")
                                 + (admission.isOpen() ? "" : ", admission=" + admission));
     }
 

@@ -84,6 +84,7 @@ final class RecordCodec {
                         .setDollarWindowMillis(queue.limits().budgetWindowMillis())
                         .setMaxMemoryMib(queue.limits().maxMemoryMib())
                         .setMaxNetworkMbps(queue.limits().maxNetworkMbps())
+                        .setHardBudget(queue.limits().hardBudget())
                         .setMaxStorageMib(queue.limits().maxStorageMib());
         if (!queue.admission().isOpen()) {
             record.setAdmission(UserCodec.encode(queue.admission()));
@@ -118,7 +119,8 @@ final class RecordCodec {
                         record.getDollarWindowMillis(),
                         record.getMaxMemoryMib(),
                         record.getMaxNetworkMbps(),
-                        record.getMaxStorageMib()),
+                        record.getMaxStorageMib(),
+                        record.getHardBudget()),
                 UserCodec.decode(record.getAdmission()));
     }
 

@@ -147,7 +147,12 @@ abstract class RandomCluster extends RandomJobs {
                 .toBuilder()
                         .limits(
                                 new QueueLimits(
-                                        7L * budget, 3L * budget, quota, 2L * quota, 5L * quota))
+                                        7L * budget,
+                                        3L * budget,
+                                        quota,
+                                        2L * quota,
+                                        5L * quota,
+                                        budget % 2 == 1))
                         .build();
     }
 

@@ -29,7 +29,53 @@ public record Queue(
             @Doc("0 for no limit, as for the next two") long maxMemoryMib,
             long maxNetworkMbps,
             long maxStorageMib,
-            @Doc("set on this queue, if any") @Omitted @Nullable AdmissionRules admission) {
+            @Doc("set on this queue, if any") @Omitted @Nullable AdmissionRules admission,
+            @Doc("true if a spent budget stops jobs that declare no run time") @Omitted
+                    @Nullable Boolean hardBudget) {
+
+        /// The constructor of release 0.2.0.
+        public Spec(
+                boolean paused,
+                int weight,
+                long quotaGpuMilli,
+                long borrowGpuMilli,
+                long lendGpuMilli,
+                long maxGpuMilli,
+                int maxJobsRunning,
+                long maxGpuMilliPerUser,
+                int maxJobsPerUser,
+                double budgetGpuSeconds,
+                double budgetWindowSeconds,
+                String order,
+                String place,
+                double budgetDollars,
+                double dollarWindowSeconds,
+                long maxMemoryMib,
+                long maxNetworkMbps,
+                long maxStorageMib,
+                @Nullable AdmissionRules admission) {
+            this(
+                    paused,
+                    weight,
+                    quotaGpuMilli,
+                    borrowGpuMilli,
+                    lendGpuMilli,
+                    maxGpuMilli,
+                    maxJobsRunning,
+                    maxGpuMilliPerUser,
+                    maxJobsPerUser,
+                    budgetGpuSeconds,
+                    budgetWindowSeconds,
+                    order,
+                    place,
+                    budgetDollars,
+                    dollarWindowSeconds,
+                    maxMemoryMib,
+                    maxNetworkMbps,
+                    maxStorageMib,
+                    admission,
+                    null);
+        }
 
         /// Without admission rules.
         public Spec(

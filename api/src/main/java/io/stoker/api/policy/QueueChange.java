@@ -28,7 +28,56 @@ public record QueueChange(
         @Range(min = 0, max = 1_000_000_000_000L) @Nullable Long maxMemoryMib,
         @Range(min = 0, max = 1_000_000_000_000L) @Nullable Long maxNetworkMbps,
         @Range(min = 0, max = 1_000_000_000_000L) @Nullable Long maxStorageMib,
-        @Nullable AdmissionChange admission) {
+        @Nullable AdmissionChange admission,
+        @Doc(
+                        "whether a spent budget stops jobs that declare no run time; a queue's first budget does by default")
+                @Nullable Boolean hardBudget) {
+
+    /// The constructor of release 0.2.0.
+    public QueueChange(
+            @Nullable Boolean paused,
+            @Nullable Integer weight,
+            @Nullable Long quotaGpuMilli,
+            @Nullable Long borrowGpuMilli,
+            @Nullable Long lendGpuMilli,
+            @Nullable Long maxGpuMilli,
+            @Nullable Integer maxJobsRunning,
+            @Nullable Long maxGpuMilliPerUser,
+            @Nullable Integer maxJobsPerUser,
+            @Nullable Double budgetGpuSeconds,
+            @Nullable Double budgetWindowSeconds,
+            @Nullable String order,
+            @Nullable String place,
+            @Nullable Boolean belowUse,
+            @Nullable Double budgetDollars,
+            @Nullable Double dollarWindowSeconds,
+            @Nullable Long maxMemoryMib,
+            @Nullable Long maxNetworkMbps,
+            @Nullable Long maxStorageMib,
+            @Nullable AdmissionChange admission) {
+        this(
+                paused,
+                weight,
+                quotaGpuMilli,
+                borrowGpuMilli,
+                lendGpuMilli,
+                maxGpuMilli,
+                maxJobsRunning,
+                maxGpuMilliPerUser,
+                maxJobsPerUser,
+                budgetGpuSeconds,
+                budgetWindowSeconds,
+                order,
+                place,
+                belowUse,
+                budgetDollars,
+                dollarWindowSeconds,
+                maxMemoryMib,
+                maxNetworkMbps,
+                maxStorageMib,
+                admission,
+                null);
+    }
 
     /// Without admission rules.
     public QueueChange(

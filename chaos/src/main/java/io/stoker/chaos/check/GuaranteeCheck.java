@@ -8,7 +8,8 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationImage;
 
 /// Whatever the jobs of the queue `greedy` say, those of `team` start in bounded time, and a budget
-/// holds where every job has a time limit. Only scripts with these two queues are judged.
+/// holds where it is hard or every job has a time limit. Only scripts with these two queues are
+/// judged.
 final class GuaranteeCheck implements Check {
 
     /// One borrower may run for just under an hour, and then another take as long to stop.
@@ -19,15 +20,21 @@ final class GuaranteeCheck implements Check {
     /// For starts and for default grace periods, which no budget sets aside.
     private static final double BUDGET_MARGIN = 1.01;
 
+    /// All 32 GPUs, for the minute between two checks and the longest grace period.
+    private static final long HARD_MARGIN_GPU_MILLIS = 32 * 6 * MINUTE;
+
     @Override
     public void inspect(long now, ClusterState state, ProgressOracle oracle) {
         if (!(state.queues().get("greedy") instanceof QueueSpec greedy)) {
             return;
         }
         long spent = state.scheduling().use(greedy.name()).spentGpuMillis(now);
+        boolean hard = greedy.limits().hardBudget();
         if (greedy.hasBudget()
-                && greedy.admission().maxTimeMillis() > 0
-                && spent > BUDGET_MARGIN * greedy.budgetGpuMillis()) {
+                && (hard || greedy.admission().maxTimeMillis() > 0)
+                && spent
+                        > BUDGET_MARGIN * greedy.budgetGpuMillis()
+                                + (hard ? HARD_MARGIN_GPU_MILLIS : 0)) {
             throw new Violation(
                     "budget-exceeded: %d of %d GPU-milliseconds"
                             .formatted(spent, greedy.budgetGpuMillis()));

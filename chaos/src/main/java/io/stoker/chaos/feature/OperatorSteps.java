@@ -76,7 +76,13 @@ final class OperatorSteps {
             case "unreserve" ->
                     client.send(at -> new Command.DeleteReservation(at, step.word(1), BY));
             case "policy" -> policy(step);
-            case "restrict", "partition", "disable", "delete-user", "join-team", "secret" ->
+            case "restrict",
+                    "hard-budget",
+                    "partition",
+                    "disable",
+                    "delete-user",
+                    "join-team",
+                    "secret" ->
                     new TeamSteps(client).run(step);
             case "access" -> access(step);
             case "failover" -> {

@@ -20,6 +20,7 @@ record TeamSteps(Client client) {
         String name = step.word(1);
         switch (step.word(0)) {
             case "restrict" -> restrict(step);
+            case "hard-budget" -> hardenBudget(name);
             case "partition" -> partition(step);
             case "disable" ->
                     client.during(
@@ -87,6 +88,13 @@ record TeamSteps(Client client) {
                                 .maxJobsPerUser(step.number(4))
                                 .build();
         client.send(at -> new Command.PutQueue(at, queue, BY));
+    }
+
+    private void hardenBudget(String name) {
+        if (client.state().queues().get(name) instanceof QueueSpec queue) {
+            QueueSpec hard = queue.toBuilder().limits(queue.limits().withHardBudget(true)).build();
+            client.send(at -> new Command.PutQueue(at, hard, BY));
+        }
     }
 
     private void set(String name, QueueAdmission rules) {

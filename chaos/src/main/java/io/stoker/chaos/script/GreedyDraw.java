@@ -27,6 +27,7 @@ final class GreedyDraw {
     List<String> lines() {
         boolean preempts = draw.chance(0.8);
         boolean limited = draw.chance(0.4);
+        boolean hard = seed / EVERY % 4 == 2;
         var lines =
                 new ArrayList<>(
                         List.of(
@@ -43,12 +44,21 @@ final class GreedyDraw {
                                 "  greedy: {quota: 8%s%s}"
                                         .formatted(
                                                 preempts ? "" : ", borrow: 0",
-                                                limited ? ", budget: 60, budgetWindow: 24h" : ""),
+                                                limited || hard
+                                                        ? ", budget: 60, budgetWindow: 24h"
+                                                        : ""),
                                 "  team: {quota: 24, budget: 10, budgetWindow: 24h}",
                                 "reservations:",
                                 "  - {name: paper, start: 150m, duration: 30m, nodes: [node-00000]}"));
         steps.add(new Step(0, "plan-on-demand"));
-        if (limited) {
+        if (hard) {
+            steps.add(new Step(0, "hard-budget greedy"));
+            steps.add(
+                    new Step(
+                            1,
+                            "submit open workload: {executor: compute, duration_ms: 40000000}; queue: greedy; gpus: 8; checkpoint: {grace: 24h}"));
+            steps.add(new Step(10 * HOUR_SECONDS, "force open"));
+        } else if (limited) {
             steps.add(new Step(0, "restrict greedy 30000 u1 1000 360 0"));
         }
         for (int number = 0; number < 8; number++) {

@@ -13,16 +13,21 @@ import io.stoker.model.Level;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.StopRules;
+import io.stoker.model.cost.QueueLimits;
+import io.stoker.model.feature.NoRequeue;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.scheduler.running.Tenants;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /// Requeues a job without a time limit that runs beyond its estimate into a reservation or
-/// maintenance, or beyond its queue's budget. Nothing else would end it.
+/// maintenance, or beyond its queue's budget. A hard budget also stops a job without an estimate.
+/// Nothing else would end them.
 public final class OverrunLoop implements Loop {
 
     /// Other jobs of the queue may start and spend the budget sooner.
@@ -78,7 +83,7 @@ public final class OverrunLoop implements Loop {
 
     private void watch(long epoch, ClusterState state, Actions actions) {
         if (!state.reservations().isEmpty() || state.scheduling().running().tenants().anyLimit()) {
-            estimated(epoch, state).ifPresent(gang -> lookAt(expectedEnd(gang), gang, actions));
+            watched(epoch, state).ifPresent(gang -> lookAt(expectedEnd(gang), gang, actions));
         }
     }
 
@@ -87,29 +92,34 @@ public final class OverrunLoop implements Loop {
         actions.wakeAt(at);
     }
 
-    private static Optional<RunningGang> estimated(long epoch, ClusterState state) {
+    private static Optional<RunningGang> watched(long epoch, ClusterState state) {
         return state.scheduling()
                 .running()
                 .find(epoch)
                 .filter(gang ->
                         gang.live()
                                 && gang.job().spec().time().limitMillis() == 0
-                                && gang.job().remainingMillis() > 0);
+                                && (hasEstimate(gang)
+                                        || queueOf(gang, state).limits().hardBudget()));
     }
 
-    /// {@return the end that its start, or its last growth, was judged by}
+    /// {@return the end that its start, or its last growth, was judged by; without an estimate, its
+    /// start}
     private static long expectedEnd(RunningGang gang) {
         return Math.min(gang.placedAt() + gang.job().remainingMillis(), gang.expectedEndAt());
     }
 
     @Override
     public void wake(long now, ClusterState state, Actions actions) {
+        Map<String, Double> leftByQueue = new TreeMap<>();
         while (!due.isEmpty() && due.getFirst().at() <= now) {
-            estimated(due.removeFirst().epoch(), state)
+            watched(due.removeFirst().epoch(), state)
                     .filter(_ -> state.featureLevel() >= FeatureLevel.RELEASE_0_3)
                     .ifPresent(gang -> {
-                        judgeReservations(now, gang, state, actions);
-                        judgeBudget(now, gang, state, actions);
+                        if (hasEstimate(gang)) {
+                            judgeReservations(now, gang, state, actions);
+                        }
+                        judgeBudget(now, gang, state, leftByQueue, actions);
                     });
         }
         if (!due.isEmpty()) {
@@ -117,26 +127,18 @@ public final class OverrunLoop implements Loop {
         }
     }
 
-    private void judgeBudget(long now, RunningGang gang, ClusterState state, Actions actions) {
-        Tenants tenants = state.scheduling().running().tenants();
-        QueueSpec queue = tenants.spec(gang.job().spec().queue());
+    private void judgeBudget(
+            long now,
+            RunningGang gang,
+            ClusterState state,
+            Map<String, Double> leftByQueue,
+            Actions actions) {
+        QueueSpec queue = queueOf(gang, state);
         if (gang.heldGpuMilli() == 0 || !queue.hasBudget() && !queue.limits().hasBudget()) {
             return;
         }
-        QueueUse use = tenants.use(queue.name());
-        double leftMillis = BUDGET_CHECK_MILLIS;
-        if (queue.hasBudget()) {
-            double left = queue.budgetGpuMillis() - use.spentGpuMillis(now);
-            leftMillis = Math.min(leftMillis, left * 1_000 / tenants.held(queue.name()).gpuMilli());
-        }
-        long cost =
-                queue.limits().hasBudget()
-                        ? use.microDollarsBetween(now, now + BUDGET_CHECK_MILLIS)
-                        : 0;
-        if (cost > 0) {
-            double left = queue.limits().budgetMicroDollars() - use.spentMicroDollars(now);
-            leftMillis = Math.min(leftMillis, left * BUDGET_CHECK_MILLIS / cost);
-        }
+        double leftMillis =
+                leftByQueue.computeIfAbsent(queue.name(), _ -> budgetLeftMillis(now, queue, state));
         if (leftMillis > 0) {
             // On whole minutes, so that checks that began at different times merge.
             long regular = now - now % BUDGET_CHECK_MILLIS + BUDGET_CHECK_MILLIS;
@@ -146,13 +148,78 @@ public final class OverrunLoop implements Loop {
         }
     }
 
+    /// {@return how long the budget lasts, up to the next check} A hard budget keeps what it set
+    /// aside for jobs that declared their run time.
+    private static double budgetLeftMillis(long now, QueueSpec queue, ClusterState state) {
+        Tenants tenants = state.scheduling().running().tenants();
+        QueueUse use = tenants.use(queue.name());
+        QueueLimits limits = queue.limits();
+        double held = tenants.held(queue.name()).gpuMilli();
+        double undeclared = held;
+        double gpuMillis =
+                queue.hasBudget() ? queue.budgetGpuMillis() - use.spentGpuMillis(now) : 0;
+        double dollars =
+                limits.hasBudget() ? limits.budgetMicroDollars() - use.spentMicroDollars(now) : 0;
+        for (RunningGang gang : state.scheduling().running().ofQueue(queue.name())) {
+            long end = declaredEnd(now, gang);
+            if (limits.hardBudget() && end > now) {
+                undeclared -= gang.heldGpuMilli();
+                // One less than the scheduler sets aside, so that it does not start the stopped job
+                // again.
+                if (queue.hasBudget()) {
+                    gpuMillis -=
+                            gang.heldGpuMilli()
+                                            * (Math.min(end, queue.windowEnd(now)) - now)
+                                            / 1_000
+                                    - 1;
+                }
+                if (limits.hasBudget()) {
+                    dollars -=
+                            use.microDollarsBetween(now, Math.min(end, limits.windowEnd(now)))
+                                            / held
+                                            * gang.heldGpuMilli()
+                                    - 1;
+                }
+            }
+        }
+        undeclared = Math.max(1, undeclared);
+        double left = BUDGET_CHECK_MILLIS;
+        if (queue.hasBudget()) {
+            left = Math.min(left, gpuMillis * 1_000 / undeclared);
+        }
+        long cost =
+                limits.hasBudget() ? use.microDollarsBetween(now, now + BUDGET_CHECK_MILLIS) : 0;
+        return cost > 0
+                ? Math.min(left, dollars * BUDGET_CHECK_MILLIS / cost * (held / undeclared))
+                : left;
+    }
+
+    private static long declaredEnd(long now, RunningGang gang) {
+        if (!gang.live()) {
+            return now;
+        }
+        long latest = gang.goneAtLatest(now);
+        return latest == RunningGang.UNKNOWN_END ? expectedEnd(gang) : latest;
+    }
+
+    private static QueueSpec queueOf(RunningGang gang, ClusterState state) {
+        return state.scheduling().running().tenants().spec(gang.job().spec().queue());
+    }
+
+    private static boolean hasEstimate(RunningGang gang) {
+        return gang.job().remainingMillis() > 0;
+    }
+
     private static void requeue(long now, RunningGang gang, String why, Actions actions) {
+        String reason =
+                (hasEstimate(gang)
+                                ? "it ran longer than time.expected, and "
+                                : "it has no time limit, and ")
+                        + why;
         actions.propose(
-                new Command.RequeueJob(
-                        now,
-                        gang.jobId(),
-                        "stoker",
-                        "it ran longer than time.expected, and " + why));
+                NoRequeue.of(gang.job().spec())
+                        ? new Command.CancelJob(now, gang.jobId(), "stoker", reason)
+                        : new Command.RequeueJob(now, gang.jobId(), "stoker", reason));
     }
 
     private void judgeReservations(

@@ -57,7 +57,7 @@ public final class SharingCheck {
     }
 
     /// A queue for everybody needs limits on each job, and one with a quota or budget needs
-    /// members. A job without a time limit could outrun a budget.
+    /// members. A job without a time limit could outrun a soft budget.
     private static List<String> missing(Queue queue) {
         AdmissionRules rules =
                 Objects.requireNonNullElse(queue.status().admission(), AdmissionRules.OPEN);
@@ -72,8 +72,10 @@ public final class SharingCheck {
         if (rules.maxPriority() == null) {
             missing.add("maximum priority");
         }
-        boolean budget = spec.budgetGpuSeconds() > 0 || spec.budgetDollars() > 0;
-        if ((rules.members().isEmpty() || budget) && rules.maxTimeSeconds() == 0) {
+        boolean soft =
+                (spec.budgetGpuSeconds() > 0 || spec.budgetDollars() > 0)
+                        && !Boolean.TRUE.equals(spec.hardBudget());
+        if ((rules.members().isEmpty() || soft) && rules.maxTimeSeconds() == 0) {
             missing.add("maximum time");
         }
         return missing;

@@ -6,12 +6,15 @@ package io.stoker.model.cost;
 /// @param budgetWindowMillis windows follow each other from the epoch on
 /// @param maxStorageMib scratch space of its workers and the newest checkpoint of each job that has
 ///   not ended
+/// @param hardBudget whether a spent budget, in dollars or GPU time, stops jobs that declare no run
+///   time
 public record QueueLimits(
         long budgetMicroDollars,
         long budgetWindowMillis,
         long maxMemoryMib,
         long maxNetworkMbps,
-        long maxStorageMib) {
+        long maxStorageMib,
+        boolean hardBudget) {
 
     public static final QueueLimits NONE = new QueueLimits(0, 0, 0, 0, 0);
 
@@ -31,6 +34,22 @@ public record QueueLimits(
             throw new IllegalArgumentException(
                     "queue.dollarWindowSeconds: expected a budget in dollars and its window together, found only one of them");
         }
+    }
+
+    /// The constructor of release 0.2.0.
+    public QueueLimits(
+            long budgetMicroDollars,
+            long budgetWindowMillis,
+            long maxMemoryMib,
+            long maxNetworkMbps,
+            long maxStorageMib) {
+        this(
+                budgetMicroDollars,
+                budgetWindowMillis,
+                maxMemoryMib,
+                maxNetworkMbps,
+                maxStorageMib,
+                false);
     }
 
     private static void require(String field, long value, long max) {
@@ -59,11 +78,44 @@ public record QueueLimits(
 
     public QueueLimits withBudget(long microDollars, long windowMillis) {
         return new QueueLimits(
-                microDollars, windowMillis, maxMemoryMib, maxNetworkMbps, maxStorageMib);
+                microDollars,
+                windowMillis,
+                maxMemoryMib,
+                maxNetworkMbps,
+                maxStorageMib,
+                hardBudget);
     }
 
     public QueueLimits withAmounts(long memoryMib, long networkMbps, long storageMib) {
         return new QueueLimits(
-                budgetMicroDollars, budgetWindowMillis, memoryMib, networkMbps, storageMib);
+                budgetMicroDollars,
+                budgetWindowMillis,
+                memoryMib,
+                networkMbps,
+                storageMib,
+                hardBudget);
+    }
+
+    public QueueLimits withHardBudget(boolean hard) {
+        return new QueueLimits(
+                budgetMicroDollars,
+                budgetWindowMillis,
+                maxMemoryMib,
+                maxNetworkMbps,
+                maxStorageMib,
+                hard);
+    }
+
+    /// Part of the state's digest, so an unset field of release 0.3.0 is left out.
+    @Override
+    public String toString() {
+        return "QueueLimits[budgetMicroDollars=%s, budgetWindowMillis=%s, maxMemoryMib=%s, maxNetworkMbps=%s, maxStorageMib=%s%s]"
+                .formatted(
+                        budgetMicroDollars,
+                        budgetWindowMillis,
+                        maxMemoryMib,
+                        maxNetworkMbps,
+                        maxStorageMib,
+                        hardBudget ? ", hardBudget=true" : "");
     }
 }

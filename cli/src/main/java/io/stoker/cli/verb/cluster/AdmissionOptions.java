@@ -46,7 +46,7 @@ final class AdmissionOptions {
         Options.text(
                 spec,
                 "DURATION",
-                "Longest grace period, 1s to 24h; or none, which means 5m in a queue with a maximum time.",
+                "Longest grace period, 1s to 24h; or none, which means 5m in a queue with a maximum time or a hard budget.",
                 "--max-grace");
         Options.text(
                 spec, "SIZE", "Memory per GPU of jobs that set none; or none.", "--memory-per-gpu");

@@ -65,6 +65,11 @@ final class QueueOptions {
                 "--budget-dollars");
         Options.text(
                 spec,
+                "MODE",
+                "Whether a spent budget stops jobs that declare no run time: hard (default) or soft.",
+                "--budget-mode");
+        Options.text(
+                spec,
                 "SIZE",
                 "Maximum total memory of its jobs, such as 2Ti; or none.",
                 "--max-memory");
@@ -122,7 +127,15 @@ final class QueueOptions {
                 amount(arguments, "--max-memory", "512Gi", Quantities::memoryMib),
                 amount(arguments, "--max-network", "400Gbps", Quantities::networkMbps),
                 amount(arguments, "--max-storage", "2Ti", Quantities::memoryMib),
-                AdmissionOptions.read(arguments));
+                AdmissionOptions.read(arguments),
+                arguments.text("--budget-mode").map(QueueOptions::isHard).orElse(null));
+    }
+
+    private static boolean isHard(String mode) {
+        if (!List.of("hard", "soft").contains(mode)) {
+            throw CliFailure.usage("--budget-mode: expected hard or soft, found " + mode);
+        }
+        return mode.equals("hard");
     }
 
     static @Nullable Long amount(

@@ -36,16 +36,18 @@ final class QueueText {
         if (status.admission() != null) {
             lines.addAll(AdmissionOptions.lines(status.admission()));
         }
+        String mode = Boolean.TRUE.equals(spec.hardBudget()) ? " (hard)" : "";
         if (spec.budgetGpuSeconds() > 0) {
-            lines.add("  budget   " + budget(spec, status));
+            lines.add("  budget   " + budget(spec, status) + mode);
         }
         if (spec.budgetDollars() > 0) {
             lines.add(
-                    "  dollars  %s of %s spent, resets at %s"
+                    "  dollars  %s of %s spent, resets at %s%s"
                             .formatted(
                                     Cells.dollars(status.spentDollars()),
                                     Cells.dollars(spec.budgetDollars()),
-                                    status.dollarsRefillAt()));
+                                    status.dollarsRefillAt(),
+                                    mode));
         }
         if (spec.maxMemoryMib() > 0) {
             lines.add(

@@ -153,10 +153,32 @@ public final class QueueRoutes implements ResourceApi {
                 Bodies.fields(
                         request,
                         fields -> {
-                            QueueSpec wanted = admission.changed(changed(known, fields), fields);
+                            QueueSpec wanted =
+                                    admission.changed(
+                                            withBudgetMode(known, changed(known, fields), fields),
+                                            fields);
                             requireAboveUse(fields, known, wanted);
                             return wanted;
                         }));
+    }
+
+    /// A queue's first budget is hard by default. One from an earlier release stays soft.
+    private QueueSpec withBudgetMode(QueueSpec known, QueueSpec wanted, Fields fields) {
+        boolean usual =
+                hasAnyBudget(known)
+                        ? known.limits().hardBudget()
+                        : views.featureLevel() >= FeatureLevel.RELEASE_0_3;
+        Optional<Boolean> given = fields.truth("hardBudget");
+        if (given.isPresent() && !hasAnyBudget(wanted)) {
+            fields.wrong(
+                    "hardBudget", "expected a queue with a budget, found none; set both together");
+        }
+        boolean hard = hasAnyBudget(wanted) && given.orElse(usual);
+        return wanted.toBuilder().limits(wanted.limits().withHardBudget(hard)).build();
+    }
+
+    private static boolean hasAnyBudget(QueueSpec queue) {
+        return queue.hasBudget() || queue.limits().hasBudget();
     }
 
     private void requireAboveUse(Fields fields, QueueSpec known, QueueSpec wanted) {
@@ -264,6 +286,9 @@ public final class QueueRoutes implements ResourceApi {
                             : FeatureLevel.TEAMS,
                     "admission rules of queues");
         }
+        if (queue.limits().hardBudget()) {
+            asking.requireFeatureLevel(FeatureLevel.RELEASE_0_3, "hard budgets");
+        }
         if (queue.limits().any()) {
             asking.requireFeatureLevel(
                     FeatureLevel.SIXTH,
@@ -299,7 +324,8 @@ public final class QueueRoutes implements ResourceApi {
                         queue.limits().maxStorageMib(),
                         queue.admission().isOpen()
                                 ? null
-                                : AdmissionFields.shown(queue.admission())),
+                                : AdmissionFields.shown(queue.admission()),
+                        queue.limits().hardBudget() ? Boolean.TRUE : null),
                 status(queue, loads));
     }
 

@@ -29,6 +29,7 @@ final class QueueWords {
                     new Part("max jobs per user", queue -> limitOfJobs(queue.maxJobsPerUser())),
                     new Part("budget", QueueWords::budget),
                     new Part("dollars", QueueWords::dollars),
+                    new Part("budget mode", queue -> queue.limits().hardBudget() ? "hard" : "soft"),
                     new Part("memory", queue -> amount(queue.limits().maxMemoryMib(), "MiB")),
                     new Part("network", queue -> amount(queue.limits().maxNetworkMbps(), "Mbit/s")),
                     new Part("storage", queue -> amount(queue.limits().maxStorageMib(), "MiB")),
