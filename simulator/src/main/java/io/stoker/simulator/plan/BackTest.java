@@ -181,6 +181,9 @@ public record BackTest(
                 : Double.compare(simulated, recorded);
     }
 
-/// {@return whether the simulated waits are too short to agree}
-public boolean understates() { return direction(overall.recorded().mean(), overall.simulated().mean()) < 0 || direction(overall.recorded().p90(), overall.simulated().p90()) < 0; }
+    /// {@return whether the simulated waits are too short to agree}
+    public boolean understates() {
+        return direction(overall.recorded().mean(), overall.simulated().mean()) < 0
+                || direction(overall.recorded().p90(), overall.simulated().p90()) < 0;
+    }
 }

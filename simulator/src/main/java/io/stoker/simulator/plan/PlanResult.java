@@ -60,7 +60,9 @@ public record PlanResult(
         List<String> remarks = new ArrayList<>();
         search.answer()
                 .ifPresent(point -> {
-                    remarks.add("95 %% interval over the seeds, without the error of the model: %s.".formatted(interval(search)));
+                    remarks.add(
+                            "95 %% interval over the seeds, without the error of the model: %s."
+                                    .formatted(interval(search)));
                     if (point.value() == axis.min() && axis.min() > 1) {
                         remarks.add("That is the start of the range, so less may be enough.");
                     }
@@ -90,7 +92,13 @@ public record PlanResult(
 
     /// {@return one sentence on how far to trust the answer}
     public String trust() {
-        return backTest.map(test -> "In the back-test, " + test.verdict() + "." + (test.understates() ? " The answer may therefore be too low." : ""))
+        return backTest.map(test ->
+                        "In the back-test, "
+                                + test.verdict()
+                                + "."
+                                + (test.understates()
+                                        ? " The answer may therefore be too low."
+                                        : ""))
                 .orElse(
                         "No recorded waits were compared, so nothing shows how close this model is to a real cluster.");
     }

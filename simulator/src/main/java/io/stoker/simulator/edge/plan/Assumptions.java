@@ -76,7 +76,8 @@ final class Assumptions {
                 .formatted(
                         node.gpus().isEmpty()
                                 ? "no GPU"
-                                : Plural.of(node.gpus().size(), node.gpus().getFirst().type() + " GPU"),
+                                : Plural.of(
+                                        node.gpus().size(), node.gpus().getFirst().type() + " GPU"),
                         node.cpuMilli() / 1_000,
                         node.memoryMib() / 1_024);
     }

@@ -31,14 +31,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// Runs the experiments of one plan. Every value gets the same seeds, so that all see the same jobs
 /// and failures.
 
 public final class PlanRun {
-    private static final long MONTH_MILLIS = 730 * 3_600_000L; private static final List<String> WALL_CLOCK = List.of("wallSeconds", "eventsPerSecond", "decisionsPerSecond", "peakHeapMiB");
+    private static final long MONTH_MILLIS = 730 * 3_600_000L;
+    private static final List<String> WALL_CLOCK =
+            List.of("wallSeconds", "eventsPerSecond", "decisionsPerSecond", "peakHeapMiB");
 
     private final Question question;
     private final Axis axis;
@@ -46,8 +47,8 @@ public final class PlanRun {
     private final int threads;
     private final Watcher watcher;
 
-/// The seeds of the current search: one, once the others have been seen to change nothing.
-private List<Long> needed;
+    /// The seeds of the current search: one, once the others have been seen to change nothing.
+    private List<Long> needed;
 
     /// Is told how far a plan is.
     public interface Watcher {
@@ -61,7 +62,8 @@ private List<Long> needed;
         this.question = question;
         this.axis = question.axis();
         this.seeds = seeds.stream().distinct().toList();
-        this.needed = this.seeds; this.threads = threads;
+        this.needed = this.seeds;
+        this.threads = threads;
         this.watcher = watcher;
     }
 
@@ -73,7 +75,8 @@ private List<Long> needed;
                 policies.stream().map(settings -> load(source.with(settings), axis.max())).toList();
         List<PlanResult.Variant> variants = new ArrayList<>();
         for (Map<String, String> settings : policies) {
-            needed = seeds; int jobs = jobs(largest.get(variants.size()));
+            needed = seeds;
+            int jobs = jobs(largest.get(variants.size()));
             var search =
                     new Search(question.goals(), value -> point(source, settings, value, jobs));
             variants.add(
@@ -188,7 +191,7 @@ private List<Long> needed;
         try {
             Experiment experiment = load(source.with(settings), value);
             Comparison.Row row = runs(source, experiment, what);
-point = measured(experiment, value, jobs - jobs(experiment), row);
+            point = measured(experiment, value, jobs - jobs(experiment), row);
         } catch (ExperimentException wrong) {
             if (!wrong.isClusterTooSmall()) {
                 throw wrong;
@@ -213,16 +216,34 @@ point = measured(experiment, value, jobs - jobs(experiment), row);
     }
 
     private Comparison.Row runs(PlanSource source, Experiment experiment, String what) {
-Comparison.Row row = new Comparison(source.reader(), false).run(experiment, needed, threads, watcher.trying(what))
-.filter(all -> all.cells().get("jobsSubmitted") instanceof MeanOverRuns cell && cell.runs() == needed.size()).orElseThrow(CancellationException::new);
-World world = experiment.world();
-// These draws may show at one size and not at another.
-boolean drawn = world.fleet().failures().active() || experiment.shuffleNodes() || !world.pools().isEmpty() || !world.services().isEmpty() || world.policy().place().equals("random");
-if (!drawn && row.cells().entrySet().stream().allMatch(cell -> WALL_CLOCK.contains(cell.getKey()) || cell.getValue().halfWidth() <= 1e-9 * cell.getValue().mean())) { needed = seeds.subList(0, 1); }
-return row;
-}
+        Comparison.Row row =
+                new Comparison(source.reader(), false)
+                        .run(experiment, needed, threads, watcher.trying(what))
+                        .filter(all ->
+                                all.cells().get("jobsSubmitted") instanceof MeanOverRuns cell
+                                        && cell.runs() == needed.size())
+                        .orElseThrow(CancellationException::new);
+        World world = experiment.world();
+        // These draws may show at one size and not at another.
+        boolean drawn =
+                world.fleet().failures().active()
+                        || experiment.shuffleNodes()
+                        || !world.pools().isEmpty()
+                        || !world.services().isEmpty()
+                        || world.policy().place().equals("random");
+        if (!drawn
+                && row.cells().entrySet().stream()
+                        .allMatch(cell ->
+                                WALL_CLOCK.contains(cell.getKey())
+                                        || cell.getValue().halfWidth()
+                                                <= 1e-9 * cell.getValue().mean())) {
+            needed = seeds.subList(0, 1);
+        }
+        return row;
+    }
 
-private static Point measured(Experiment experiment, long value, int leftOut, Comparison.Row row) {
+    private static Point measured(
+            Experiment experiment, long value, int leftOut, Comparison.Row row) {
         World world = experiment.world();
         Predicate<String> any =
                 name -> row.cells().get(name) instanceof MeanOverRuns cell && cell.mean() > 0;

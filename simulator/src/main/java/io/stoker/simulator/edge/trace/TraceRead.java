@@ -1,5 +1,6 @@
 package io.stoker.simulator.edge.trace;
 
+import io.stoker.simulator.edge.table.CompactRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

@@ -2,6 +2,7 @@ package io.stoker.simulator.edge.trace;
 
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
+import io.stoker.simulator.edge.table.CompactRows;
 import io.stoker.simulator.workload.MuriJob;
 import io.stoker.simulator.workload.OpenbPod;
 import io.stoker.simulator.workload.PlainRow;
@@ -44,7 +45,7 @@ public record TraceSource(Path file, TraceFormat format) {
         return switch (name) {
             case ChronusTrace.NAME -> found(folder, ChronusTrace.FILE, TraceFormat.CHRONUS);
             case "kth" -> found(folder, "kth/KTH-SP2-1996.swf.gz", TraceFormat.SWF);
-case SurfTrace.NAME -> found(folder, SurfTrace.FILE, TraceFormat.SURF);
+            case SurfTrace.NAME -> found(folder, SurfTrace.FILE, TraceFormat.SURF);
             default -> Optional.empty();
         };
     }

@@ -49,7 +49,8 @@ class RecordedTracesTest {
         TraceRead<RecordedJob> read = SwfTrace.read(file);
 
         assertThat(read.broken()).isEmpty();
-        assertThat(read.rows()).usingRecursiveFieldByFieldElementComparatorIgnoringFields("details")
+        assertThat(read.rows())
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("details")
                 .containsExactly(
                         new RecordedJob(5_094_000, "job-1", "user-3", 16, 12_072_000, 0),
                         new RecordedJob(5_170_000, "job-2", "unknown", 64, 2_000, 0));

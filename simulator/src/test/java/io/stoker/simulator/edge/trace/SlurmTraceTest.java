@@ -37,7 +37,9 @@ class SlurmTraceTest {
         TraceRead<RecordedJob> read = SlurmTrace.read(file);
 
         assertThat(read.broken()).isEmpty();
-        assertThat(read.rows()).usingRecursiveFieldByFieldElementComparatorIgnoringFields("details").containsExactly(
+        assertThat(read.rows())
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("details")
+                .containsExactly(
                         new RecordedJob(NINE, "job-71", "ana", 8, 93_784_000, 0, "", 172_800_000),
                         new RecordedJob(NINE + 1_000, "job-72_3", "bo", 3, 5_000, 0, "", 0));
     }

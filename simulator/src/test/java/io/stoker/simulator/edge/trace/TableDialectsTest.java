@@ -116,7 +116,10 @@ class TableDialectsTest {
                         12     ada 2026-03-02T01:00:00 01:00:00  02:00:00 COMPLETED cpu=8,gres/gpu=2
                         """)) {
             assertThat(TraceFormat.of(file(text))).as(text).isEqualTo(TraceFormat.SACCT);
-            assertThat(SlurmTrace.read(file(text)).rows()).as(text).usingRecursiveFieldByFieldElementComparatorIgnoringFields("details").isEqualTo(clean);
+            assertThat(SlurmTrace.read(file(text)).rows())
+                    .as(text)
+                    .usingRecursiveFieldByFieldElementComparatorIgnoringFields("details")
+                    .isEqualTo(clean);
         }
     }
 

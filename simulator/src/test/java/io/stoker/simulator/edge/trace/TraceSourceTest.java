@@ -61,7 +61,8 @@ class TraceSourceTest {
 
         TraceRead<PlainRow> read = run.rows(8, "v100");
 
-        assertThat(read.rows()).usingRecursiveFieldByFieldElementComparatorIgnoringFields("details")
+        assertThat(read.rows())
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("details")
                 .containsExactly(
                         new PlainRow(500, "a", 2, 8, 1_000, List.of(), 60_000, 900, 0, "ana", 0),
                         new PlainRow(2_000, "c", 1, 1, 250, List.of(), 2_000, 500, 0, "bo", 0));
@@ -82,7 +83,8 @@ class TraceSourceTest {
 
         TraceRead<PlainRow> read = source("jobs.jsonl", ended, runs, "{").rows(8, "v100");
 
-        assertThat(read.rows()).usingRecursiveFieldByFieldElementComparatorIgnoringFields("details")
+        assertThat(read.rows())
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("details")
                 .containsExactly(
                         new PlainRow(
                                 0,

@@ -1,4 +1,4 @@
-package io.stoker.simulator.edge.trace;
+package io.stoker.simulator.edge.table;
 
 import io.stoker.model.JobSpec;
 import io.stoker.simulator.workload.PlainRow;
@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.RandomAccess;
 
 /// Jobs in 20 bytes each, for statistics over long traces. Only times, sizes and users are kept.
-final class CompactRows extends AbstractList<PlainRow> implements RandomAccess {
+public final class CompactRows extends AbstractList<PlainRow> implements RandomAccess {
     private static final int BLOCK = 1 << 14;
 
     private record Kind(int workers, int gpus, int gpuMilliEach, String user) {}
@@ -23,7 +23,7 @@ final class CompactRows extends AbstractList<PlainRow> implements RandomAccess {
     private int size;
     private long originMillis;
 
-    void append(PlainRow row) {
+    public void append(PlainRow row) {
         int at = size++ % BLOCK;
         if (at == 0) {
             blocks.add(new Block(new long[BLOCK], new long[BLOCK], new Kind[BLOCK]));
@@ -37,7 +37,7 @@ final class CompactRows extends AbstractList<PlainRow> implements RandomAccess {
                         kind -> kind);
     }
 
-    void countFrom(long millis) {
+    public void countFrom(long millis) {
         originMillis = millis;
     }
 
