@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.stoker.control.decide.Decision;
 import io.stoker.control.decide.StateMachine;
 import io.stoker.control.forecast.LaterJob;
+import io.stoker.control.forecast.RunTimeDraws;
 import io.stoker.control.forecast.RunTimeHistory;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Allocation;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -290,5 +292,14 @@ class WhatIfTest {
         assertThat(again.spec().time().deadlineAt()).isEqualTo(NOW + 86_400_000 + 200_000);
         assertThatThrownBy(() -> new RecordedLoad().later(0, 1))
                 .hasMessageContaining("expected 1 to 200000, found 0");
+    }
+
+    @Test
+    void aJobThatExpectsItsLimitIsNotDrawnToTimeOut() {
+        var draws = new RunTimeDraws(RunTimeHistory.of(List.of()), 1);
+        JobSpec job = JobSpec.named("job").withTime(new TimeRules(60_000, 0, 0, 60_000));
+
+        assertThat(LongStream.range(1, 100).map(id -> draws.runMillis(id, job, 0)))
+                .allMatch(millis -> millis < 60_000);
     }
 }
