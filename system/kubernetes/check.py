@@ -110,13 +110,7 @@ def check_constraints() -> None:
 
 def check_other_conventions() -> None:
     for group, version in ("scheduling.x-k8s.io", "v1alpha1"), ("scheduling.volcano.sh", "v1beta1"):
-        schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
-        versions = [{"name": version, "served": True, "storage": True, "schema": schema}]
-        names = {"plural": "podgroups", "kind": "PodGroup"}
-        spec = {"group": group, "scope": "Namespaced", "names": names, "versions": versions}
-        metadata = {"name": "podgroups." + group, "annotations": {"api-approved.kubernetes.io": "unapproved, a test"}}
-        k.api("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {"metadata": metadata, "spec": spec})
-        k.kubectl("wait", "--for=condition=Established", "crd/podgroups." + group)
+        k.define_pod_groups(group, version)
         made = {"apiVersion": f"{group}/{version}", "kind": "PodGroup", "metadata": {"name": version}}
         k.api("POST", f"/apis/{group}/{version}/namespaces/default/podgroups", {**made, "spec": {"minMember": 2}})
     kinds = {

@@ -116,6 +116,16 @@ def fake_node(name: str, gpus: int, labels: Json | None = None, **spec: object) 
     api("POST", "/api/v1/nodes", {"metadata": {"name": name, "labels": labels}, "spec": spec, "status": status})
 
 
+def define_pod_groups(group: str, version: str) -> None:
+    schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    versions = [{"name": version, "served": True, "storage": True, "schema": schema}]
+    names = {"plural": "podgroups", "kind": "PodGroup"}
+    spec = {"group": group, "scope": "Namespaced", "names": names, "versions": versions}
+    metadata = {"name": "podgroups." + group, "annotations": {"api-approved.kubernetes.io": "unapproved, a test"}}
+    api("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {"metadata": metadata, "spec": spec})
+    kubectl("wait", "--for=condition=Established", "crd/podgroups." + group)
+
+
 def pod_spec(gpus: int, script: str = "sleep 600", **more: object) -> Json:
     container = {"name": "main", "image": "localhost/busybox:1", "command": ["sh", "-c", script]}
     containers = [{**container, "resources": {"limits": {GPU: gpus}}}]

@@ -14,6 +14,7 @@ KEY = k.FOLDER / "scheduler.pem"
 JOBS = "/apis/batch/v1/namespaces/default/jobs"
 CLAIMS = "/api/v1/namespaces/default/persistentvolumeclaims"
 DEVICES = "/apis/resource.k8s.io/v1"
+FEATURE_GATES = "DRAExtendedResource=true"
 TOLERATE = [{"key": k.GPU, "operator": "Exists"}]
 processes: dict[str, "subprocess.Popen[bytes]"] = {}
 
@@ -60,7 +61,7 @@ def configure_scheduler() -> None:
 
 def start_scheduler() -> None:
     flags = "--config", k.FOLDER / "scheduler.yaml", "--leader-elect=false", "--secure-port=0"
-    processes["scheduler"] = k.start("scheduler.log", "kube-scheduler", *flags)
+    processes["scheduler"] = k.start("scheduler.log", "kube-scheduler", *flags, "--feature-gates", FEATURE_GATES)
 
 
 def holds(binds: int) -> None:
@@ -137,6 +138,34 @@ def check_device_claim() -> None:
     assert k.node_of("claims") == "dra"
     assert k.api("GET", claims + "/gpu")["status"]["reservedFor"][0]["name"] == "claims"
     k.api("DELETE", "/api/v1/nodes/dra")
+
+
+def check_gpus_by_device_class() -> None:
+    driver, here = "gpu.example.com", {"pool": "class"}
+    spec = {"extendedResourceName": k.GPU, "selectors": [{"cel": {"expression": f"device.driver == '{driver}'"}}]}
+    k.api("POST", DEVICES + "/deviceclasses", {"metadata": {"name": driver}, "spec": spec})
+    k.fake_node("class", 0, here)
+    k.api("PATCH", "/api/v1/nodes/class/status", {"status": {"capacity": {k.GPU: None}, "allocatable": {k.GPU: None}}})
+    pool = {"name": "class", "generation": 1, "resourceSliceCount": 1}
+    offer = {"driver": driver, "nodeName": "class", "pool": pool, "devices": [{"name": "gpu-0"}, {"name": "gpu-1"}]}
+    k.api("POST", DEVICES + "/resourceslices", {"metadata": {"name": "class"}, "spec": offer})
+    k.wait("Stoker counts the devices", lambda: driver in json.dumps(k.get("nodes")))
+    k.make("plain", 2, nodeSelector=here)
+    k.bound("plain")
+    assert "extendedResourceClaimStatus" in k.api("GET", k.path("plain"))["status"]
+    k.api("DELETE", f"{DEVICES}/deviceclasses/{driver}")
+    k.api("DELETE", "/api/v1/nodes/class")
+
+
+def check_volcano_group() -> None:
+    version = "scheduling.volcano.sh/v1beta1"
+    groups = f"/apis/{version}/namespaces/default/podgroups"
+    k.api("POST", "/apis/scheduling.k8s.io/v1/priorityclasses", {"metadata": {"name": "of-group"}, "value": 7})
+    group = {"apiVersion": version, "kind": "PodGroup", "metadata": {"name": "torch"}}
+    k.api("POST", groups, {**group, "spec": {"priorityClassName": "of-group"}, "status": {"phase": "Pending"}})
+    k.wait("the group is admitted", lambda: k.api("GET", groups + "/torch")["status"]["phase"] == "Inqueue")
+    k.make("torch", 0, {}, {"scheduling.k8s.io/group-name": "torch"}, schedulerName="volcano")
+    k.bound("torch")
 
 
 def check_new_volume() -> None:
@@ -248,7 +277,9 @@ def check_revoked_certificate_is_replaced() -> None:
 def main() -> None:
     data = k.FOLDER / "c0"
     os.environ.update(STOKER_SERVER=url(0), STOKER_CA=f"{data}/ca/ca.pem", STOKER_TOKEN_FILE=f"{data}/token")
+    os.environ["FEATURE_GATES"] = FEATURE_GATES
     k.run(k.HERE / "control-plane", k.PLANE, "up")
+    k.define_pod_groups("scheduling.volcano.sh", "v1beta1")
     k.kubectl("apply", "-f", k.HERE / "rights.yaml")
     start_controller(0)
     for number in range(1, CONTROLLERS):

@@ -65,6 +65,7 @@ final class Cache {
     final Effects effects;
     final Usage usage = new Usage(this);
     final Devices devices = new Devices(this);
+    final ExtendedResources extended = new ExtendedResources(this);
     final Templates templates = new Templates(this);
 
     /// Set by [Reconciler], which changes it at most once.
@@ -79,6 +80,13 @@ final class Cache {
 
     /// When the watches were last behind. Timeouts count from then at the earliest.
     long behindAt;
+
+    /// When the controller last ran again after a pause. What it waits for may still be unread
+    /// then.
+    long resumedAt;
+
+    /// When that pause began.
+    long pausedAt;
 
     /// When a kube-scheduler last called; 0 for never.
     long filteredAt;
@@ -159,6 +167,7 @@ final class Cache {
                             || gangs.containsKey(pod.namespace() + "/" + alone);
             Gang gang = gang(pod.namespace(), apart ? alone : member.gang());
             gang.waiting.add(tracked);
+            gang.planning.joinedAt = gang == before ? gang.planning.joinedAt : now;
             gang.traits = pod.traits();
             tracked.gang = gang;
         }
@@ -183,7 +192,7 @@ final class Cache {
         boolean there = in && !tracked.gone;
         String group = pod.namespace() + "/" + traits.member().gang();
         set(byNode, pod.node(), tracked, uses && !tracked.displaced);
-        set(byNominated, traits.nominated(), tracked, there && !traits.nominated().isEmpty());
+        set(byNominated, traits.nominated(), tracked, there && pod.isNominatedByOthers());
         set(byGroup, group, tracked, there && !traits.member().gang().isEmpty());
         set(placedByNamespace, pod.namespace(), tracked, uses && pod.placement().isPresent());
         // A pod that is gone stays until its job has taken note of how it ended.
@@ -193,7 +202,7 @@ final class Cache {
         if (uses && !traits.avoids().isEmpty()) {
             avoiders.add(tracked);
         }
-        if (uses && traits.priority() < 0 && pod.placement().isEmpty()) {
+        if (uses && traits.priority() < 0 && pod.placement().isEmpty() && !tracked.foreign) {
             placeholders.add(tracked);
         }
         if (gangs.get(group) instanceof Gang gang) {
@@ -233,7 +242,10 @@ final class Cache {
     ///
     /// @return whether it has passed already
     boolean checkTimeout(Gang gang, GangPhase.Timeout timeout) {
-        long end = Math.max(timeout.since(), behindAt) + timeout.millis();
+        long end =
+                Math.max(
+                        Math.max(timeout.since(), behindAt) + timeout.millis(),
+                        resumedAt + Math.min(timeout.millis(), GangPhase.REPLACEMENT_MILLIS));
         if (now < end) {
             markAt(end, gang);
         }
@@ -289,7 +301,7 @@ final class Cache {
     }
 
     private void mark(Tracked tracked) {
-        if (!tracked.pod.traits().nominated().isEmpty()) {
+        if (tracked.pod.isNominatedByOthers()) {
             dirtyNodes.add(tracked.pod.traits().nominated());
         }
         if (!tracked.pod.node().isEmpty()) {

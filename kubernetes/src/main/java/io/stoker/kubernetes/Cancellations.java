@@ -63,7 +63,9 @@ final class Cancellations {
                         .flatMap(Collection::stream)
                         .distinct()
                         .filter(one ->
-                                one.pod.namespace().equals(gang.namespace) && !one.pod.finished())
+                                one.pod.namespace().equals(gang.namespace)
+                                        && !one.pod.finished()
+                                        && !one.foreign)
                         .toList();
         Set<Traits.Owner> owners = new LinkedHashSet<>(List.of(Traits.Owner.NONE));
         pods.stream()

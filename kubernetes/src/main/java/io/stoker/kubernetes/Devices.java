@@ -15,6 +15,7 @@ import io.stoker.kubernetes.object.ResourceNames;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,20 @@ public final class Devices {
     Amounts offered(KubeNode node) {
         Amounts devices = inventory.count(node.spec().name());
         return devices.byName().isEmpty() ? node.allocatable() : node.allocatable().plus(devices);
+    }
+
+    /// {@return the class that serves each extended resource} Of several the newest counts, then
+    /// the first by name.
+    Map<String, DeviceClass> byResource() {
+        Map<String, DeviceClass> found = new TreeMap<>();
+        classes.values().stream()
+                .filter(one -> !inventory.isEmpty() && !one.extendedResource().isEmpty())
+                .sorted(
+                        Comparator.comparing(DeviceClass::created)
+                                .reversed()
+                                .thenComparing(DeviceClass::name))
+                .forEach(one -> found.putIfAbsent(one.extendedResource(), one));
+        return found;
     }
 
     Optional<GpuSpec> gpu(String node, String driver) {

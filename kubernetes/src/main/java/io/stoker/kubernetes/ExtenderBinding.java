@@ -232,7 +232,9 @@ final class ExtenderBinding implements BindingMode {
         if (cache.parked.has(one.pod)) {
             explanations.write(one, why);
         } else if (one.answered == null && one.needs().filters().unschedulable().isEmpty()) {
-            if (cache.now >= Math.max(since, cache.filteredAt) + SILENT_MILLIS) {
+            if (cache.now
+                    >= Math.max(since, Math.max(cache.filteredAt, cache.resumedAt))
+                            + SILENT_MILLIS) {
                 explanations.write(
                         one,
                         new Waits(

@@ -4,8 +4,10 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.kubernetes.gang.Gang;
 import io.stoker.kubernetes.gang.MemberRules;
 import io.stoker.kubernetes.gang.Tracked;
+import io.stoker.kubernetes.object.GroupRules;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Needs;
+import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.FailureRules;
 import io.stoker.model.FeatureLevel;
@@ -139,20 +141,52 @@ final class GangJobs {
                                 .formatted(gang.name, first.size(), one.needs().member().size()));
             }
         }
-        int needed = Math.max(1, group.missing());
+        int needed = group.needed(cache, gang);
         if (gang.waiting.size() < needed) {
             throw gang.incomplete(gang.waiting.size(), needed);
         }
-        if (gang.waiting.size() == needed) {
-            return gang.ranked();
+        List<Tracked> pods =
+                gang.waiting.size() == needed ? gang.ranked() : fittingFirst(state, gang);
+        GroupRules rules = Group.rules(cache, gang, pods.getFirst());
+        Set<Tracked> required = gang.alone() ? Set.of() : Group.forTasks(cache, gang, rules, pods);
+        gang.planning.required = required;
+        List<Tracked> members =
+                Stream.concat(required.stream(), pods.stream())
+                        .distinct()
+                        .limit(Math.max(needed, required.size()))
+                        .toList();
+        if (!gang.alone() && group.running() == 0) {
+            int priority = priorityValue(gang, members.getFirst());
+            Group.requireResources(
+                    cache,
+                    gang,
+                    rules.resources(),
+                    members,
+                    pod ->
+                            !preempts(state)
+                                    || pod.placement().isEmpty()
+                                    || pod.traits().priority() >= priority);
         }
-        // A further pod that fits nowhere must not hold back the minimum.
+        return members;
+    }
+
+    /// A pod with a priority of its own does not wait for the right to list PriorityClasses.
+    private int priorityValue(Gang gang, Tracked one) throws Waits {
+        String name = Group.rules(cache, gang, one).priorityClass();
+        String key = Related.key(Related.PRIORITY_CLASS, "", name);
+        int own = one.needs().priority();
+        return name.isEmpty() || own != 0 && cache.read(gang, key).isEmpty()
+                ? own
+                : cache.require(gang, key).size();
+    }
+
+    /// A further pod that fits nowhere must not hold back the minimum.
+    private List<Tracked> fittingFirst(ClusterState state, Gang gang) {
         Map<Boolean, List<Tracked>> fitting =
                 gang.ranked().stream()
                         .collect(Collectors.partitioningBy(one -> fitsSomewhere(state, gang, one)));
         return Stream.of(true, false)
                 .flatMap(fits -> fitting.getOrDefault(fits, List.of()).stream())
-                .limit(needed)
                 .toList();
     }
 
@@ -276,8 +310,10 @@ final class GangJobs {
 
     private JobSpec plain(ClusterState state, Gang gang, List<Tracked> members) throws Waits {
         Needs first = members.getFirst().needs();
-        String queue = queues.of(state, gang, first.queue());
-        int priority = priority(state, queue, first.priority());
+        GroupRules rules = Group.rules(cache, gang, members.getFirst());
+        String queue =
+                queues.of(state, gang, first.queue().isEmpty() ? rules.queue() : first.queue());
+        int priority = priority(state, queue, priorityValue(gang, members.getFirst()));
         return JobSpec.builder(
                         cut(members.size() == 1 ? members.getFirst().pod.name() : gang.name, 128))
                 .queue(queue)

@@ -98,7 +98,8 @@ final class GangStep {
                             && group.onFailure() == Needs.OnFailure.CONTINUE
                             && gang.jobId == 0
                             && gang.waiting.size() > 1;
-            GangPhase.Waiting phase = gang.recordPartial(stopped && group.isPartial(), cache.now);
+            GangPhase.Waiting phase =
+                    gang.recordPartial(stopped && group.isPartial(cache, gang), cache.now);
             boolean overdue = checkTimeout(gang, phase.partialTimeout());
             for (Tracked one : List.copyOf(cache.group(gang))) {
                 if (overdue && one.alive() && !one.pod.traits().member().first()) {

@@ -8,6 +8,7 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.Ownership;
 import io.stoker.kubernetes.gang.Slot;
 import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.KubeNode;
@@ -93,6 +94,7 @@ final class JobStep {
         List<Slot> live = new ArrayList<>();
         List<Slot> stopping = new ArrayList<>();
         for (Attempt attempt : job.attempts()) {
+            String mark = Ownership.mark(state, job, attempt.epoch());
             for (Worker worker : attempt.workers()) {
                 if (worker.holding()
                         && state.node(worker.allocation().nodeId()) instanceof Node node
@@ -101,6 +103,7 @@ final class JobStep {
                             new Slot(
                                     worker,
                                     node.spec().name(),
+                                    mark,
                                     byWorker.get(Placement.of(worker) + node.spec().name()));
                     strays.remove(slot.tracked());
                     if (!worker.exited()) {

@@ -81,7 +81,9 @@ final class NodeCapacity {
     LongFunction<Command> foreign(Node node, boolean countsAll) {
         NodeSpec spec = node.spec();
         Amounts used = used(node);
-        ToLongFunction<String> free = name -> has.get(name) - used.get(name);
+        Amounts offered = cache.devices.offered(real);
+        ToLongFunction<String> free =
+                name -> Math.floorDiv(offered.get(name) - used.get(name), ResourceNames.unit(name));
         long cpuMilli = spec.cpuMilli() - free.applyAsLong(Amounts.CPU);
         long memoryMib = spec.memoryMib() - free.applyAsLong(Amounts.MEMORY);
         long scratchMib = spec.scratchMib() - free.applyAsLong(Amounts.DISK);
@@ -124,7 +126,7 @@ final class NodeCapacity {
                         id,
                         all.count(Amounts.GPU),
                         all.count(Amounts.CPU),
-                        all.get(Amounts.MEMORY),
+                        all.memoryMib(),
                         diskMib,
                         new NamedResources(named));
     }
@@ -139,7 +141,6 @@ final class NodeCapacity {
             pods =
                     pods.plus(
                             pod.requests()
-                                    .planned(true)
                                     .max(
                                             pod.placement()
                                                     .map(workers::remove)

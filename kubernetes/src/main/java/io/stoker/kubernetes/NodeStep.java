@@ -143,7 +143,7 @@ final class NodeStep {
                         ? held.withSize(held.cpuMilli(), held.memoryMib(), extended(pod))
                         : held.withSize(
                                 pod.requests().count(Amounts.CPU),
-                                pod.requests().get(Amounts.MEMORY),
+                                pod.requests().memoryMib(),
                                 held.named());
         LongFunction<Command> resize =
                 at -> new PodCommand.MoveWorker(at, as.jobId(), as.epoch(), to);

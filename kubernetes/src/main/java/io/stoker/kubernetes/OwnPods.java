@@ -11,7 +11,6 @@ import io.stoker.kubernetes.object.OwnJobs;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.QueueTemplate;
-import io.stoker.kubernetes.object.ResourceNames;
 import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.NodeSpec;
@@ -118,7 +117,6 @@ final class OwnPods {
         Allocation held = worker.allocation();
         NodeSpec node = Objects.requireNonNull(state.node(held.nodeId())).spec();
         var requests = new TreeMap<>(Usage.held(node, held).byName());
-        requests.replaceAll((name, amount) -> amount * ResourceNames.unit(name));
         if (cache.nodes.get(node.name()) instanceof KubeNode real) {
             template.extrasOf(held, node, real.allocatable())
                     .byName()
@@ -157,7 +155,7 @@ final class OwnPods {
 
     /// The pod of Stoker's own job holds its log, and is deleted a day after it has ended.
     void ended(Tracked tracked) {
-        Pod pod = tracked.pod;
+        Pod pod = tracked.foreign ? tracked.seen : tracked.pod;
         if (isTrusted(pod)
                 && pod.placement()
                         .filter(as ->

@@ -9,6 +9,7 @@ import io.stoker.kubernetes.gang.MemberRules;
 import io.stoker.kubernetes.gang.Slot;
 import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Extender;
+import io.stoker.kubernetes.object.PodSelector;
 import io.stoker.kubernetes.object.Traits;
 import io.stoker.model.Command;
 import io.stoker.model.feature.PodJob;
@@ -133,8 +134,14 @@ final class Places {
                         state, cache.now, slot.worker(), node -> passed.contains(node.name()));
         if (move.isPresent()) {
             cache.proposeForJob(job.id(), move.get());
+        } else if (awaitsLeader(gang, one, slot.node())) {
+            scheduler.answer(
+                    one, Extender.Answer.error("waiting for the pods that it has affinity to"));
         } else if (one.pod.traits().exclusive().contains(Traits.DEVICES)
-                && cache.now < Objects.requireNonNull(one.place).since + DEALLOCATE_MILLIS) {
+                && !cache.checkTimeout(
+                        gang,
+                        new GangPhase.Timeout(
+                                Objects.requireNonNull(one.place).since, DEALLOCATE_MILLIS))) {
             scheduler.answer(
                     one, Extender.Answer.error("waiting for the devices of node " + slot.node()));
         } else {
@@ -148,6 +155,27 @@ final class Places {
                     one,
                     "node %s does not pass, and those that do are full".formatted(slot.node()));
         }
+    }
+
+    /// A node passes for a follower only once kube-scheduler has accepted a leader near it.
+    private boolean awaitsLeader(Gang gang, Tracked one, String node) {
+        for (PodSelector term : one.needs().filters().seeks()) {
+            for (Tracked other : gang.waiting) {
+                if (!term.matches(one.pod)
+                        && term.matches(other.pod)
+                        && other.place instanceof Tracked.Place place
+                        && !place.accepted
+                        && domain(term, place.node).equals(domain(term, node))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private Optional<String> domain(PodSelector term, String node) {
+        return Optional.ofNullable(cache.nodes.get(node))
+                .map(found -> found.spec().labels().get(term.topologyKey()));
     }
 
     private static boolean othersAccepted(Gang gang, Tracked one) {

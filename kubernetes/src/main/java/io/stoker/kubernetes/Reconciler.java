@@ -6,6 +6,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.Ownership;
 import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Binding;
 import io.stoker.kubernetes.object.Effects;
@@ -21,6 +22,7 @@ import io.stoker.model.Order;
 import io.stoker.model.UserEvent;
 import io.stoker.model.feature.PodJob;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -34,6 +36,9 @@ public final class Reconciler {
     private static final int MAX_PROPOSALS = 1_024;
     private static final long PAUSE_MILLIS = 1_000;
 
+    /// A longer gap between two steps means that the controller did not run.
+    private static final long STALL_MILLIS = 2_000;
+
     private final Cache cache;
     private final Binding binding;
     private final BindingMode extender;
@@ -45,6 +50,10 @@ public final class Reconciler {
     private final GangStep gangStep;
     private final JobStep jobStep;
     private final OwnPods ownPods;
+
+    /// Pods whose annotations have not been compared with the state yet.
+    private final Set<Tracked> unverified = new LinkedHashSet<>();
+
     private boolean nodesKnown;
     private long pausedUntil;
 
@@ -178,7 +187,7 @@ public final class Reconciler {
             cache.gone(before);
             before = null;
         }
-        if (before != null && before.seen.equals(pod)) {
+        if (before != null && before.read.equals(pod)) {
             return;
         }
         boolean ends = pod.finished() && (before == null || !before.seen.finished());
@@ -192,10 +201,43 @@ public final class Reconciler {
             }
         }
         budgets.changed(pod);
-        cache.update(tracked, () -> tracked.see(pod));
+        verifyLater(tracked, pod, before == null);
+        tracked.read = pod;
+        Pod counted = cache.extended.translate(tracked);
+        cache.update(tracked, () -> tracked.see(counted));
         if (ends) {
             ownPods.ended(tracked);
         }
+    }
+
+    private void verifyLater(Tracked tracked, Pod pod, boolean first) {
+        if (pod.placement().isPresent()
+                && (first || tracked.unconfirmed != null || tracked.pod.placement().isEmpty())) {
+            unverified.add(tracked);
+        }
+    }
+
+    private void verify(ClusterState state) {
+        for (Tracked one : unverified) {
+            if (one.pod
+                    .placement()
+                    .filter(as -> !Ownership.isOwn(state, one.pod, as))
+                    .isPresent()) {
+                cache.update(one, one::disown);
+            }
+        }
+        unverified.clear();
+    }
+
+    private void advance(long now) {
+        if (cache.now != 0 && now > cache.now + STALL_MILLIS) {
+            cache.pausedAt = cache.now;
+            cache.resumedAt = now;
+            cache.gangOfJob.values().stream()
+                    .filter(gang -> gang.adoptionEnd(cache.now).isPresent())
+                    .forEach(gang -> gang.adopt(now));
+        }
+        cache.now = now;
     }
 
     private static boolean isRejected(Pod pod) {
@@ -272,7 +314,7 @@ public final class Reconciler {
     /// @param current whether the watches have listed everything and are connected; while they are
     ///   not, nothing is bound and nothing is given up
     public void step(long now, ClusterState state, boolean current) {
-        cache.now = now;
+        advance(now);
         boolean agents = nodes.agents(state);
         if (!current || state.featureLevel() < FeatureLevel.SIXTH) {
             cache.behindAt = now;
@@ -284,6 +326,8 @@ public final class Reconciler {
             return;
         }
         chooseMode(state);
+        verify(state);
+        cache.extended.refresh();
         if (!nodesKnown) {
             cache.gangOfJob.values().forEach(gang -> gang.adopt(now));
         }
@@ -297,7 +341,8 @@ public final class Reconciler {
 
     /// Answers those calls of kube-scheduler that need no [#step].
     public void answer(long now, ClusterState state) {
-        cache.now = now;
+        advance(now);
+        verify(state);
         if (cache.mode == extender && nodesKnown) {
             while (!scheduler.bindable.isEmpty()) {
                 jobStep.step(state, scheduler.bindable.removeFirst());

@@ -44,7 +44,8 @@ final class RunningGangs {
 
     void step(ClusterState state, Gang gang, Job job, List<Slot> slots) {
         gang.followAttempt(slots.getFirst().as().epoch(), cache.now);
-        if (gang.phase() instanceof GangPhase.Restarting restart && cache.now >= restart.since()) {
+        if (gang.phase() instanceof GangPhase.Restarting restart
+                && cache.now >= deletionAt(restart)) {
             restart(state, gang, job, slots, restart);
             return;
         }
@@ -124,7 +125,7 @@ final class RunningGangs {
         }
         if (gang.phase() instanceof GangPhase.Restarting restart) {
             if (alive == 0 || !isScaledDown(group, lost)) {
-                cache.markAt(restart.since(), gang);
+                cache.markAt(deletionAt(restart), gang);
                 return;
             }
             gang.startRunning(cache.now);
@@ -193,6 +194,13 @@ final class RunningGangs {
         } else {
             cache.requeue(state, job, why, false);
         }
+    }
+
+    /// A pause of the controller must not use up the time in which a scale-down is seen.
+    private long deletionAt(GangPhase.Restarting restart) {
+        return cache.pausedAt < restart.since()
+                ? Math.max(restart.since(), cache.resumedAt + SCALE_DOWN_MILLIS)
+                : restart.since();
     }
 
     private static boolean mayScaleDown(ClusterState state, Gang gang) {
@@ -271,11 +279,27 @@ final class RunningGangs {
         for (Slot slot : unneeded(gang, lost, kept, joining)) {
             release(state, slot, slot.exit(below ? Cause.REQUEUED : Cause.RESIZED));
         }
-        if (!below || lost.isEmpty() && !replacing && !hasLostPods(job, group, unseen)) {
+        if (!below
+                || lost.isEmpty()
+                        && (!replacing && !hasLostPods(job, group, unseen)
+                                || Group.wasScaledDown(cache, gang))) {
             gang.startRunning(cache.now);
-        } else if (cache.checkTimeout(gang, awaitReplacements(state, gang, lost))
-                && !cache.proposing.containsKey(job.id())
-                && joining.keySet().stream().noneMatch(Tracked::usesNode)) {
+        } else {
+            expire(state, gang, job, lost, joining);
+        }
+    }
+
+    private void expire(
+            ClusterState state, Gang gang, Job job, List<Slot> lost, Map<Tracked, Slot> joining) {
+        if (!cache.checkTimeout(gang, awaitReplacements(state, gang, lost))
+                || cache.proposing.containsKey(job.id())
+                || joining.keySet().stream().anyMatch(Tracked::usesNode)) {
+            return;
+        }
+        if (Group.wasScaledDown(cache, gang)
+                && lost.stream().noneMatch(slot -> slot.occupied() || slot.unplaced())) {
+            lost.forEach(slot -> release(state, slot, slot.exit(Cause.RESIZED)));
+        } else {
             end(state, gang, job, lost, true);
         }
     }

@@ -56,6 +56,18 @@ public final class SchedulerCalls {
     public void filter(
             long now, String key, String uid, List<String> offered, Consumer<Answer> done) {
         cache.filteredAt = now;
+        if (find(key, uid) instanceof Tracked one) {
+            // kube-scheduler first offers a nominated node alone, and all nodes right after an
+            // error.
+            one.nominationRefused =
+                    !one.nominationRefused
+                            && offered.equals(List.of(one.pod.traits().nominated()))
+                            && (one.place == null || !offered.contains(one.place.node));
+            if (one.nominationRefused) {
+                done.accept(Answer.error("the pod is not planned for its nominated node"));
+                return;
+            }
+        }
         open.add(new Filter(key, uid, offered, now, done));
     }
 

@@ -3,6 +3,8 @@ package io.stoker.kubernetes;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.GangPhase;
+import io.stoker.kubernetes.gang.Slot;
 import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.GpuLabels;
@@ -43,7 +45,12 @@ final class Usage {
     /// @throws IllegalArgumentException that says why the pod cannot be counted, or not yet
     WorkerRequest request(ClusterState state, Pod pod) {
         boolean countsAll = state.featureLevel() >= FeatureLevel.PODS;
-        Amounts wants = countsAll ? cache.devices.requested(pod).planned(true) : pod.requests();
+        boolean roundUp =
+                cache.pods.get(pod.key()) instanceof Tracked one
+                        && one.gang instanceof Gang gang
+                        && gang.planning.roundsUp;
+        Amounts wants =
+                (countsAll ? cache.devices.requested(pod) : pod.requests()).planned(roundUp);
         return new WorkerRequest(
                 countsAll ? gpus(pod, wants) : GpuRequest.whole(wants.count(Amounts.GPU)),
                 Math.max(countsAll && !joinsOlderJob(state, pod) ? 0 : 1, wants.count(Amounts.CPU)),
@@ -111,7 +118,7 @@ final class Usage {
         return milli;
     }
 
-    /// {@return what a worker holds, by the names of Kubernetes and in the planner's units}
+    /// {@return what a worker holds, by the names and units of Kubernetes}
     static Amounts held(NodeSpec node, Allocation held) {
         var all = new TreeMap<String, Long>();
         all.put(Amounts.CPU, (long) held.cpuMilli());
@@ -127,7 +134,7 @@ final class Usage {
         held.named()
                 .counts()
                 .forEach((name, count) -> all.put(ResourceNames.original(name), count));
-        return new Amounts(all);
+        return new Amounts(all).exact();
     }
 
     /// {@return the selector conditions for nodes that have a pod's kinds of resources}
@@ -165,6 +172,28 @@ final class Usage {
                                                         "has too little %s left".formatted(name));
         used.put(pod.node(), before.plus(pod.requests()));
         return problem.map(why -> "node %s %s".formatted(pod.node(), why));
+    }
+
+    /// Requests are planned in MiB, rounded down, so that no exact fit is missed. A gang that then
+    /// lacks some bytes is rounded up for a while, or it would get the same node again.
+    void roundUpIfShort(Gang gang, Map<Tracked, Slot> chosen, String name) {
+        Amounts wants =
+                chosen.entrySet().stream()
+                        .filter(pair -> pair.getValue().node().equals(name))
+                        .map(pair -> pair.getKey().pod.requests())
+                        .reduce(Amounts.NONE, Amounts::plus);
+        if (cache.nodes.get(name) instanceof KubeNode node
+                && wants.lacking(used(name), node.allocatable())
+                        .filter(resource -> ResourceNames.unit(resource) > 1)
+                        .isPresent()) {
+            gang.planning.roundsUp = true;
+            cache.at(
+                    cache.now + GangPhase.PREPARE_MILLIS,
+                    () -> {
+                        gang.planning.roundsUp = false;
+                        cache.mark(gang);
+                    });
+        }
     }
 
     /// {@return the pods on a node, and those for which another scheduler has made room there}

@@ -73,7 +73,7 @@ public final class ApiServer implements AutoCloseable {
 
     /// {@return the response; its status is 0 when none came}
     ///
-    /// @param body JSON; for `PATCH` a strategic merge patch
+    /// @param body JSON; for `PATCH` a merge patch, strategic for built-in kinds
     public CompletableFuture<Response> send(String method, String path, @Nullable JsonNode body) {
         return withLogin(login -> exchange(login, method, path, body))
                 .orTimeout(2 * TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -114,12 +114,16 @@ public final class ApiServer implements AutoCloseable {
         if (body != null) {
             request.method(
                     method,
-                    method.equals("PATCH")
-                            ? "application/strategic-merge-patch+json"
-                            : "application/json",
+                    method.equals("PATCH") ? patchType(path) : "application/json",
                     body.toString());
         }
         return login.http().sendAsync(request.build(), byte[].class);
+    }
+
+    private static String patchType(String path) {
+        return path.startsWith(VolcanoAdmission.API)
+                ? "application/merge-patch+json"
+                : "application/strategic-merge-patch+json";
     }
 
     private <T> CompletableFuture<HttpResponse<T>> withLogin(

@@ -27,11 +27,7 @@ final class Constraints {
                     BigDecimal amount =
                             Quantity.getAmountInBytes(new Quantity(one.getValue().asText()));
                     BigDecimal scaled =
-                            switch (one.getKey()) {
-                                case Amounts.CPU -> amount.movePointRight(3);
-                                case Amounts.MEMORY -> amount.divide(BigDecimal.valueOf(1 << 20));
-                                default -> amount;
-                            };
+                            one.getKey().equals(Amounts.CPU) ? amount.movePointRight(3) : amount;
                     all.put(one.getKey(), scaled.min(MAX_AMOUNT).setScale(0, rounding).longValue());
                 });
         return new Amounts(all);

@@ -53,7 +53,9 @@ final class DeviceReader {
         return Optional.of(
                 new DeviceClass(
                         object.at("/metadata/name").asText(),
-                        DeviceSelectors.read(object.path("spec"))));
+                        DeviceSelectors.read(object.path("spec")),
+                        object.at("/spec/extendedResourceName").asText(),
+                        object.at("/metadata/creationTimestamp").asText()));
     }
 
     static Optional<DeviceSlice> slice(JsonNode object) {
@@ -86,8 +88,7 @@ final class DeviceReader {
                         Optional.of(
                                 GpuLabels.gpu(
                                         product,
-                                        Constraints.amounts(size, RoundingMode.DOWN)
-                                                .get(Amounts.MEMORY)));
+                                        Constraints.amounts(size, RoundingMode.DOWN).memoryMib()));
             }
         }
         return Optional.of(

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Reads the constraints of a pod that depend on other pods or on volumes.
@@ -18,7 +19,7 @@ final class FilterReader {
 
     private FilterReader() {}
 
-    static Traits traits(JsonNode pod, Needs.Member member, boolean ours) {
+    static Traits traits(JsonNode pod, Needs.Member member) {
         JsonNode metadata = pod.path("metadata");
         JsonNode spec = pod.path("spec");
         Map<String, String> labels = new TreeMap<>();
@@ -41,16 +42,20 @@ final class FilterReader {
                 MemberReader.owner(metadata),
                 spec.path("priority").asInt(),
                 Map.copyOf(labels),
-                ours || spec.has("nodeName")
-                        ? ""
-                        : pod.path("status").path("nominatedNodeName").asText(),
+                spec.has("nodeName") ? "" : pod.path("status").path("nominatedNodeName").asText(),
                 terms(pod, "podAntiAffinity"),
                 Stream.concat(
                                 ports,
                                 Stream.of(Traits.DEVICES)
                                         .filter(_ -> !spec.path("resourceClaims").isEmpty()))
                         .toList(),
-                claims(metadata, spec));
+                claims(metadata, spec),
+                Traits.ANNOTATIONS.stream()
+                        .filter(metadata.path("annotations")::has)
+                        .collect(
+                                Collectors.toUnmodifiableMap(
+                                        key -> key,
+                                        key -> metadata.path("annotations").path(key).asText())));
     }
 
     /// @param ofNodes what Stoker does not support of the pod's node affinity; empty for nothing

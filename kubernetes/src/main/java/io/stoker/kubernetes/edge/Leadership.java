@@ -45,6 +45,7 @@ final class Leadership implements Effects, AutoCloseable {
     private final LiveShell shell;
     private final String namespace;
     private final Requests requests;
+    private final VolcanoAdmission volcano;
     private final List<Watch<?>> watches = new ArrayList<>();
     private final Queue<BiConsumer<Reconciler, ClusterState>> inbox = new ConcurrentLinkedQueue<>();
 
@@ -66,6 +67,13 @@ final class Leadership implements Effects, AutoCloseable {
         this.shell = shell;
         this.namespace = namespace;
         requests = new Requests(api);
+        volcano =
+                new VolcanoAdmission((path, body) -> api.send("PATCH", path, body).join().reply());
+        // A group names no scheduler. Under other names, Volcano's own scheduler admits it.
+        boolean admits = settings.schedulerNames().contains("volcano");
+        if (admits) {
+            volcano.start();
+        }
         watchResources(api, settings.templateNamespace());
         watch(
                 api,
@@ -92,7 +100,12 @@ final class Leadership implements Effects, AutoCloseable {
                         api,
                         path,
                         true,
-                        object -> Optional.of(ObjectReader.related(kind, object)),
+                        object -> {
+                            if (admits && kind.equals(ObjectReader.VOLCANO_GROUP)) {
+                                volcano.see(object);
+                            }
+                            return Optional.of(ObjectReader.related(kind, object));
+                        },
                         Related::key,
                         Reconciler::related));
     }
@@ -347,5 +360,6 @@ final class Leadership implements Effects, AutoCloseable {
         unanswered.forEach(answer -> answer.complete(NOT_LEADER));
         watches.forEach(Watch::close);
         requests.close();
+        volcano.close();
     }
 }

@@ -5,13 +5,14 @@ import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Traits;
 import io.stoker.model.JobSpec;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Reads which gang a pod belongs to.
 final class MemberReader {
     static final String INDEX = "batch.kubernetes.io/job-completion-index";
-    private static final String ON_FAILURE = "stoker.io/on-failure";
+    private static final String KUEUE_GROUP = "kueue.x-k8s.io/pod-group-name";
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{0,252}");
 
     private MemberReader() {}
@@ -20,7 +21,7 @@ final class MemberReader {
     static Needs.Member read(JsonNode pod) {
         JsonNode notes = pod.path("metadata").path("annotations");
         Needs.Member member = convention(pod);
-        String word = notes.path(ON_FAILURE).asText(member.onFailure().name());
+        String word = notes.path(Traits.ON_FAILURE).asText(member.onFailure().name());
         Needs.OnFailure onFailure =
                 Stream.of(
                                 member.onFailure(),
@@ -32,7 +33,7 @@ final class MemberReader {
                         .orElseThrow(() ->
                                 new IllegalArgumentException(
                                         "%s: expected restart, replace or continue, found %.40s"
-                                                .formatted(ON_FAILURE, word)));
+                                                .formatted(Traits.ON_FAILURE, word)));
         boolean first =
                 notes.has("alpha.jobset.sigs.k8s.io/exclusive-topology")
                                 && !notes.has("alpha.jobset.sigs.k8s.io/node-selector")
@@ -56,11 +57,8 @@ final class MemberReader {
                     labels.path("stoker.io/gang-size"),
                     Needs.OnFailure.RESTART);
         }
-        if (labels.has("kueue.x-k8s.io/pod-group-name")) {
-            return sized(
-                    labels.path("kueue.x-k8s.io/pod-group-name"),
-                    notes.path("kueue.x-k8s.io/pod-group-total-count"),
-                    Needs.OnFailure.REPLACE);
+        if (labels.has(KUEUE_GROUP)) {
+            return kueue(labels, notes);
         }
         if (labels.has("scheduling.x-k8s.io/pod-group")) {
             return grouped(
@@ -77,6 +75,9 @@ final class MemberReader {
         String builtIn = pod.path("spec").path("schedulingGroup").path("podGroupName").asText();
         if (!builtIn.isEmpty()) {
             return grouped(ObjectReader.KUBERNETES_GROUP, builtIn, metadata);
+        }
+        if (notes.has(KUEUE_GROUP)) {
+            return kueue(labels, notes);
         }
         Traits.Owner owner = owner(metadata);
         // Only a Job with backoffLimitPerIndex counts the failures of each index.
@@ -108,6 +109,41 @@ final class MemberReader {
                 .orElse(Traits.Owner.NONE);
     }
 
+    private static Needs.Member kueue(JsonNode labels, JsonNode notes) {
+        JsonNode name = (notes.has(KUEUE_GROUP) ? notes : labels).path(KUEUE_GROUP);
+        if (notes.has(KUEUE_GROUP) && !NAME.matcher(name.asText()).matches()) {
+            throw new IllegalArgumentException(
+                    "%s: expected at most 253 lower-case letters, digits, dots and dashes, found %.40s"
+                            .formatted(KUEUE_GROUP, name));
+        }
+        return sized(
+                name,
+                notes.path("kueue.x-k8s.io/pod-group-total-count"),
+                notes.path(Traits.FAST_ADMISSION).asText().equals("true")
+                        ? Needs.OnFailure.CONTINUE
+                        : Needs.OnFailure.REPLACE);
+    }
+
+    /// Kueue meets a required topology by adding a `nodeSelector` before it removes its gate.
+    ///
+    /// @throws IllegalArgumentException if it has not done so
+    static void requireKueueTopology(JsonNode pod) {
+        JsonNode notes = pod.at("/metadata/annotations");
+        JsonNode selector = pod.at("/spec/nodeSelector");
+        for (String key :
+                List.of(
+                        "kueue.x-k8s.io/podset-required-topology",
+                        "kueue.x-k8s.io/podset-slice-required-topology")) {
+            if (notes.has(key)
+                    && !selector.has(notes.path(key).asText())
+                    && !selector.has("kubernetes.io/hostname")) {
+                throw new IllegalArgumentException(
+                        "%s: Kueue has chosen no %.100s for the pod; use a Kueue queue with a topology, or add the annotation stoker.io/topology"
+                                .formatted(key, notes.path(key).asText()));
+            }
+        }
+    }
+
     private static Needs.Member sized(JsonNode name, JsonNode size, Needs.OnFailure onFailure) {
         long count = PodReader.number(size);
         if (count < 1 || count > JobSpec.MAX_WORKERS) {
@@ -125,7 +161,7 @@ final class MemberReader {
         }
         boolean job = kind.equals(Related.JOB);
         return new Needs.Member(
-                (job ? Needs.Member.OF_JOB : "podgroup/") + name,
+                (job ? Needs.Member.OF_JOB : Needs.Member.OF_POD_GROUP) + name,
                 0,
                 Related.key(kind, metadata.path("namespace").asText(), name),
                 job ? Needs.OnFailure.AS_JOB : Needs.OnFailure.REPLACE,

@@ -1,6 +1,7 @@
 package io.stoker.kubernetes.edge;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.stoker.kubernetes.object.GroupRules;
 import io.stoker.kubernetes.object.Related;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,8 @@ final class ObjectReader {
             Map.of(
                     Related.JOB,
                     "/apis/batch/v1/jobs",
+                    Related.PRIORITY_CLASS,
+                    "/apis/scheduling.k8s.io/v1/priorityclasses",
                     Related.NAMESPACE,
                     "/api/v1/namespaces",
                     Related.CSI_NODE,
@@ -32,7 +35,7 @@ final class ObjectReader {
                     POD_GROUP,
                     "/apis/scheduling.x-k8s.io/v1alpha1/podgroups",
                     VOLCANO_GROUP,
-                    "/apis/scheduling.volcano.sh/v1beta1/podgroups",
+                    VolcanoAdmission.API + "podgroups",
                     CLAIM,
                     "/api/v1/persistentvolumeclaims",
                     VOLUME,
@@ -53,6 +56,8 @@ final class ObjectReader {
                             key,
                             spec.at("/schedulingPolicy/gang/minCount").asInt(1),
                             !spec.path("schedulingPolicy").has("gang"));
+            case POD_GROUP, VOLCANO_GROUP -> GroupReader.read(key, object);
+            case Related.PRIORITY_CLASS -> Related.sized(key, object.path("value").asInt(), false);
             case Related.CSI_NODE ->
                     Related.sized(
                             key,
@@ -75,7 +80,8 @@ final class ObjectReader {
                                     FilterReader.selector(
                                             spec.path("selector"),
                                             List.of(metadata.path("namespace").asText()),
-                                            "")));
+                                            "")),
+                            GroupRules.NONE);
             case CLAIM ->
                     new Related(
                             key,
@@ -90,7 +96,7 @@ final class ObjectReader {
                                             ? "ReadWriteOncePod is not supported"
                                             : "");
             case VOLUME -> volume(key, spec.path("nodeAffinity").path("required"));
-            default -> new Related(key, spec.path("minMember").asInt(1), "", List.of(), "");
+            default -> Related.sized(key, 1, false);
         };
     }
 

@@ -112,7 +112,7 @@ final class PodManifest {
                 resources
                         .putObject("requests")
                         .put(Amounts.CPU, wanted.get(Amounts.CPU) + "m")
-                        .put(Amounts.MEMORY, wanted.get(Amounts.MEMORY) + "Mi");
+                        .put(Amounts.MEMORY, wanted.memoryMib() + "Mi");
         ObjectNode limits = resources.putObject("limits");
         if (wanted.get(Amounts.MEMORY) > 0) {
             limits.set(Amounts.MEMORY, requests.get(Amounts.MEMORY));

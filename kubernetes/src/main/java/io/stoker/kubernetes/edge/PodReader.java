@@ -56,10 +56,13 @@ final class PodReader {
         try {
             member = ours ? MemberReader.read(pod) : member;
             topology = topology(metadata.path("annotations").path("stoker.io/topology"));
+            if (topology.isNone()) {
+                MemberReader.requireKueueTopology(pod);
+            }
         } catch (IllegalArgumentException wrong) {
             problem = String.valueOf(wrong.getMessage());
         }
-        Traits traits = FilterReader.traits(pod, member, ours);
+        Traits traits = FilterReader.traits(pod, member);
         JsonNode notes = metadata.path("annotations");
         var as =
                 new Placement(

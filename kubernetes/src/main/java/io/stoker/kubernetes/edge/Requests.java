@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.kubernetes.object.Call;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
+import io.stoker.kubernetes.object.Traits;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -189,6 +190,9 @@ final class Requests implements AutoCloseable {
                 .put(PodReader.JOB, "" + as.jobId())
                 .put(PodReader.EPOCH, "" + as.epoch())
                 .put(PodReader.RANK, "" + as.rank());
+        if (pod.traits().annotations().get(Traits.TIMELINE) instanceof String mark) {
+            metadata.withObjectProperty("annotations").put(Traits.TIMELINE, mark);
+        }
     }
 
     private static ObjectNode patch(

@@ -69,7 +69,8 @@ public final class Gang {
     public List<Tracked> ranked() {
         return waiting.stream()
                 .sorted(
-                        Comparator.comparingInt((Tracked one) -> one.needs().index())
+                        Comparator.comparing((Tracked one) -> !planning.required.contains(one))
+                                .thenComparingInt(one -> one.needs().index())
                                 .thenComparing(one -> one.pod.name()))
                 .toList();
     }

@@ -27,6 +27,15 @@ public final class Planning {
     /// Whether its job was planned for nodes with conflicting pods that it may stop.
     public boolean stopsConflicts;
 
+    /// Whether its requests are rounded up to whole MiB.
+    public boolean roundsUp;
+
+    /// The pods that the minimums of its tasks need. They rank first.
+    public Set<Tracked> required = Set.of();
+
+    /// When a waiting pod last joined it.
+    public long joinedAt;
+
     /// How often its pods have ruled out each other's nodes since it last ran.
     private int conflicts;
 

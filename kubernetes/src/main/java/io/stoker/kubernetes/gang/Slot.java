@@ -3,14 +3,18 @@ package io.stoker.kubernetes.gang;
 import io.stoker.control.state.Worker;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
+import io.stoker.kubernetes.object.Traits;
 import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerState;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A worker that holds room on a Kubernetes node, and its pod if it has one.
-public record Slot(Worker worker, String node, @Nullable Tracked tracked) {
+///
+/// @param mark see [Ownership#mark]
+public record Slot(Worker worker, String node, String mark, @Nullable Tracked tracked) {
     /// A pod that exits with 0 because it was deleted has not done its work.
     public static boolean succeeded(Tracked one) {
         return one.pod.status().phase() == Pod.Phase.SUCCEEDED && !one.interrupted;
@@ -22,7 +26,9 @@ public record Slot(Worker worker, String node, @Nullable Tracked tracked) {
 
     /// {@return a waiting pod as it will be in this place}
     public Pod bound(Tracked waiting) {
-        return waiting.pod.boundTo(node, Optional.of(as()));
+        return waiting.pod
+                .boundTo(node, Optional.of(as()))
+                .annotated(Map.of(Traits.TIMELINE, mark));
     }
 
     public Pod.Status status() {

@@ -6,6 +6,7 @@ import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,15 @@ public final class Tracked {
 
     /// As the watch last showed it.
     public Pod seen;
+
+    /// The same, before requests for a DeviceClass became claims.
+    public Pod read;
+
+    /// Whether another timeline bound it. It then has no placement, and is never stopped.
+    public boolean foreign;
+
+    /// Whether the last `filter` call was refused for offering its nominated node alone.
+    public boolean nominationRefused;
 
     /// A bind or a creation that the watch has not shown yet; it may have happened.
     public @Nullable Call unconfirmed;
@@ -92,6 +102,7 @@ public final class Tracked {
     public Tracked(Pod pod) {
         this.pod = pod;
         this.seen = pod;
+        this.read = pod;
     }
 
     /// Takes the pod from the watch, which may not show a bind yet.
@@ -104,8 +115,13 @@ public final class Tracked {
         // Editing its annotations does not take a pod out of its job.
         boolean known =
                 unconfirmed == null && pod.placement().isPresent() && !watched.node().isEmpty();
-        pod = known ? watched.boundTo(watched.node(), pod.placement()) : watched;
+        pod = known || foreign ? watched.boundTo(watched.node(), pod.placement()) : watched;
         unconfirmed = null;
+    }
+
+    public void disown() {
+        foreign = true;
+        pod = pod.boundTo(pod.node(), Optional.empty());
     }
 
     public boolean usesNode() {

@@ -10,7 +10,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Quantities by resource name: CPU in thousandths, memory in MiB, all else in its own unit.
+/// Quantities by resource name: CPU in thousandths, all else in its own unit.
 ///
 /// @param claims keys of resource claims, see [DeviceClaim]; a sum has each once
 public record Amounts(SortedMap<String, Long> byName, List<String> claims) {
@@ -36,7 +36,8 @@ public record Amounts(SortedMap<String, Long> byName, List<String> claims) {
 
     public static Amounts of(long gpus, long cpuMilli, long memoryMib, long pods) {
         return new Amounts(
-                new TreeMap<>(Map.of(GPU, gpus, CPU, cpuMilli, MEMORY, memoryMib, PODS, pods)));
+                new TreeMap<>(
+                        Map.of(GPU, gpus, CPU, cpuMilli, MEMORY, memoryMib << 20, PODS, pods)));
     }
 
     public long get(String name) {
@@ -76,8 +77,6 @@ public record Amounts(SortedMap<String, Long> byName, List<String> claims) {
     }
 
     /// {@return the same in the planner's units}
-    ///
-    /// @param roundUp for requests and not for capacity, so that a node is never overbooked
     public Amounts planned(boolean roundUp) {
         var all = new TreeMap<>(byName);
         all.replaceAll((name, amount) ->
@@ -85,6 +84,18 @@ public record Amounts(SortedMap<String, Long> byName, List<String> claims) {
                         ? Math.ceilDiv(amount, ResourceNames.unit(name))
                         : amount / ResourceNames.unit(name));
         return new Amounts(all, claims);
+    }
+
+    /// {@return the same in Kubernetes' units, from the planner's}
+    public Amounts exact() {
+        var all = new TreeMap<>(byName);
+        all.replaceAll((name, amount) -> amount * ResourceNames.unit(name));
+        return new Amounts(all, claims);
+    }
+
+    /// {@return the memory, rounded down}
+    public long memoryMib() {
+        return get(MEMORY) >> 20;
     }
 
     /// {@return those that the planner counts by name}

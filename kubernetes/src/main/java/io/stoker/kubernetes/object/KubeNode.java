@@ -54,7 +54,7 @@ public record KubeNode(
                         .leaseMillis(0)
                         .labels(labels)
                         .cpuMilli(allocatable.count(Amounts.CPU))
-                        .memoryMib(allocatable.get(Amounts.MEMORY))
+                        .memoryMib(allocatable.memoryMib())
                         .build();
         return new KubeNode(spec, allocatable, taints, closed, List.of());
     }

@@ -43,6 +43,8 @@ public record Needs(
         /// Begins the name of an Indexed Job's gang.
         public static final String OF_JOB = "job/";
 
+        public static final String OF_POD_GROUP = "podgroup/";
+
         public Member(String gang, int size, String group) {
             this(gang, size, group, OnFailure.RESTART, false);
         }

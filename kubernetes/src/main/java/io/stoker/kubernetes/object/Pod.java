@@ -1,6 +1,7 @@
 package io.stoker.kubernetes.object;
 
 import io.stoker.model.WorkerExit;
+import java.util.Map;
 import java.util.Optional;
 
 /// A pod of any scheduler.
@@ -63,6 +64,10 @@ public record Pod(
         return status.phase() == Phase.SUCCEEDED || status.phase() == Phase.FAILED;
     }
 
+    public boolean isNominatedByOthers() {
+        return needs.isEmpty() && node.isEmpty() && !traits.nominated().isEmpty();
+    }
+
     public boolean waits() {
         return needs.isPresent() && node.isEmpty() && !deleting && !finished();
     }
@@ -107,5 +112,23 @@ public record Pod(
                 placement,
                 newStatus,
                 traits);
+    }
+
+    public Pod with(Amounts newRequests, Traits newTraits) {
+        return new Pod(
+                namespace,
+                name,
+                uid,
+                newRequests,
+                node,
+                deleting,
+                needs,
+                placement,
+                status,
+                newTraits);
+    }
+
+    public Pod annotated(Map<String, String> added) {
+        return with(requests, traits.annotated(added));
     }
 }

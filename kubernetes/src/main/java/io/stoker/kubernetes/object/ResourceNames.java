@@ -32,7 +32,11 @@ public final class ResourceNames {
 
     /// {@return how many of Kubernetes' units the planner counts as one}
     public static long unit(String name) {
-        return name.equals(Amounts.DISK) || name.startsWith("hugepages-") ? 1 << 20 : 1;
+        return name.equals(Amounts.MEMORY)
+                        || name.equals(Amounts.DISK)
+                        || name.startsWith("hugepages-")
+                ? 1 << 20
+                : 1;
     }
 
     /// {@return the size of such huge pages; 1 for other resources}

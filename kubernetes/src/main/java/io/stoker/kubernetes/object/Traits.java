@@ -2,13 +2,17 @@ package io.stoker.kubernetes.object;
 
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// What matters of a pod of any scheduler, bound or not, besides its resources.
 ///
-/// @param nominated the node on which another scheduler has preempted for it; empty for none
+/// @param nominated the node on which a scheduler has preempted for it, or prepares it; empty for
+///   none
 /// @param avoids the pods that its required anti-affinity keeps away
 /// @param exclusive its host ports, and [#DEVICES] if it has a resource claim
 /// @param claims keys of its volume claims, see [Related]
+/// @param annotations those of [#ANNOTATIONS] that it has
 public record Traits(
         Needs.Member member,
         Owner owner,
@@ -17,8 +21,15 @@ public record Traits(
         String nominated,
         List<PodSelector> avoids,
         List<String> exclusive,
-        List<String> claims) {
+        List<String> claims,
+        Map<String, String> annotations) {
     public static final String DEVICES = "devices";
+    public static final String TIMELINE = "stoker.io/timeline";
+    public static final String ON_FAILURE = "stoker.io/on-failure";
+    public static final String TASK = "volcano.sh/task-spec";
+    public static final String FAST_ADMISSION = "kueue.x-k8s.io/pod-group-fast-admission";
+    public static final List<String> ANNOTATIONS =
+            List.of(TIMELINE, ON_FAILURE, TASK, FAST_ADMISSION);
 
     /// The object that makes a pod again.
     public record Owner(String kind, String name, String uid) {
@@ -49,6 +60,34 @@ public record Traits(
     }
 
     public static Traits of(Needs.Member member, Owner owner, int priority) {
-        return new Traits(member, owner, priority, Map.of(), "", List.of(), List.of(), List.of());
+        return new Traits(
+                member, owner, priority, Map.of(), "", List.of(), List.of(), List.of(), Map.of());
+    }
+
+    /// {@return its task in a Volcano PodGroup; empty for none}
+    public String task() {
+        return annotations.getOrDefault(TASK, labels.getOrDefault(TASK, ""));
+    }
+
+    public Traits annotated(Map<String, String> added) {
+        var all = new TreeMap<>(annotations);
+        all.putAll(added);
+        return new Traits(
+                member,
+                owner,
+                priority,
+                labels,
+                nominated,
+                avoids,
+                exclusive,
+                claims,
+                Map.copyOf(all));
+    }
+
+    public Traits withDevices() {
+        List<String> all =
+                Stream.concat(exclusive.stream(), Stream.of(DEVICES)).distinct().toList();
+        return new Traits(
+                member, owner, priority, labels, nominated, avoids, all, claims, annotations);
     }
 }

@@ -67,7 +67,9 @@ public final class ApiModel {
             if (other || !pod.node().isEmpty() || pod.deleting()) {
                 return 409;
             }
-            put(pod.boundTo(call.pod().node(), call.pod().placement()));
+            put(
+                    pod.boundTo(call.pod().node(), call.pod().placement())
+                            .annotated(call.pod().traits().annotations()));
             return 201;
         }
         if (call instanceof Call.Explain

@@ -79,7 +79,8 @@ final class GangOwner {
                         "",
                         avoids,
                         ports,
-                        List.of());
+                        List.of(),
+                        Map.of());
     }
 
     void tick() {

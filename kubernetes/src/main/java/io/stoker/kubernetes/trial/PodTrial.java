@@ -9,8 +9,10 @@ import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.Binding;
 import io.stoker.kubernetes.object.Call;
 import io.stoker.kubernetes.object.KubeNode;
+import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Related;
+import io.stoker.kubernetes.object.Traits;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.Draws;
@@ -36,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 public final class PodTrial {
     static final String ZONE = "zone";
     static final String HOST = "host";
+
+    /// Begins the names of the pods of another scheduler, or of another timeline.
+    private static final String OTHER = "other-";
 
     private static final int GPUS = 8;
     private static final long START = 1_000_000;
@@ -267,7 +272,8 @@ public final class PodTrial {
         long running =
                 api.pods().stream()
                         .filter(pod -> pod.status().phase() == Pod.Phase.RUNNING && !pod.deleting())
-                        .filter(pod -> nodes.containsKey(pod.node()))
+                        .filter(pod ->
+                                nodes.containsKey(pod.node()) && !pod.name().startsWith(OTHER))
                         .flatMap(pod -> pod.placement().stream())
                         .filter(as -> as.jobId() == ended.jobId() && as.epoch() == ended.epoch())
                         .count();
@@ -315,13 +321,15 @@ public final class PodTrial {
                 if (used(node, true) + gpus <= GPUS) {
                     var pod =
                             new Pod(
-                                    "other",
-                                    "p" + ++uids,
-                                    "" + uids,
-                                    Amounts.of(gpus, 100, 64, 1),
-                                    node,
-                                    Optional.empty(),
-                                    Optional.empty());
+                                            "ml",
+                                            OTHER + ++uids,
+                                            "" + uids,
+                                            Amounts.of(gpus, 100, 64, 1),
+                                            node,
+                                            Optional.empty(),
+                                            Optional.of(new Placement(gpus, gpus, 0))
+                                                    .filter(_ -> uids % 2 == 0))
+                                    .annotated(Map.of(Traits.TIMELINE, "1"));
                     api.put(pod);
                     after(draws.between(1_000, 20_000), () -> api.remove(pod));
                 }
@@ -336,10 +344,17 @@ public final class PodTrial {
                 .filter(pod -> pod.node().equals(node) && !pod.finished())
                 .filter(pod ->
                         recent
-                                || pod.placement().isPresent()
+                                || pod.placement().isPresent() && !pod.name().startsWith(OTHER)
                                 || now > boundAt.getOrDefault(pod.uid(), 0L) + 10_000)
                 .mapToLong(pod -> pod.requests().get(Amounts.GPU))
                 .sum();
+    }
+
+    private void record(Call call) {
+        calls.add(call);
+        if (call.pod().name().startsWith(OTHER)) {
+            violate("pod %s of another cluster was changed".formatted(call.pod().name()));
+        }
     }
 
     int apply(Call call) {
@@ -358,7 +373,7 @@ public final class PodTrial {
                                     .filter(same -> same.uid().equals(call.pod().uid()))
                                     .ifPresent(api::remove));
         }
-        calls.add(call);
+        record(call);
         if (call instanceof Call.Bind && status == 201) {
             binds++;
             if (scheduler instanceof SchedulerModel filters

@@ -7,10 +7,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.kubernetes.object.Call;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
+import io.stoker.kubernetes.object.Traits;
 import io.stoker.kubernetes.trial.ApiModel;
 import io.stoker.model.Draws;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -78,8 +80,9 @@ class ApiContractTest {
         return draws.happens(0.6)
                 ? new Call.Bind(
                         pod.boundTo(
-                                "no-such-node-" + draws.below(2),
-                                Optional.of(new Placement(1 + step, 2, 3))),
+                                        "no-such-node-" + draws.below(2),
+                                        Optional.of(new Placement(1 + step, 2, 3)))
+                                .annotated(Map.of(Traits.TIMELINE, "" + step)),
                         true)
                 : draws.happens(0.5) ? new Call.Kill(pod) : new Call.Delete(pod, "a test");
     }

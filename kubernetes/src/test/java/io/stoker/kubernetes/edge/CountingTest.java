@@ -215,4 +215,19 @@ class CountingTest {
                         .spec();
         assertThat(List.of(node.block(), node.rack())).containsExactly("b", "r");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "memory, 4G, 4",
+        "memory, 3999999999, 3",
+        "ephemeral-storage, 4G, 4",
+        "ephemeral-storage, 3999999999, 3"
+    })
+    void podsFitToTheByte(String resource, String has, int fit) {
+        cluster.node("a", resource + ": " + has);
+        cluster.pods("p", 4, resource + ": 1G", "");
+        assertThat(cluster.nodesOf("p")).hasSize(fit);
+        cluster.node("b", resource + ": 64G");
+        assertThat(cluster.nodesOf("p")).hasSize(4);
+    }
 }

@@ -246,4 +246,41 @@ class DeviceClaimsTest {
     void aClassThatMayHaveOtherDevicesIsNotCounted(String expression) {
         assertThat(deviceClass(expression).required().resources()).isEmpty();
     }
+
+    private void servesGpusByClass() {
+        claims(MIG_CLASS);
+        cluster.reconciler
+                .devices()
+                .deviceClass(
+                        "class",
+                        DeviceReader.deviceClass(
+                                        yaml(
+                                                """
+                                                metadata: {name: class}
+                                                spec: {extendedResourceName: nvidia.com/gpu, selectors: [{cel: {expression: "device.driver == 'gpu.x'"}}]}
+                                                """))
+                                .orElseThrow());
+        node("a", "gpu.x", "{}, {}, {}");
+    }
+
+    @Test
+    void extendedResourcesShareDevicesWithClaimsAndUseDevicePluginsToo() {
+        servesGpusByClass();
+        cluster.pods("claims", 1, "", OWN_CLAIM);
+        cluster.pods("plain", 4, "nvidia.com/gpu: 1", "");
+        assertThat(cluster.nodesOf("plain")).containsExactly("a", "a");
+        cluster.node("b", "nvidia.com/gpu: 1");
+        assertThat(cluster.nodesOf("plain")).containsExactly("a", "a", "b");
+        cluster.delete("claims0");
+        cluster.settle();
+        assertThat(cluster.nodesOf("plain")).containsExactly("a", "a", "a", "b");
+    }
+
+    @Test
+    void extendedResourcesOfAClassCountInLimits() {
+        servesGpusByClass();
+        cluster.limit(1_000);
+        cluster.pods("plain", 2, "nvidia.com/gpu: 1", "");
+        assertThat(cluster.nodesOf("plain")).hasSize(1);
+    }
 }

@@ -19,12 +19,14 @@ import io.stoker.kubernetes.object.Effects;
 import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Pod;
+import io.stoker.kubernetes.object.Related;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.SigningKey;
+import io.stoker.model.StateImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +47,7 @@ final class ManifestCluster implements Effects {
     final List<JsonNode> created = new ArrayList<>();
     final List<String> warnings = new ArrayList<>();
     final Map<String, Pod> pods = new TreeMap<>();
+    final Map<String, String> reasons = new TreeMap<>();
     Reconciler reconciler;
     Predicate<String> offers = _ -> true;
 
@@ -94,7 +97,42 @@ final class ManifestCluster implements Effects {
     }
 
     void newLeader() {
-        brain = new Brain(BrainConfig.DEFAULT, StateRestorer.restore(state().image()));
+        restore(state().image());
+    }
+
+    /// Time passes in which the controller does not run.
+    void pause(long millis) {
+        now += millis;
+    }
+
+    void related(String kind, String manifest) {
+        Related object = ObjectReader.related(kind, yaml(manifest));
+        reconciler.related(object.key(), object);
+        settle();
+    }
+
+    /// Adds one pod, and takes no step.
+    void pod(String name, int gpus, String annotations) {
+        put(
+                PodReader.read(
+                        yaml(
+                                """
+                                metadata: {namespace: ml, name: %s, uid: %s, annotations: {%s}}
+                                spec: {schedulerName: stoker, containers: [{resources: {requests: {nvidia.com/gpu: %d}}}]}
+                                """
+                                        .formatted(name, name, annotations, gpus))));
+    }
+
+    void delete(String name) {
+        reconciler.podDeleted(pods.remove("ml/" + name));
+    }
+
+    List<String> bound() {
+        return pods.values().stream().filter(pod -> !pod.node().isEmpty()).map(Pod::name).toList();
+    }
+
+    void restore(StateImage image) {
+        brain = new Brain(BrainConfig.DEFAULT, StateRestorer.restore(image));
         reconciler = new Reconciler(state(), this, "jobs", binding);
         tell(new Input.Lead());
         nodes.forEach(reconciler::node);
@@ -258,6 +296,7 @@ final class ManifestCluster implements Effects {
         var running = new Pod.Status(Pod.Phase.RUNNING, Optional.empty(), "127.0.0.1", true);
         switch (call) {
             case Call.Bind _ -> put(call.pod().with(false, running));
+            case Call.Explain(Pod pod, String why, _) -> reasons.put(pod.name(), why);
             case Call.Create create -> {
                 ObjectNode manifest = PodManifest.of(create);
                 manifest.withObjectProperty("metadata")

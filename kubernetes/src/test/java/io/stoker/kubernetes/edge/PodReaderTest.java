@@ -46,7 +46,9 @@ class PodReaderTest {
                                        {'resources': {'requests': {'cpu': '1e0'}}}]\
                         """,
                         "");
-        assertThat(pod.requests()).isEqualTo(Amounts.of(2, 4_510, 2_049, 1));
+        assertThat(pod.requests())
+                .isEqualTo(
+                        Amounts.of(2, 4_510, 2_048, 1).plus(Amounts.of(Amounts.MEMORY, 1_000_000)));
     }
 
     @Seeded

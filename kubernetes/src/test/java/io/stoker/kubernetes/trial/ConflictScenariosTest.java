@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.control.state.Attempt;
 import io.stoker.kubernetes.object.Binding;
+import io.stoker.kubernetes.object.GroupRules;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
@@ -93,7 +94,8 @@ class ConflictScenariosTest {
                                     List.of(),
                                     "",
                                     false,
-                                    Optional.of(Scenario.term("l", "").getFirst())));
+                                    Optional.of(Scenario.term("l", "").getFirst()),
+                                    GroupRules.NONE));
             case "foreign" -> s.foreign("d", 0, "a1", RULES.get("avoids"));
             default -> s.foreign("d", 0, "a2", pod -> pod.avoids = Scenario.term("x", "zone"));
         }

@@ -28,10 +28,10 @@ class GangRulesPropertyTest {
         List<Long> wrong = new ArrayList<>();
         int possible = 0;
         // These are rare: a follower with anti-affinity, a chain of followers, followers that
-        // spread, and offers that a pod of the same gang has narrowed.
+        // spread or come before their leader, and offers that a pod of the same gang has narrowed.
         LongStream seeds =
                 LongStream.concat(
-                        LongStream.of(1234, 1327, 3272, 4849, 5474, 1839564463),
+                        LongStream.of(1234, 1327, 3272, 4849, 5474, 11266, 1839564463),
                         Seeds.range(0, 149));
         for (long seed : seeds.toArray()) {
             Draws draws = Draws.stream(seed, "rules");

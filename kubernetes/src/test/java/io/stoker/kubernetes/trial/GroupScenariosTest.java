@@ -7,12 +7,14 @@ import io.stoker.kubernetes.object.Call;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Taint;
+import io.stoker.kubernetes.object.Traits;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobState;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
@@ -47,7 +49,9 @@ class GroupScenariosTest {
     @EnumSource(names = {"DIRECT", "EXTENDER"})
     void aGangThatStaysBelowItsMinimumRestartsAsTheSameJob(Binding binding) {
         var s = new Scenario(binding, "a1");
-        var group = s.podGroup(2);
+        var group =
+                s.podGroup(2)
+                        .andThen(pod -> pod.annotations = Map.of(Traits.ON_FAILURE, "replace"));
         s.pods("g0 g1", 4, group);
         s.delete("g0");
         s.pass(20);

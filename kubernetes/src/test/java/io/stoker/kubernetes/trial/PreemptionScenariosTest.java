@@ -3,6 +3,7 @@ package io.stoker.kubernetes.trial;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.kubernetes.object.Binding;
+import io.stoker.kubernetes.object.GroupRules;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.model.Command;
 import io.stoker.model.QueueSpec;
@@ -23,7 +24,8 @@ class PreemptionScenariosTest {
                         List.of(),
                         "",
                         false,
-                        Optional.of(Scenario.term("s", "").getFirst())));
+                        Optional.of(Scenario.term("s", "").getFirst()),
+                        GroupRules.NONE));
     }
 
     @ParameterizedTest

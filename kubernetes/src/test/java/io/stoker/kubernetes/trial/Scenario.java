@@ -46,6 +46,7 @@ final class Scenario {
         List<PodSelector> seeks = List.of();
         List<PodSelector> avoids = List.of();
         List<PodSelector> spreads = List.of();
+        Map<String, String> annotations = Map.of();
         long limitMillis;
         String role = "worker";
     }
@@ -174,7 +175,8 @@ final class Scenario {
                                 "",
                                 m.avoids,
                                 m.ports,
-                                m.claims));
+                                m.claims,
+                                m.annotations));
     }
 
     void pass(int seconds) {

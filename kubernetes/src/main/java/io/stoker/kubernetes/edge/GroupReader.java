@@ -1,0 +1,89 @@
+package io.stoker.kubernetes.edge;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.kubernetes.object.Amounts;
+import io.stoker.kubernetes.object.GroupRules;
+import io.stoker.kubernetes.object.Related;
+import java.math.RoundingMode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/// Reads a PodGroup of Volcano or scheduler-plugins. A field that Stoker does not know is refused,
+/// because it may change the placement.
+final class GroupReader {
+    private static final String IGNORE = "stoker.io/ignore-fields";
+    private static final List<String> KNOWN =
+            List.of(
+                    "minMember",
+                    "minTaskMember",
+                    "minResources",
+                    "queue",
+                    "priorityClassName",
+                    "scheduleTimeoutSeconds");
+
+    /// Volcano adds the names of a ResourceQuota, which no node has.
+    private static final Pattern QUOTA_NAME = Pattern.compile("(count/|requests\\.|limits\\.).*");
+
+    private GroupReader() {}
+
+    static Related read(String key, JsonNode group) {
+        ObjectNode spec = copy(group.path("spec"));
+        int size = spec.path("minMember").asInt(1);
+        spec.remove(
+                List.of(group.at("/metadata/annotations").path(IGNORE).asText().split("[,\\s]+")));
+        String unsupported =
+                spec.propertyStream()
+                        .filter(field ->
+                                !KNOWN.contains(field.getKey()) && constrains(field.getValue()))
+                        .findFirst()
+                        .map(field ->
+                                "%s: spec.%.60s is not supported, found %.200s; remove it, or name it in the group's annotation %s"
+                                        .formatted(key, field.getKey(), field.getValue(), IGNORE))
+                        .orElse("");
+        Amounts resources = Amounts.NONE;
+        try {
+            ObjectNode wanted = copy(spec.path("minResources"));
+            wanted.properties().removeIf(one -> QUOTA_NAME.matcher(one.getKey()).matches());
+            resources = Constraints.amounts(wanted, RoundingMode.UP);
+        } catch (IllegalArgumentException | ArithmeticException malformed) {
+            unsupported =
+                    "%s: spec.minResources: expected quantities such as 2 or 4Gi, found %.200s"
+                            .formatted(key, spec.path("minResources"));
+        }
+        // The apiserver fills in `default`, which must not take pods out of their namespace's
+        // queue.
+        String queue = spec.path("queue").asText("");
+        var rules =
+                new GroupRules(
+                        queue.equals("default") ? "" : queue,
+                        spec.path("priorityClassName").asText(""),
+                        tasks(spec, size),
+                        resources,
+                        unsupported);
+        return new Related(key, size, "", List.of(), "", false, Optional.empty(), rules);
+    }
+
+    private static ObjectNode copy(JsonNode value) {
+        return value instanceof ObjectNode object
+                ? object.deepCopy()
+                : ApiServer.JSON.createObjectNode();
+    }
+
+    private static boolean constrains(JsonNode value) {
+        return value.isContainerNode()
+                ? !value.isEmpty() && !value.path("mode").asText().equals("soft")
+                : !value.asText("").isEmpty();
+    }
+
+    /// As in Volcano, they count only if `minMember` covers their sum.
+    private static Map<String, Integer> tasks(JsonNode spec, int size) {
+        Map<String, Integer> tasks = new TreeMap<>();
+        spec.path("minTaskMember")
+                .forEachEntry((task, count) -> tasks.put(task, Math.max(0, count.asInt())));
+        return tasks.values().stream().mapToLong(count -> count).sum() <= size ? tasks : Map.of();
+    }
+}

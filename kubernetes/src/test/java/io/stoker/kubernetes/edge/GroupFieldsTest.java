@@ -1,0 +1,160 @@
+package io.stoker.kubernetes.edge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.kubernetes.object.Binding;
+import io.stoker.kubernetes.object.Call;
+import io.stoker.kubernetes.object.Related;
+import io.stoker.kubernetes.object.Traits;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.QueueSpec;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class GroupFieldsTest {
+    private static final String MEMBER = "scheduling.k8s.io/group-name: g";
+    private static final String KUEUE =
+            "kueue.x-k8s.io/pod-group-name: g, kueue.x-k8s.io/pod-group-total-count: 3";
+
+    private final ManifestCluster cluster =
+            new ManifestCluster(Binding.DIRECT, FeatureLevel.NEWEST);
+
+    GroupFieldsTest() {
+        cluster.node("a", "nvidia.com/gpu: 8");
+    }
+
+    private void group(String spec, String ignored) {
+        cluster.related(
+                ObjectReader.VOLCANO_GROUP,
+                "{metadata: {namespace: ml, name: g, annotations: {stoker.io/ignore-fields: '%s'}}, spec: {%s}}"
+                        .formatted(ignored, spec));
+    }
+
+    private void pods(String names, int gpus, String annotations) {
+        List.of(names.split(" ")).forEach(name -> cluster.pod(name, gpus, annotations));
+        cluster.settle();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aGroupInKueuesAnnotationStartsWhole(boolean fast) {
+        pods("p q r", 4, KUEUE + ", " + Traits.FAST_ADMISSION + ": " + fast);
+        assertThat(cluster.bound()).isEmpty();
+        cluster.node("b", "nvidia.com/gpu: 8");
+        assertThat(cluster.bound()).hasSize(3);
+    }
+
+    @Test
+    void fastAdmissionLetsAnOwnerMakeOnePodAfterAnother() {
+        for (String name : List.of("p", "q", "r")) {
+            pods(name, 1, KUEUE + ", " + Traits.FAST_ADMISSION + ": true");
+            assertThat(cluster.bound()).startsWith("p").endsWith(name);
+        }
+    }
+
+    @Test
+    void aTopologyThatKueueHasNotChosenIsRefused() {
+        pods("p", 1, "kueue.x-k8s.io/podset-required-topology: zone");
+        pods("q", 1, "kueue.x-k8s.io/podset-required-topology: zone, stoker.io/topology: node");
+        assertThat(cluster.bound()).containsExactly("q");
+        assertThat(cluster.reasons.get("p")).contains("Kueue has chosen no zone");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "networkTopology, {highestTierAllowed: 1}, spec.networkTopology",
+        "subGroupPolicy, [{subGroupSize: 2}], spec.subGroupPolicy",
+        "queue, absent, absent",
+        "priorityClassName, absent, PriorityClass absent",
+        "minResources, {cpu: much}, expected quantities",
+        "minResources, {nvidia.com/gpu: 9}, less free nvidia.com/gpu",
+        "minTaskMember, {head: 1}, task head"
+    })
+    void aFieldThatIsNotMetKeepsThePodsPendingUntilItIsIgnored(
+            String field, String value, String reason) {
+        group(field + ": " + value, "");
+        pods("p", 1, MEMBER);
+        assertThat(cluster.bound()).isEmpty();
+        assertThat(cluster.reasons.get("p")).contains(reason);
+        group(field + ": " + value, "other, " + field);
+        assertThat(cluster.bound()).containsExactly("p");
+    }
+
+    @Test
+    void queueAndPriorityHoldForFurtherPodsToo() {
+        cluster.ask(at -> new Command.PutQueue(at, new QueueSpec("vision", false), "ops"));
+        cluster.related(Related.PRIORITY_CLASS, "{metadata: {name: high}, value: 7}");
+        group("queue: vision, priorityClassName: high, networkTopology: {mode: soft}", "");
+        pods("p q", 1, MEMBER);
+        assertThat(cluster.bound()).hasSize(2);
+        assertThat(cluster.state().image().jobs())
+                .map(job -> job.spec().queue() + " " + job.spec().priority())
+                .containsExactly("vision 507", "vision 507");
+    }
+
+    @Test
+    void eachTaskGetsItsMinimumFirst() {
+        group("minMember: 2, minTaskMember: {worker: 1, server: 1}", "");
+        pods("p q", 4, MEMBER + ", volcano.sh/task-spec: worker");
+        pods("z", 4, MEMBER + ", volcano.sh/task-spec: server");
+        assertThat(cluster.bound()).containsExactly("p", "z");
+    }
+
+    @Test
+    void aDriverWaitsUntilItsMinimumOfResourcesIsFree() {
+        pods("other", 4, "");
+        group("minResources: {nvidia.com/gpu: 6, count/pods: 3, requests.cpu: 1}", "");
+        pods("driver", 0, MEMBER);
+        assertThat(cluster.bound()).containsExactly("other");
+        cluster.delete("other");
+        cluster.settle();
+        assertThat(cluster.bound()).containsExactly("driver");
+    }
+
+    @Test
+    void aScaleDownBelowTheMinimumFreesItsGpusAndKeepsTheOtherPods() {
+        group("minMember: 2", "");
+        pods("head worker", 4, MEMBER);
+        cluster.delete("worker");
+        pods("other", 4, "");
+        IntStream.range(0, 4).forEach(_ -> cluster.settle());
+        assertThat(cluster.bound()).containsExactly("head", "other");
+    }
+
+    @Test
+    void aPauseOfTheControllerDoesNotEndTheWaitForAReplacement() {
+        pods("p q r", 1, KUEUE);
+        cluster.delete("r");
+        cluster.settle();
+        cluster.pause(60_000);
+        cluster.settle();
+        pods("s", 1, KUEUE);
+        assertThat(cluster.bound()).containsExactly("p", "q", "s");
+    }
+
+    @Test
+    void aPendingGroupIsAdmittedAfterAFailureAndWithoutAStatusSubresource() {
+        List<String> sent = new ArrayList<>();
+        var statuses = new ArrayDeque<>(List.of(500, 404, 200));
+        try (var admission =
+                new VolcanoAdmission((path, body) -> {
+                    sent.add(
+                            path.replaceFirst(".*/ml/podgroups/", "")
+                                    + " "
+                                    + body.at("/status/phase").asText());
+                    return new Call.Reply(statuses.remove(), "");
+                })) {
+            admission.see(ManifestCluster.yaml("metadata: {namespace: ml, name: g}"));
+            admission.see(ManifestCluster.yaml("{metadata: {name: h}, status: {phase: Running}}"));
+            IntStream.range(0, 3).forEach(_ -> admission.admitAll());
+        }
+        assertThat(sent).containsExactly("g/status Inqueue", "g/status Inqueue", "g Inqueue");
+    }
+}
