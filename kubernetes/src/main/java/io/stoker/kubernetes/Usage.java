@@ -17,6 +17,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.Role;
 import io.stoker.model.WorkerRequest;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -48,7 +49,7 @@ final class Usage {
         boolean roundUp =
                 cache.pods.get(pod.key()) instanceof Tracked one
                         && one.gang instanceof Gang gang
-                        && gang.planning.roundsUp;
+                        && roundsUp(state, gang, pod.requests());
         Amounts wants =
                 (countsAll ? cache.devices.requested(pod) : pod.requests()).planned(roundUp);
         return new WorkerRequest(
@@ -61,6 +62,22 @@ final class Usage {
                 countsAll
                         ? wants.named(name -> isSliced(name, shares.milliEach(pod, name)))
                         : NamedResources.NONE);
+    }
+
+    /// A replacement must equal its worker, which an older version or another leader may have
+    /// rounded up.
+    private static boolean roundsUp(ClusterState state, Gang gang, Amounts requests) {
+        if (!(state.jobs().get(gang.jobId) instanceof Job job) || job.liveAttempt() == null) {
+            return gang.planning.roundsUp;
+        }
+        Amounts down = requests.planned(false);
+        return Stream.concat(
+                        Stream.of(job.spec().worker()),
+                        job.spec().roles().stream().map(Role::worker))
+                .noneMatch(worker ->
+                        worker.memoryMib() == down.get(Amounts.MEMORY)
+                                && (worker.scratchMib() == 0
+                                        || worker.scratchMib() == down.get(Amounts.DISK)));
     }
 
     /// Older versions count at least a thousandth of a core, and a replacement must equal its

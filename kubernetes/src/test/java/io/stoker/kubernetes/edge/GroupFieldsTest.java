@@ -2,8 +2,11 @@ package io.stoker.kubernetes.edge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.Binding;
 import io.stoker.kubernetes.object.Call;
+import io.stoker.kubernetes.object.Placement;
+import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Traits;
 import io.stoker.model.Command;
@@ -12,6 +15,7 @@ import io.stoker.model.QueueSpec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -156,5 +160,24 @@ class GroupFieldsTest {
             IntStream.range(0, 3).forEach(_ -> admission.admitAll());
         }
         assertThat(sent).containsExactly("g/status Inqueue", "g/status Inqueue", "g Inqueue");
+    }
+
+    @Test
+    void aReplacementJoinsAGangWhoseMemoryWasRoundedUp() {
+        cluster.node("a", "memory: 2999999999");
+        Consumer<String> add =
+                name -> {
+                    cluster.pod(name, 0, KUEUE);
+                    Pod pod = cluster.pods.get("ml/" + name);
+                    cluster.put(pod.with(Amounts.of(Amounts.MEMORY, 1_000_000_000), pod.traits()));
+                    cluster.settle();
+                };
+        List.of("p", "q", "r").forEach(add);
+        assertThat(cluster.bound()).isEmpty();
+        cluster.node("b", "");
+        cluster.newLeader();
+        cluster.delete("r");
+        add.accept("s");
+        assertThat(cluster.pods.get("ml/s").placement().map(Placement::jobId)).contains(1L);
     }
 }
