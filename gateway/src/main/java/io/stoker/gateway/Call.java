@@ -60,6 +60,7 @@ final class Call {
     private @Nullable Tunnel tunnel;
     private @Nullable CallUsage usage;
     private String origin = "";
+    private boolean background;
     private boolean over;
 
     Call(HttpServerRequest request, OpenCalls calls, TrustedProxies proxies) {
@@ -121,7 +122,8 @@ final class Call {
     void read(Identity who, long maxBytes, Consumer<byte[]> then) {
         String length = request.getHeader("Content-Length");
         requireSize(length == null ? 0 : Long.parseLong(length), maxBytes);
-        payer = new Payer("", who.user(), who.tokenId());
+        background = asksForBackground();
+        payer = payer("", who);
         hold(OVERHEAD_BYTES);
         request.handler(chunk ->
                 guarded(() -> {
@@ -136,6 +138,25 @@ final class Call {
                 _ -> fail(new GatewayError(400, "bad_request", "the body is not valid HTTP")));
         request.endHandler(_ -> guarded(() -> then.accept(body.getBytes())));
         request.resume();
+    }
+
+    private boolean asksForBackground() {
+        String priority = request.getHeader("X-Stoker-Priority");
+        if (priority != null && !priority.equalsIgnoreCase("background")) {
+            throw new GatewayError(
+                    400,
+                    "bad_request",
+                    "X-Stoker-Priority: expected background, found %s; a live request has no such header"
+                            .formatted(GatewayError.quoted(priority)));
+        }
+        return priority != null;
+    }
+
+    /// All background requests count as one user, and use no share of a live caller or a service.
+    private Payer payer(String serviceName, Identity who) {
+        return background
+                ? new Payer("", " background", who.user())
+                : new Payer(serviceName, who.user(), who.tokenId());
     }
 
     private void requireSize(long bytes, long maxBytes) {
@@ -178,7 +199,7 @@ final class Call {
         belongsTo(target);
         requireSize(body.length(), target.rules().maxBodyBytes());
         release(heldBytes);
-        payer = new Payer(target.name(), who.user(), who.tokenId());
+        payer = payer(target.name(), who);
         hold(OVERHEAD_BYTES + body.length());
         token = callerToken;
         prefix = pathPrefix;
@@ -202,7 +223,8 @@ final class Call {
                                         : who.tokenId(),
                                 blocks,
                                 session(target, who),
-                                destination().only()));
+                                destination().only(),
+                                background));
     }
 
     private long session(Upstream target, Identity who) {
@@ -275,7 +297,7 @@ final class Call {
         }
         release(body.length());
         body = Buffer.buffer(0);
-        if (status < 400) {
+        if (status < 400 && !background) {
             calls.metrics.firstToken(service, System.nanoTime() - startNanos);
         }
     }
@@ -293,7 +315,7 @@ final class Call {
 
     /// Ends a replica's answer.
     void complete(Buffer last) {
-        if (response.getStatusCode() < 400) {
+        if (response.getStatusCode() < 400 && !background) {
             calls.metrics.completed(service, System.nanoTime() - startNanos);
         }
         end(shown(last, true));

@@ -44,6 +44,9 @@ final class Sync implements AutoCloseable {
     private volatile Throwable lastFailure = new IOException("no answer yet");
     private volatile boolean closed;
 
+    /// A controller that sends `metricTarget` also accepts `background`.
+    private volatile boolean reportsBackground;
+
     Sync(ControlPlane controllers, Dispatcher dispatcher, String url, boolean builtIn) {
         this.controllers = controllers;
         this.dispatcher = dispatcher;
@@ -77,6 +80,13 @@ final class Sync implements AutoCloseable {
                 try {
                     RoutingTable table = controllers.poll(version);
                     Map<Long, SocketAddress> addresses = resolve(table);
+                    if (table.changed()) {
+                        reportsBackground =
+                                table.services().stream()
+                                        .anyMatch(one ->
+                                                one.scaling() != null
+                                                        && one.scaling().metricTarget() != null);
+                    }
                     dispatcher.loop().execute(() -> dispatcher.update(table, addresses));
                     // The whole table comes again until every name in it resolves.
                     boolean whole =
@@ -187,11 +197,11 @@ final class Sync implements AutoCloseable {
                 report.healthy(),
                 report.ejected(),
                 report.failing(),
-                report.loads().stream().map(Sync::load).toList());
+                report.loads().stream().map(this::load).toList());
     }
 
     /// Leaves out what is unused, because an older controller refuses unknown fields.
-    private static GatewayUpdate.Load load(GatewayReport.Load load) {
+    private GatewayUpdate.Load load(GatewayReport.Load load) {
         List<GatewayUpdate.Answers> answers =
                 load.answers().stream()
                         .map(one ->
@@ -206,7 +216,8 @@ final class Sync implements AutoCloseable {
                 load.queued(),
                 load.waiting(),
                 answers.isEmpty() ? null : answers,
-                load.engineMetric() < 0 ? null : load.engineMetric());
+                load.engineMetric() < 0 ? null : load.engineMetric(),
+                load.background() == 0 || !reportsBackground ? null : load.background());
     }
 
     @Override

@@ -245,13 +245,18 @@ final class Upstream implements ServiceRouter.Listener<Call> {
 
     /// {@return its numbers at the time of a report}
     GatewayMetrics.Gauges gauges() {
+        long now = EventLoop.now();
+        if (entry.scaling() instanceof RoutingTable.Scaling scaling
+                && !scaling.metric().isEmpty()) {
+            router.measured(
+                    now,
+                    gauge.sum(now, engines, scaling.metric(), scaling.metricPath()),
+                    Objects.requireNonNullElse(scaling.metricTarget(), 0.0));
+        } else {
+            router.measured(now, GatewayReport.Load.NO_METRIC, 0);
+        }
+        settle();
         reported = false;
-        router.measured(
-                entry.scaling() instanceof RoutingTable.Scaling scaling
-                                && !scaling.metric().isEmpty()
-                        ? gauge.sum(
-                                EventLoop.now(), engines, scaling.metric(), scaling.metricPath())
-                        : GatewayReport.Load.NO_METRIC);
         Map<Long, Long> jobs = new HashMap<>();
         entry.targets().forEach(target -> jobs.put(target.epoch(), target.job()));
         Map<Long, BreakerState> breakers = new HashMap<>();

@@ -266,4 +266,19 @@ final class ForwardingTest {
                         "stoker_gateway_request_duration_seconds_count{service=\"chat\"} 1",
                         "stoker_gateway_breaker_state{replica=\"1\",service=\"chat\",state=\"closed\"} 1.0");
     }
+
+    @Test
+    void aBackgroundRequestTakesNoPlaceOfALiveOne() throws Exception {
+        ScriptedReplica replica = rig.silent();
+        rig.serve("chat", rules -> rules.maxConcurrency = 1, replica);
+        var batch = rig.send("/s/chat/x", "", "X-Stoker-Priority", "background");
+        ScriptedReplica.Seen held = replica.seen.take();
+        replica.script = request -> request.answer(200, "live");
+
+        assertThat(rig.call("/s/chat/x", "").body()).isEqualTo("live");
+        assertThat(rig.call("/s/chat/x", "", "X-Stoker-Priority", "low").body())
+                .contains("expected background, found low");
+        held.answer(200, "batch");
+        assertThat(batch.join().body()).isEqualTo("batch");
+    }
 }

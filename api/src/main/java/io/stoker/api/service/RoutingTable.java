@@ -49,7 +49,13 @@ public record RoutingTable(
             int max,
             @Doc("the target of each replica; 0 with another metric") double concurrency,
             @Doc("the engine's metric to report; empty for none") String metric,
-            String metricPath) {}
+            String metricPath,
+            @Doc("the target of `metric` for each replica") @Nullable Double metricTarget) {
+        public Scaling(
+                int starting, int max, double concurrency, String metric, String metricPath) {
+            this(starting, max, concurrency, metric, metricPath, null);
+        }
+    }
 
     public record Rules(
             String balance,

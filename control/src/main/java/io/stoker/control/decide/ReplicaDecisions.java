@@ -2,6 +2,8 @@ package io.stoker.control.decide;
 
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Evolver;
+import io.stoker.control.state.Forks;
 import io.stoker.control.state.Job;
 import io.stoker.model.Cause;
 import io.stoker.model.Event;
@@ -12,12 +14,15 @@ import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.ServiceStatus;
+import io.stoker.scheduler.Planner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /// Submits and ends the jobs that a service owns.
-final class ReplicaDecisions {
+public final class ReplicaDecisions {
+    private static final int MAX_PLACEMENTS = 1_000;
+
     private ReplicaDecisions() {}
 
     /// {@return why this job cannot be a replica in this cluster}
@@ -33,6 +38,30 @@ final class ReplicaDecisions {
                             "a service has no array, dependencies, task_id, deadline, begin or held; leave them out"));
         }
         return JobAdmission.refuses(state, JobAdmission.withDefaults(state, job));
+    }
+
+    /// {@return whether one more replica would start now, and preempt nothing} Plans a copy of the
+    /// state.
+    public static boolean fitsFreeCapacity(ClusterState state, Service service, long now) {
+        JobSpec job =
+                JobAdmission.withDefaults(
+                        state,
+                        service.routed()
+                                .template()
+                                .replica(service.name(), service.routed().number()));
+        if (refuses(state, job).isPresent()) {
+            return false;
+        }
+        ClusterState fork = Forks.forPlanning(state);
+        long id = fork.nextJobId();
+        Evolver.evolve(fork, now, JobDecisions.submitted(fork, id, job, now));
+        fork.free().stir();
+        return Planner.plan(
+                        fork.scheduling(), fork.policy(), fork::queuePaused, now, MAX_PLACEMENTS)
+                .plan()
+                .placements()
+                .stream()
+                .anyMatch(gang -> gang.jobId() == id);
     }
 
     static Decision update(ClusterState state, Service service, ServiceCommand.UpdateReplicas c) {

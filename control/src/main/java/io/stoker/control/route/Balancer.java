@@ -76,7 +76,7 @@ final class Balancer {
     }
 
     private static boolean usable(long now, Replica replica, int limit, Ticket<?> ticket) {
-        return replica.hasRoom(now, limit) && ticket.accepts(replica);
+        return replica.hasRoom(now, limit, ticket.demand.background()) && ticket.accepts(replica);
     }
 
     private static long affinity(Replica replica, long[] blocks, double open, double recent) {

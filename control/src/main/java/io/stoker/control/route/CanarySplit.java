@@ -20,9 +20,10 @@ final class CanarySplit {
                 (replica.revision == targets.canary() ? canaries : stable).add(replica);
             }
         }
+        boolean eligible = ticket.tries == 0 && !ticket.demand.background();
         // A caller that can choose the revision could also make it look bad.
-        ticket.compared = ticket.tries == 0 && !canaries.isEmpty() && !stable.isEmpty();
-        boolean drawn = ticket.tries == 0 && draw(ticket) < targets.percent();
+        ticket.compared = eligible && !canaries.isEmpty() && !stable.isEmpty();
+        boolean drawn = eligible && draw(ticket) < targets.percent();
         ticket.diverted = ticket.compared && drawn && Replica.allEjected(now, canaries);
         return drawn || stable.isEmpty() || Replica.allEjected(now, stable)
                 ? List.of(canaries, stable)

@@ -9,8 +9,19 @@ import java.util.function.LongPredicate;
 /// @param blocks one hash for each block of the prompt, each covering all text up to its end; read
 ///   only by the balance `PREFIX`
 /// @param session requests with the same hash prefer the same replica in every gateway; 0 for none
+/// @param background whether it may use spare capacity only
 @SuppressWarnings("ArrayRecordComponent") // Never compared, and a list would box each hash.
-public record Demand(String user, String caller, long[] blocks, long session, Only only) {
+public record Demand(
+        String user, String caller, long[] blocks, long session, Only only, boolean background) {
+    public Demand(String user, String caller, long[] blocks, long session, Only only) {
+        this(user, caller, blocks, session, only, false);
+    }
+
+    /// {@return whose retry budget it uses} Background requests leave that of live ones alone.
+    String retryAccount() {
+        return background ? user + " background" : user;
+    }
+
     /// The replicas that may take a request.
     ///
     /// @param name equal for equal conditions, whose requests wait in one line

@@ -34,7 +34,8 @@ final class LoadMeter {
             int open,
             int waiting,
             List<GatewayReport.Answers> answers,
-            double engineMetric) {
+            double engineMetric,
+            int background) {
         long millis = countedAt - sinceAt;
         double meanOpen = millis == 0 ? open : (double) openMillis / millis;
         double queued = millis == 0 ? waiting : (double) waitingMillis / millis;
@@ -47,7 +48,8 @@ final class LoadMeter {
                         queued,
                         waiting,
                         answers,
-                        engineMetric);
+                        engineMetric,
+                        background);
         sinceAt = countedAt;
         requests = 0;
         openMillis = 0;

@@ -23,7 +23,7 @@ final class RateLimiter {
         if (waitMillis > 0) {
             return new Limited(Refusal.TOKEN_RATE, waitMillis);
         }
-        waitMillis = rules.rateLimit() > 0 ? takeShared(now, rules, demand.user()) : 0;
+        waitMillis = rules.rateLimit() > 0 ? takeShared(now, rules, demand) : 0;
         if (waitMillis > 0) {
             return new Limited(Refusal.SERVICE_RATE, waitMillis);
         }
@@ -34,14 +34,21 @@ final class RateLimiter {
     }
 
     /// {@return 0 if the request was counted, or else the time to wait}
-    private long takeShared(long now, RouteRules rules, String user) {
+    private long takeShared(long now, RouteRules rules, Demand demand) {
         while (!users.values.isEmpty()
                 && now - users.values.firstEntry().getValue().filledAt() > ACTIVE_MILLIS) {
             users.values.pollFirstEntry();
         }
         double rate = rules.rateLimit();
         double burst = burst(rules, rate);
-        TokenBucket share = users.of(user);
+        if (demand.background()) {
+            long waitMillis = service.waitMillis(now, rate, burst, Math.floor(burst / 2));
+            if (waitMillis == 0) {
+                service.take();
+            }
+            return waitMillis;
+        }
+        TokenBucket share = users.of(demand.user());
         int sharing = users.values.size();
         boolean within = share.waitMillis(now, rate / sharing, Math.max(1, burst / sharing)) == 0;
         long waitMillis =

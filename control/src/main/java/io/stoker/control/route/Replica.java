@@ -31,6 +31,7 @@ final class Replica {
     final CircuitBreaker breaker = new CircuitBreaker();
     final PrefixTable prefixes = new PrefixTable();
     int open;
+    private int openBackground;
 
     /// Requests that it got lately; the balancer halves the count at intervals.
     int recent;
@@ -69,8 +70,9 @@ final class Replica {
         return !replicas.isEmpty() && replicas.stream().noneMatch(one -> one.breaker.admits(now));
     }
 
-    boolean hasRoom(long now, int limit) {
-        return open < limit && breaker.admits(now);
+    /// Background requests take no place of a live one.
+    boolean hasRoom(long now, int limit, boolean background) {
+        return (background ? open : open - openBackground) < limit && breaker.admits(now);
     }
 
     /// {@return whether its answer shows that a request is good} Not if requests fail here at times
@@ -101,6 +103,7 @@ final class Replica {
         ticket.behindOthers = soleUser == null;
         ticket.generation = breaker.generation();
         open++;
+        openBackground += ticket.demand.background() ? 1 : 0;
     }
 
     /// A good answer has begun, or is `whole`.
@@ -118,6 +121,7 @@ final class Replica {
 
     void ended(long now, Ticket<?> ticket, Result result) {
         open--;
+        openBackground -= ticket.demand.background() ? 1 : 0;
         boolean current = ticket.generation == breaker.generation();
         switch (result) {
             case SUCCESS -> answered(now, ticket, true);

@@ -24,6 +24,7 @@ public final class ServiceRouter<T> {
     private static final long EJECTED_WAIT_MILLIS = 2_000;
 
     private static final long HEALTHY_MILLIS = 60_000;
+    private static final double NEAR_TARGET = 0.8;
 
     /// Carries out the decisions. It may call the router.
     public interface Listener<T> {
@@ -46,6 +47,7 @@ public final class ServiceRouter<T> {
     private final LoadMeter meter;
     private final TreeMap<Long, Replica> draining = new TreeMap<>();
     private final FairQueue<T> queue = new FairQueue<>();
+    private final BackgroundQueue<T> background = new BackgroundQueue<>();
     private final Backlog backlog = new Backlog();
     private final CanarySplit split = new CanarySplit();
     private final TreeSet<Ticket<T>> backoffs =
@@ -55,6 +57,8 @@ public final class ServiceRouter<T> {
     private List<Replica> replicas = List.of();
     private RouteRules rules;
     private long nextId;
+    private long nextBackgroundId = Long.MIN_VALUE;
+    private int liveBackoffs;
     private long steppedAt;
     private Targets targets = Targets.of(List.of());
     private double engineMetric = GatewayReport.Load.NO_METRIC;
@@ -99,14 +103,27 @@ public final class ServiceRouter<T> {
     /// Takes a request. The listener may get it before this call returns.
     public Ticket<T> arrive(long now, T request, Demand demand) {
         wake(now);
-        Ticket<T> ticket = new Ticket<>(nextId++, now, request, demand);
+        // Numbered apart, because a canary draws its share from the numbers of live requests.
+        Ticket<T> ticket =
+                new Ticket<>(
+                        demand.background() ? nextBackgroundId++ : nextId++, now, request, demand);
         RateLimiter.Limited limited = limiter.admit(now, rules, demand);
         if (limited != null) {
             refuse(ticket, limited.reason(), limited.waitMillis());
             return ticket;
         }
+        budget.requested(demand.retryAccount());
+        if (demand.background()) {
+            background.queue.add(ticket);
+            background.updatePeak();
+            wake(now);
+            if (background.queue.size() > rules.queueSize()) {
+                refuse(background.queue.surplus(ticket), Refusal.QUEUE_FULL, 1_000);
+            }
+            return ticket;
+        }
         meter.requested();
-        budget.requested(demand.user());
+        background.sawLive(now);
         if (queue.isEmpty() && send(now, ticket, limit(now, 1))) {
             return ticket;
         }
@@ -133,8 +150,12 @@ public final class ServiceRouter<T> {
     }
 
     /// Sets the engine's metric for the next reports.
-    public void measured(double sum) {
+    ///
+    /// @param target of each replica; 0 for none
+    public void measured(long now, double sum, double target) {
         engineMetric = sum;
+        background.engineBusy = target > 0 && sum >= NEAR_TARGET * target * replicas.size();
+        wake(now);
     }
 
     /// Ends a request, whether it is open or waits. Does nothing if it has ended.
@@ -142,11 +163,11 @@ public final class ServiceRouter<T> {
         if (ticket.over) {
             return;
         }
-        meter.advance(now, open(), waiting());
+        meter.advance(now, queue.open(), waiting());
         ticket.over = true;
         if (ticket.replica == null) {
-            queue.remove(ticket);
-            backoffs.remove(ticket);
+            queueOf(ticket).remove(ticket);
+            endBackoff(ticket);
         }
         release(now, ticket, result);
         wake(now);
@@ -161,20 +182,21 @@ public final class ServiceRouter<T> {
         if (ticket.replica == null
                 || ticket.tries > rules.retries()
                 || result == Result.TIMEOUT
-                || !free && !budget.take(now, ticket.demand.user())) {
+                || !free && !budget.take(now, ticket.demand.retryAccount())) {
             return false;
         }
-        meter.advance(now, open(), waiting());
+        meter.advance(now, queue.open(), waiting());
         release(now, ticket, result);
         ticket.retryAt = free ? now : now + budget.backoffMillis(ticket.tries);
         backoffs.add(ticket);
+        liveBackoffs += ticket.demand.background() ? 0 : 1;
         wake(now);
         return true;
     }
 
     /// Sends or refuses the waiting requests whose time has come.
     public void wake(long now) {
-        meter.advance(now, open(), waiting());
+        meter.advance(now, queue.open(), waiting());
         steppedAt = now;
         if (stepping) {
             return;
@@ -184,9 +206,13 @@ public final class ServiceRouter<T> {
             boolean progress = true;
             while (progress) {
                 while (!backoffs.isEmpty() && (deleted || backoffs.first().retryAt <= now)) {
-                    queue.add(backoffs.removeFirst());
+                    Ticket<T> due = backoffs.first();
+                    endBackoff(due);
+                    queueOf(due).add(due);
                 }
-                progress = !queue.isEmpty() && step(now);
+                progress =
+                        !queue.isEmpty() && step(now)
+                                || !background.queue.isEmpty() && stepBackground(now);
             }
         } finally {
             stepping = false;
@@ -196,14 +222,17 @@ public final class ServiceRouter<T> {
     /// {@return when to call `wake`; `Long.MAX_VALUE` while no request waits}
     public long wakeAt() {
         long at = backoffs.isEmpty() ? Long.MAX_VALUE : backoffs.first().retryAt;
-        if (queue.isEmpty()) {
+        if (queue.isEmpty() && background.queue.isEmpty()) {
             return at;
         }
-        long arrivedAt = queue.oldest().arrivedAt;
-        at = Math.min(at, backlog.wakeAt(steppedAt));
-        at = Math.min(at, arrivedAt + rules.queueTimeoutMillis());
-        if (Replica.allEjected(steppedAt, replicas)) {
-            at = Math.min(at, arrivedAt + EJECTED_WAIT_MILLIS);
+        at = Math.min(at, background.wakeAt(steppedAt, rules));
+        if (!queue.isEmpty()) {
+            long arrivedAt = queue.oldest().arrivedAt;
+            at = Math.min(at, backlog.wakeAt(steppedAt));
+            at = Math.min(at, arrivedAt + rules.queueTimeoutMillis());
+            if (Replica.allEjected(steppedAt, replicas)) {
+                at = Math.min(at, arrivedAt + EJECTED_WAIT_MILLIS);
+            }
         }
         for (Replica replica : replicas) {
             if (replica.breaker.state(steppedAt) == BreakerState.OPEN) {
@@ -215,7 +244,7 @@ public final class ServiceRouter<T> {
 
     private boolean step(long now) {
         int limit = limit(now, 0);
-        if (replicas.stream().anyMatch(one -> one.hasRoom(now, limit))
+        if (replicas.stream().anyMatch(one -> one.hasRoom(now, limit, false))
                 && queue.offer(ticket -> send(now, ticket, limit))) {
             return true;
         }
@@ -233,11 +262,39 @@ public final class ServiceRouter<T> {
         return true;
     }
 
+    private boolean stepBackground(long now) {
+        int limit = background.limit(now, rules, targets, queue.open() > 0);
+        if (waiting() == 0
+                && replicas.stream().anyMatch(one -> one.hasRoom(now, limit, true))
+                && background.queue.offer(ticket -> send(now, ticket, limit))) {
+            background.updatePeak();
+            return true;
+        }
+        Ticket<T> oldest = background.queue.oldest();
+        if (deleted) {
+            refuse(oldest, Refusal.DELETED, 0);
+        } else if (now - oldest.arrivedAt >= rules.queueTimeoutMillis()) {
+            refuse(oldest, Refusal.QUEUE_TIMEOUT, 1_000);
+        }
+        return oldest.over;
+    }
+
+    private FairQueue<T> queueOf(Ticket<T> ticket) {
+        return ticket.demand.background() ? background.queue : queue;
+    }
+
+    private void endBackoff(Ticket<T> ticket) {
+        if (backoffs.remove(ticket) && !ticket.demand.background()) {
+            liveBackoffs--;
+        }
+    }
+
     /// {@return how many requests one replica may have open}
     private int limit(long now, int arriving) {
         return rules.maxConcurrency() > 0
                 ? rules.maxConcurrency()
-                : backlog.limit(now, targets, open() + queue.size() + arriving, !queue.isEmpty());
+                : backlog.limit(
+                        now, targets, queue.open() + queue.size() + arriving, !queue.isEmpty());
     }
 
     /// A request that was only kept for a starting replica is never refused for it.
@@ -268,7 +325,7 @@ public final class ServiceRouter<T> {
         if (replica == null) {
             return false;
         }
-        queue.opened(ticket, limit != Backlog.NO_LIMIT);
+        queueOf(ticket).opened(ticket, limit != Backlog.NO_LIMIT);
         replica.sent(now, ticket);
         ticket.replica = replica;
         ticket.tries++;
@@ -277,7 +334,7 @@ public final class ServiceRouter<T> {
     }
 
     private void refuse(Ticket<T> ticket, Refusal reason, long retryAfterMillis) {
-        queue.remove(ticket);
+        queueOf(ticket).remove(ticket);
         ticket.over = true;
         listener.refuse(ticket, reason, retryAfterMillis);
     }
@@ -289,7 +346,10 @@ public final class ServiceRouter<T> {
         }
         ticket.replica = null;
         ticket.previous = replica;
-        queue.closed(ticket);
+        queueOf(ticket).closed(ticket);
+        if (!ticket.demand.background()) {
+            background.sawLive(now);
+        }
         split.ended(targets, replica, ticket, result);
         if (result == Result.SUCCESS) {
             confirmFailures(now, ticket, replica);
@@ -317,12 +377,12 @@ public final class ServiceRouter<T> {
 
     /// {@return requests that are open at replicas, draining ones included}
     public int open() {
-        return queue.open();
+        return queue.open() + background.queue.open();
     }
 
-    /// {@return requests that wait for a replica or for their next try}
+    /// {@return live requests that wait for a replica or for their next try}
     public int waiting() {
-        return queue.size() + backoffs.size();
+        return queue.size() + liveBackoffs;
     }
 
     public List<ReplicaLoad> replicas(long now) {
@@ -345,14 +405,15 @@ public final class ServiceRouter<T> {
         List<Replica> ready = new ArrayList<>();
         for (ServiceRouter<?> router : routers) {
             router.urgent = false;
-            router.meter.advance(now, router.open(), router.waiting());
+            router.meter.advance(now, router.queue.open(), router.waiting());
             loads.add(
                     router.meter.read(
                             router.service,
-                            router.open(),
+                            router.queue.open(),
                             router.waiting(),
                             router.split.read(),
-                            router.engineMetric));
+                            router.engineMetric,
+                            router.background.readPeak()));
             draining.addAll(router.draining.keySet());
             ready.addAll(router.replicas);
         }

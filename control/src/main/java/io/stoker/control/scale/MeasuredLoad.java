@@ -65,7 +65,7 @@ final class MeasuredLoad {
         recent.add(fromAt, heardAt, level);
         windowMean = window.mean(heardAt, Math.max(PANIC_MILLIS, coveredMillis()));
         recentMean = recent.mean(heardAt, Math.max(PANIC_MILLIS, coveredMillis()));
-        if (used(load)) {
+        if (used(load) || load.background() > 0) {
             usedAt = heardAt;
         }
         Last last = gateways.get(gateway);

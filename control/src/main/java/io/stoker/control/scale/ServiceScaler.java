@@ -1,5 +1,6 @@
 package io.stoker.control.scale;
 
+import io.stoker.control.decide.ReplicaDecisions;
 import io.stoker.control.loop.Actions;
 import io.stoker.control.predict.Forecaster;
 import io.stoker.control.scale.ReactiveRule.Change;
@@ -15,6 +16,7 @@ import java.util.Optional;
 /// Scales one service for as long as its rules stay the same.
 final class ServiceScaler {
     private static final long DECISION_MILLIS = 900;
+    private static final long ROOM_CHECK_MILLIS = 15_000;
     private static final long MAX_REPORT_MILLIS = 60_000;
     private static final double EFFICIENCY_MILLIS = 3_600_000;
 
@@ -28,6 +30,10 @@ final class ServiceScaler {
     private ReactiveRule reactive;
     private long decidedAt;
     private long proposedAt;
+    private long roomCheckAt;
+
+    /// Whether a gateway has reported background requests since the last decision.
+    private boolean backgroundWaits;
 
     /// The newest bin that was proposed, and when.
     private long recordedBin = Long.MIN_VALUE;
@@ -67,6 +73,7 @@ final class ServiceScaler {
             reactive = new ReactiveRule(rules, measured);
         }
         measured.add(now, gateway, readings.counted(now, gateway, load));
+        backgroundWaits |= load.background() > 0;
         if (forecasts) {
             double readyLoad = service.status().count(ServiceStatus.Phase.READY) * rules.target();
             for (LoadHistory.Bin bin : bins.add(fromAt, now, load, measured.recent() / readyLoad)) {
@@ -86,9 +93,26 @@ final class ServiceScaler {
             predictive.update(now, state, service, openBin(now, state, service), now - fromAt);
         }
         if (rules.min() < rules.max()) {
-            decide(now, service, used)
+            decide(now, service, used || backgroundWaits && service.desired() > 0)
+                    .or(() -> startForBackground(now, service, state))
                     .ifPresent(change -> propose(now, change, service, state, actions));
         }
+        backgroundWaits = false;
+    }
+
+    private Optional<Change> startForBackground(long now, Service service, ClusterState state) {
+        if (!backgroundWaits || service.desired() > 0 || now < roomCheckAt) {
+            return Optional.empty();
+        }
+        roomCheckAt = now + ROOM_CHECK_MILLIS;
+        return state.policy().preemption().equals("off")
+                        || ReplicaDecisions.fitsFreeCapacity(state, service, now)
+                ? Optional.of(
+                        new Change(
+                                1,
+                                Service.Trigger.REACTIVE,
+                                "a background request arrived while the service had no replica"))
+                : Optional.empty();
     }
 
     /// A bin on its way through the journal is no gap.

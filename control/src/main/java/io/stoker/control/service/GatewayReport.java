@@ -33,6 +33,8 @@ public record GatewayReport(
     /// @param waiting requests that wait now
     /// @param answers for each revision, while the service has a canary
     /// @param engineMetric summed over the replicas; [#NO_METRIC] if none was read
+    /// @param background the maximum of open background requests; 1 if some only waited. No other
+    ///   count includes them
     public record Load(
             String service,
             long millis,
@@ -41,8 +43,34 @@ public record GatewayReport(
             double queued,
             int waiting,
             List<Answers> answers,
-            double engineMetric) {
+            double engineMetric,
+            int background) {
         public static final double NO_METRIC = -1;
+
+        public Load(
+                String service,
+                long millis,
+                long requests,
+                double concurrency,
+                double queued,
+                int waiting,
+                List<Answers> answers,
+                double engineMetric) {
+            this(service, millis, requests, concurrency, queued, waiting, answers, engineMetric, 0);
+        }
+
+        public Load withEngineMetric(double value) {
+            return new Load(
+                    service,
+                    millis,
+                    requests,
+                    concurrency,
+                    queued,
+                    waiting,
+                    answers,
+                    value,
+                    background);
+        }
 
         public Load(
                 String service,

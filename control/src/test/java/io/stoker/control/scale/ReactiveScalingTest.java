@@ -6,8 +6,10 @@ import io.stoker.control.Input;
 import io.stoker.control.Theatre;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.control.service.ReplicaProbe;
+import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.model.ScalingRules;
 import io.stoker.model.ScalingRules.Metric;
@@ -209,5 +211,33 @@ class ReactiveScalingTest {
         assertThat(service().desired()).isOne();
         load(2, 0);
         assertThat(service().desired()).isZero();
+    }
+
+    private void background(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            cluster.pass(1_000);
+            report("g1", new GatewayReport.Load("chat", 1_000, 0, 0, 0, 0, List.of(), 64, 64));
+            report("g0", new GatewayReport.Load("chat", 1_000, 0, 0, 0, 0, List.of(), 64, 0));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Metric.class)
+    void backgroundRequestsStartAndKeepOneReplicaOnlyInFreeCapacity(Metric metric) {
+        create(0, metric);
+        cluster.ask(
+                new Command.SetPolicy(
+                        cluster.now, PolicySpec.DEFAULT.withPreemption("priority"), "x"));
+        cluster.ask(
+                new ServiceCommand.SetDesiredReplicas(
+                        cluster.now, "chat", 0, Service.Trigger.REACTIVE, ""));
+        background(60);
+        assertThat(service().desired()).isZero();
+        cluster.join(NodeSpec.simulated("n1", 8, "H100").withRealm(Realm.REAL));
+        background(20);
+        ready();
+        background(400);
+        assertThat(service().desired()).isOne();
+        assertThat(service().status().count(ServiceStatus.Phase.READY)).isOne();
     }
 }

@@ -210,7 +210,8 @@ public final class GatewayHub implements AutoCloseable {
                 growth.max(),
                 growth.concurrency(),
                 engine.map(ScalingRules.EngineMetric::selector).orElse(""),
-                engine.map(ScalingRules.EngineMetric::path).orElse(""));
+                engine.map(ScalingRules.EngineMetric::path).orElse(""),
+                engine.isPresent() ? service.spec().scaling().target() : 0);
     }
 
     private static List<String> adapters(Service service, int revision) {
@@ -281,7 +282,8 @@ public final class GatewayHub implements AutoCloseable {
                                 new GatewayReport.Answers(
                                         one.revision(), one.requests(), one.errors()))
                         .toList(),
-                Objects.requireNonNullElse(load.engineMetric(), GatewayReport.Load.NO_METRIC));
+                Objects.requireNonNullElse(load.engineMetric(), GatewayReport.Load.NO_METRIC),
+                Objects.requireNonNullElse(load.background(), 0));
     }
 
     /// {@return the gateways that report to this controller, built-in ones first}

@@ -184,7 +184,8 @@ public record GatewayRoutes(GatewayHub hub, Views views) implements ResourceApi 
                         mean(fields, "queued"),
                         (int) fields.whole("waiting", 0, MAX_LOAD).orElse(0),
                         fields.maps("answers").stream().map(GatewayRoutes::answers).toList(),
-                        fields.has("engineMetric") ? mean(fields, "engineMetric") : null);
+                        fields.has("engineMetric") ? mean(fields, "engineMetric") : null,
+                        (int) fields.whole("background", 0, MAX_LOAD).orElse(0));
         fields.finish();
         return load;
     }
