@@ -78,7 +78,7 @@ class RevisionsTest {
                         List.of(
                                 new GatewayReport.Answers(2, requests, errors),
                                 new GatewayReport.Answers(1, stableRequests, stableErrors)),
-                        GatewayReport.Load.NO_METRIC);
+                        GatewayReport.Load.NO_METRIC, 0);
         stage.theatre.step(
                 new Input.GatewayReported(
                         new GatewayReport(

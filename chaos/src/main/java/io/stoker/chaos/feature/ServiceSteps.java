@@ -117,7 +117,7 @@ record ServiceSteps(Client client, Service service) {
     private void report(List<Long> ejected, List<Answers> answers) {
         var load =
                 new GatewayReport.Load(
-                        service.name(), 1_000, 0, 0, 0, 0, answers, GatewayReport.Load.NO_METRIC);
+                        service.name(), 1_000, 0, 0, 0, 0, answers, GatewayReport.Load.NO_METRIC, 0);
         client.cluster()
                 .tell(
                         new Input.GatewayReported(

@@ -47,18 +47,6 @@ public record GatewayReport(
             int background) {
         public static final double NO_METRIC = -1;
 
-        public Load(
-                String service,
-                long millis,
-                long requests,
-                double concurrency,
-                double queued,
-                int waiting,
-                List<Answers> answers,
-                double engineMetric) {
-            this(service, millis, requests, concurrency, queued, waiting, answers, engineMetric, 0);
-        }
-
         public Load withEngineMetric(double value) {
             return new Load(
                     service,
@@ -79,7 +67,7 @@ public record GatewayReport(
                 double concurrency,
                 double queued,
                 int waiting) {
-            this(service, millis, requests, concurrency, queued, waiting, List.of(), NO_METRIC);
+            this(service, millis, requests, concurrency, queued, waiting, List.of(), NO_METRIC, 0);
         }
     }
 

@@ -134,7 +134,7 @@ class ReactiveScalingTest {
     }
 
     private void engineShows(int seconds, double value) {
-        var load = new GatewayReport.Load("chat", 1_000, 1, 1, 0, 0, List.of(), value);
+        var load = new GatewayReport.Load("chat", 1_000, 1, 1, 0, 0, List.of(), value, 0);
         for (int second = 0; second < seconds; second++) {
             cluster.pass(1_000);
             report("g0", load);
