@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.control.service.GatewayReport;
 import io.stoker.control.service.ReplicaProbe;
+import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
@@ -13,6 +14,7 @@ import io.stoker.model.ServiceSpec;
 import io.stoker.model.ServiceStatus.Phase;
 import io.stoker.model.ServiceStatus.Replica;
 import io.stoker.model.TimeRules;
+import io.stoker.model.WorkerExit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,5 +127,32 @@ class ReplicaDeadlinesTest {
 
         stage.report("g", 0, List.of(), epoch, List.of());
         assertThat(stage.endpoints().getFirst().answers()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0", "1"})
+    void aReplicaIsReplacedWhenAnyWorkerExitsWithCodeZero(int rank) {
+        stage.put(
+                ServiceSpec.of(chat("v1", 1).template().job().withWorkers(2))
+                        .withScaling(ScalingRules.fixed(1)));
+        stage.settle().theatre.exit(1, rank, new WorkerExit(0, Cause.SUCCESS, ""));
+        stage.theatre.pass(1);
+
+        assertThat(stage.endpoints()).isEmpty();
+        assertThat(stage.settle().endpoints()).extracting(Replica::jobId).containsExactly(2L);
+    }
+
+    @Test
+    void aPauseOfTheControllerEndsNoDrain() {
+        stage.put(chat("v1", 1));
+        List<Long> busy = List.of(stage.settle().endpoints().getFirst().epoch());
+        stage.report("g", Long.MAX_VALUE, busy, List.of(), List.of());
+        stage.scale(0);
+        stage.theatre.pass(2_000);
+        stage.theatre.now += 20_000;
+        stage.theatre.pass(1_000);
+        assertThat(stage.stopped()).isEmpty();
+        stage.theatre.pass(10_000);
+        assertThat(stage.stopped()).containsExactly(1L);
     }
 }

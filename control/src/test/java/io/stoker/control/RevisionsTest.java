@@ -78,7 +78,8 @@ class RevisionsTest {
                         List.of(
                                 new GatewayReport.Answers(2, requests, errors),
                                 new GatewayReport.Answers(1, stableRequests, stableErrors)),
-                        GatewayReport.Load.NO_METRIC, 0);
+                        GatewayReport.Load.NO_METRIC,
+                        0);
         stage.theatre.step(
                 new Input.GatewayReported(
                         new GatewayReport(

@@ -60,6 +60,11 @@ final class Call {
     private @Nullable Tunnel tunnel;
     private @Nullable CallUsage usage;
     private String origin = "";
+    private Result result = Result.NEUTRAL;
+
+    /// The status that an error within the answer stands for; 0 for none.
+    private int failureStatus;
+
     private boolean background;
     private boolean over;
 
@@ -207,7 +212,7 @@ final class Call {
         upstream = target;
         long[] blocks =
                 target.rules().balance() == RouteRules.Balance.PREFIX
-                        ? Prompts.blocks(body.getBytes())
+                        ? Prompts.blocks(body.getBytes(), destination().json())
                         : NO_BLOCKS;
         // Tokens of jobs and issuers come and go, so they count by their user. So do keys under a
         // rate limit, because a user can make any number.
@@ -250,9 +255,10 @@ final class Call {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // An unchanged body is the same buffer.
     Buffer replicaBody(long epoch) {
         Buffer routed = destination().body(epoch, body);
-        return usage == null ? routed : usage.request(routed);
+        return usage == null ? routed : usage.request(routed, routed != body);
     }
 
     /// @param lengthBytes of the replica's answer; negative if unknown
@@ -285,6 +291,17 @@ final class Call {
                         _ -> connection.abort());
     }
 
+    @Nullable CallUsage usage() {
+        return usage;
+    }
+
+    /// Sets how the last try ended. The router hears of it after the tokens are counted, so that
+    /// the next request sees them.
+    void judged(Result last, int status) {
+        result = last;
+        failureStatus = status;
+    }
+
     void forwardedBy(Forward next) {
         forward = next;
     }
@@ -293,18 +310,17 @@ final class Call {
     void begin(int status) {
         response.setStatusCode(status);
         if (usage != null) {
-            usage.answering(status, response.headers());
+            usage.begin(response.headers());
         }
         release(body.length());
         body = Buffer.buffer(0);
-        if (status < 400 && !background) {
+        if (status < 400 && failureStatus == 0 && !background) {
             calls.metrics.firstToken(service, System.nanoTime() - startNanos);
         }
     }
 
     private Buffer shown(Buffer chunk, boolean last) {
-        Buffer counted = usage == null ? chunk : usage.answer(chunk, last);
-        return rewriter == null ? counted : rewriter.next(counted, last);
+        return rewriter == null ? chunk : rewriter.next(chunk, last);
     }
 
     void write(Buffer chunk) {
@@ -315,7 +331,7 @@ final class Call {
 
     /// Ends a replica's answer.
     void complete(Buffer last) {
-        if (response.getStatusCode() < 400 && !background) {
+        if (response.getStatusCode() < 400 && failureStatus == 0 && !background) {
             calls.metrics.completed(service, System.nanoTime() - startNanos);
         }
         end(shown(last, true));
@@ -374,6 +390,9 @@ final class Call {
         if (error.retryAfterSeconds() > 0) {
             response.putHeader("Retry-After", Long.toString(error.retryAfterSeconds()));
         }
+        if (error.discouragesRetry()) {
+            response.putHeader("x-should-retry", "false");
+        }
         if (error.status() == 401) {
             response.putHeader("WWW-Authenticate", "Bearer");
         }
@@ -394,9 +413,10 @@ final class Call {
         over = true;
         calls.remove(this);
         release(heldBytes);
-        calls.metrics.answered(service, status);
+        calls.metrics.answered(service, failureStatus > 0 ? failureStatus : status);
         if (usage != null) {
-            usage.close(status == CALLER_LEFT);
+            usage.close(
+                    status == CALLER_LEFT, result != Result.NEUTRAL && result != Result.SUCCESS);
         }
         if (forward != null) {
             forward.cancel();
@@ -405,13 +425,14 @@ final class Call {
             tunnel.close();
         }
         if (upstream != null && ticket != null) {
-            upstream.finish(ticket, Result.NEUTRAL);
+            upstream.finish(ticket, result);
         }
     }
 
     void checkTimeout(long now) {
         if (tunnel != null && upstream != null) {
-            if (now - tunnel.activeAt() > upstream.rules().idleTimeoutMillis()) {
+            if (now - tunnel.activeAt() > upstream.rules().idleTimeoutMillis()
+                    || forward != null && forward.isGone(now - tunnel.activeAt())) {
                 callerLeft();
             }
         } else if (forward != null) {

@@ -10,6 +10,7 @@ import io.stoker.model.key.UsageLabels;
 import io.stoker.server.access.Identity;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
 import java.util.zip.DataFormatException;
 import org.jspecify.annotations.Nullable;
 
@@ -18,21 +19,23 @@ import org.jspecify.annotations.Nullable;
 final class CallUsage {
     private final OpenCalls calls;
     private final InferencePath path;
-    private final TokenScope scope;
+
     private final UsageLabels labels;
     private final KeyLimits.@Nullable Use use;
-    private final long promptEstimate;
+    private final InferenceBody body;
     private final boolean asksForUsage;
     private @Nullable AnswerMeter meter;
-    private boolean sent;
+    private @Nullable TokenCount headerCount;
+private boolean sent;
+    private boolean begun;
     private boolean whole;
 
     private CallUsage(
             Call call, OpenCalls calls, Identity who, Upstream service, InferencePath path) {
         this.calls = calls;
         this.path = path;
-        this.scope = who.scope();
-        var body = new InferenceBody(call.body().getBytes());
+        TokenScope scope = who.scope();
+        this.body = call.destination().json();
         if (scope.isKey()) {
             KeyAccess.require(call, who, service, path, body);
         }
@@ -48,7 +51,7 @@ final class CallUsage {
                         known ? model : service.name(),
                         who.user(),
                         scope.isKey() ? who.tokenId() : "");
-        this.promptEstimate = body.estimatedTokens();
+
         this.asksForUsage =
                 path == InferencePath.COMPLETION
                         && body.omitsUsage()
@@ -61,9 +64,22 @@ final class CallUsage {
     /// @throws GatewayError if a key may not send the request
     static @Nullable CallUsage admit(Call call, OpenCalls calls, Identity who, Upstream service) {
         InferencePath path = InferencePath.of(call.request().method().name(), call.replicaUri());
-        return path.counted() || Headers.opensWebSocket(call.request()) || who.scope().isKey()
+        return isJudged(path) || Headers.opensWebSocket(call.request()) || who.scope().isKey()
                 ? new CallUsage(call, calls, who, service, path)
                 : null;
+    }
+
+    private static boolean isJudged(InferencePath path) {
+        return path.counted() || path == InferencePath.MODEL_IN_PATH;
+    }
+
+    /// A try begins.
+    ///
+    /// @throws GatewayError if the budget was spent while the request waited
+    void requireBudget() {
+        if (use != null && path.counted()) {
+            calls.keys.requireBudget(labels.key(), use.scope());
+        }
     }
 
     /// A replica gets the request. It may choose only an encoding that the gateway reads.
@@ -78,20 +94,37 @@ final class CallUsage {
         }
     }
 
-    Buffer request(Buffer body) {
-        return asksForUsage ? new InferenceBody(body.getBytes()).withUsage() : body;
+    Buffer request(Buffer routed, boolean changed) {
+        return asksForUsage ? body.withUsage(routed, changed) : routed;
     }
 
-    void answering(int status, MultiMap headers) {
-        if (path.counted() && status / 100 == 2) {
+    /// A replica answers a try.
+    ///
+    /// @return null if the content is not read
+    @Nullable AnswerMeter answering(int status, MultiMap headers) {
+        if (isJudged(path) && status / 100 == 2) {
             meter =
                     new AnswerMeter(
-                            headers.get("Content-Type"),
-                            headers.get("Content-Encoding"),
-                            asksForUsage);
-            if (meter.rewrites()) {
-                headers.remove("Content-Length").remove("Content-Encoding");
-            }
+                            headers.get(HttpHeaders.CONTENT_TYPE),
+                            headers.get(HttpHeaders.CONTENT_ENCODING),
+                            asksForUsage); headerCount = path == InferencePath.GENERATION ? AnswerMeter.countInHeaders(headers) : null;
+        }
+        return meter;
+    }
+
+    /// The try has failed, and costs nothing.
+    void discard() {
+        if (meter != null) {
+            meter.close();
+        }
+        meter = null;
+    }
+
+    /// The caller gets this answer.
+    void begin(MultiMap headers) {
+        begun = true;
+        if (meter != null && meter.rewrites()) {
+            headers.remove("Content-Length").remove("Content-Encoding");
         }
     }
 
@@ -109,21 +142,27 @@ final class CallUsage {
     }
 
     /// @param abandoned whether the caller left before any answer
-    void close(boolean abandoned) {
+    /// @param failed whether the replica or the engine ended the answer with an error
+    void close(boolean abandoned, boolean failed) {
         if (use != null) {
             use.release();
         }
-        if (meter != null || abandoned && sent && path.counted()) {
-            TokenCount count =
-                    meter == null
-                            ? new TokenCount(0, 1, promptEstimate, 0, 1)
-                            : meter.finish(path, whole, promptEstimate);
-            add(count);
+        if (path.counted() && begun && meter != null) {
+            if (!failed || meter.hasOutput() || meter.failure() == 0 && !meter.onlyOpened()) {
+                TokenCount count = meter.finish(path, whole, body.choices(), body.estimatedTokens()); add(count.estimated() > 0 && headerCount != null ? headerCount : count);
+            }
+        } else if (path.counted() && abandoned && sent) {
+            add(new TokenCount(0, 1, body.estimatedTokens(), 0, 1));
         }
+        discard();
     }
 
     void add(TokenCount count) {
-        calls.keys.ledger.add(labels, scope, count, System.currentTimeMillis());
+        calls.keys.ledger.add(
+                labels,
+                use == null ? TokenScope.API : use.scope(),
+                count,
+                System.currentTimeMillis());
         calls.metrics.counted(labels.service(), count);
     }
 }

@@ -4,6 +4,7 @@ import io.stoker.control.route.Demand;
 import io.stoker.gateway.openai.IdRewriter;
 import io.stoker.gateway.openai.RequestFields;
 import io.stoker.gateway.openai.ResponseIds;
+import io.stoker.gateway.usage.InferenceBody;
 import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,8 +49,16 @@ final class Destination {
                 : followUp.stored().model();
     }
 
+    InferenceBody json() {
+        return fields.json();
+    }
+
     Demand.Only only() {
         if (followUp == null) {
+            if (named.isEmpty() && !model().isEmpty()) {
+                // The engine's list may show that the name is an adapter.
+                return new Demand.Only("\n", epoch -> !service.catalog().isUnread(epoch));
+            }
             return named.isEmpty() ? Demand.Only.ANY : new Demand.Only(named, this::serves);
         }
         // Once its replica is gone, another may find the response in a store that they share.
@@ -68,7 +77,16 @@ final class Destination {
         return service.catalog().serves(epoch, named) || !service.catalog().knows(named);
     }
 
-    void requireModel() {
+    void requireModel(long epoch, String path) {
+        if (path.endsWith("/generate")
+                && !json().hasLoraPath()
+                && service.catalog().isSglangAdapter(epoch, model())) {
+            throw new GatewayError(
+                    400,
+                    "bad_request",
+                    "model: SGLang's /generate would ignore the adapter %s; add lora_path, or use /v1/completions"
+                            .formatted(GatewayError.quoted(model())));
+        }
         if (!named.isEmpty() && !service.catalog().knows(named)) {
             throw Upstreams.unknownModel(named);
         }

@@ -66,7 +66,7 @@ final class Dispatcher {
                         new MemoryBudget(config.memoryBytes()),
                         metrics,
                         config.limits().bodyTimeout().toMillis());
-        this.tokens = new TokenCache(loop, controllers, ledger());
+        this.tokens = new TokenCache(loop, controllers, calls.keys);
     }
 
     EventLoop loop() {
@@ -155,7 +155,7 @@ final class Dispatcher {
         }
         if (!request.uri().startsWith("/")
                 || request.method() == HttpMethod.CONNECT
-                || PARENT.matcher(request.path()).find()) {
+                || namesParent(Objects.requireNonNull(request.path()))) {
             throw new GatewayError(
                     400,
                     "bad_path",
@@ -172,6 +172,10 @@ final class Dispatcher {
             throw new GatewayError(
                     503, "no_controller", "this gateway has not reached a controller yet", 1_000);
         }
+    }
+
+    private static boolean namesParent(String path) {
+        return (path.contains("..") || path.contains("%")) && PARENT.matcher(path).find();
     }
 
     /// A preflight names no model, so there the permission of any service counts.
@@ -292,10 +296,15 @@ final class Dispatcher {
 
     private ObjectNode model(String id, Identity who) {
         Upstream service = services.serving(id, who);
-        return Json.object()
-                .put("id", id)
-                .put("object", "model")
-                .put("created", service.createdAt() / 1_000)
-                .put("owned_by", service.name());
+        ObjectNode model =
+                Json.object()
+                        .put("id", id)
+                        .put("object", "model")
+                        .put("created", service.createdAt() / 1_000)
+                        .put("owned_by", service.name());
+        service.catalog()
+                .maxModelLength(id)
+                .ifPresent(tokens -> model.put("max_model_len", tokens));
+        return model;
     }
 }

@@ -1,9 +1,11 @@
 package io.stoker.gateway;
 
+import io.netty.channel.ConnectTimeoutException;
 import io.stoker.control.route.Result;
 import io.stoker.control.route.Ticket;
 import io.stoker.gateway.engine.EngineClient;
 import io.stoker.gateway.http.Headers;
+import io.stoker.gateway.usage.AnswerMeter;
 import io.stoker.model.RouteRules;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
@@ -12,13 +14,21 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.impl.ConnectionBase;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// One try of a call at one replica. The answer's headers are held until its body begins, so that a
-/// replica which dies before its first token costs the caller nothing. Belongs to the event loop.
+/// One try of a call at one replica. The answer's headers are held until its body begins, and a
+/// stream until its first event is whole, so that a replica which fails before its first token
+/// costs the caller nothing. Belongs to the event loop.
 final class Forward {
     /// A stream that flowed this recently when its caller left counts as a success.
     private static final long FLOWING_MILLIS = 1_000;
+
+    /// A stream that never ends an event passes after this time.
+    private static final long FIRST_EVENT_MILLIS = 1_000;
+
+    /// Time for the last bytes of a replica that has ended.
+    private static final long LAST_BYTES_MILLIS = 500;
 
     private final Upstream service;
     private final Ticket<Call> ticket;
@@ -30,7 +40,15 @@ final class Forward {
     /// The only chunk of an answer, kept for one write together with the headers and the end.
     private Buffer whole = Buffer.buffer(0);
 
+    /// What the caller gets first, while another try is still possible.
+    private @Nullable Buffer held;
+
+    private long heldAt;
+    private @Nullable HttpClientResponse answer;
+    private @Nullable AnswerMeter meter;
+    private boolean hasOutput;
     private Result verdict = Result.NEUTRAL;
+    private int failureStatus;
     private long lengthBytes = -1;
     private long receivedBytes;
     private long heardAt = EventLoop.now();
@@ -48,6 +66,9 @@ final class Forward {
     }
 
     void start() {
+        if (call.usage() instanceof CallUsage usage) {
+            usage.requireBudget();
+        }
         SocketAddress address = engine.address();
         RequestOptions options =
                 new RequestOptions()
@@ -60,9 +81,11 @@ final class Forward {
                 .request(options)
                 .onComplete(
                         this::connected,
-                        _ ->
+                        cause ->
                                 failed(
-                                        Result.UNREACHABLE,
+                                        cause instanceof ConnectTimeoutException
+                                                ? Result.CONNECT_TIMEOUT
+                                                : Result.UNREACHABLE,
                                         502,
                                         "replica_unreachable",
                                         "cannot be reached"));
@@ -78,7 +101,7 @@ final class Forward {
             return;
         }
         call.guarded(() -> {
-            call.destination().requireModel();
+            call.destination().requireModel(epoch, Objects.requireNonNull(call.request().path()));
             call.copyHeaders(epoch, connected.headers());
             if (engine.key() != null) {
                 connected.putHeader("Authorization", "Bearer " + engine.key());
@@ -100,27 +123,36 @@ final class Forward {
 
     private void answered(HttpClientResponse response) {
         response.exceptionHandler(this::broken);
+        EventLoop.limitKeepAlive(response.headers());
         int status = response.statusCode();
-        if (!over && status == 101 && Headers.opensWebSocket(call.request())) {
+        if (over) {
+            return;
+        }
+        if (status == 101 && Headers.opensWebSocket(call.request())) {
             verdict = Result.SUCCESS;
             begin(response);
             service.begun(ticket);
             call.upgrade(response.netSocket());
             return;
         }
-        if (!over && status == 404 && service.isReady(epoch) && call.destination().renamed(epoch)) {
+        if (status == 404 && service.isReady(epoch) && call.destination().renamed(epoch)) {
             disconnect();
             service.send(ticket, epoch);
             return;
         }
-        if (over || status < 200 || status > 599) {
+        if (status < 200 || status > 599) {
             failed(Result.FAILURE, 502, "replica_failed", "answered with the status " + status);
             return;
         }
         verdict = verdict(status);
-        if (verdict != Result.SUCCESS && verdict != Result.REJECTED && retried(verdict)) {
+        if (retriedForVerdict()) {
             return;
         }
+        answer = response;
+        meter =
+                call.usage() instanceof CallUsage usage
+                        ? usage.answering(status, response.headers())
+                        : null;
         lengthBytes = announcedLength(response);
         response.handler(chunk -> call.guarded(() -> received(response, chunk)));
         response.endHandler(_ -> call.guarded(() -> ended(response)));
@@ -134,11 +166,13 @@ final class Forward {
                 : Long.parseLong(length);
     }
 
-    private static Result verdict(int status) {
+    private Result verdict(int status) {
         return switch (status) {
             case 429, 503 -> Result.BUSY;
             // The caller chose a method that the replica does not have.
             case 501 -> Result.REJECTED;
+            // TGI's status for a failed generation.
+            case 424 -> call.usage() == null ? Result.REJECTED : Result.ERROR;
             case 504 -> Result.TIMEOUT;
             default ->
                     status < 400 ? Result.SUCCESS : status < 500 ? Result.REJECTED : Result.ERROR;
@@ -155,10 +189,56 @@ final class Forward {
             whole = chunk;
             return;
         }
+        Buffer next = metered(chunk, false);
+        if (retriedForContent(false)) {
+            return;
+        }
+        if (!begun && meter != null && meter.inFirstEvent()) {
+            heldAt = receivedBytes == chunk.length() ? heardAt : heldAt;
+            held = next;
+        } else {
+            pass(response, next);
+        }
+    }
+
+    private Buffer metered(Buffer chunk, boolean last) {
+        Buffer next = call.usage() instanceof CallUsage usage ? usage.answer(chunk, last) : chunk;
+        Buffer before = held;
+        held = null;
+        return before == null ? next : Buffer.buffer().appendBuffer(before).appendBuffer(next);
+    }
+
+    /// An error within an answer counts like its status, and a stream that ends after its opening
+    /// like 502.
+    private boolean retriedForContent(boolean last) {
+        if (meter == null || verdict != Result.SUCCESS) {
+            return false;
+        }
+        int status = meter.failure() == 0 && last && meter.onlyOpened() ? 502 : meter.failure();
+        if (status == 0) {
+            return false;
+        }
+        verdict = verdict(status);
+        if (!begun && !meter.hasOutput() && retriedForVerdict()) {
+            return true;
+        }
+        call.judged(verdict, status);
+        failureStatus = status;
+        return false;
+    }
+
+    private boolean retriedForVerdict() {
+        return verdict != Result.SUCCESS && verdict != Result.REJECTED && retried(verdict);
+    }
+
+    private void pass(HttpClientResponse response, Buffer chunk) {
         HttpServerResponse out = call.response();
         if (!begun) {
             begin(response);
             out.setChunked(!out.headers().contains("Content-Length"));
+        }
+        if (!hasOutput && (meter == null || !meter.onlyOpened())) {
+            hasOutput = true;
             if (verdict == Result.SUCCESS) {
                 service.begun(ticket);
             }
@@ -185,6 +265,10 @@ final class Forward {
         if (over) {
             return;
         }
+        Buffer last = metered(whole, true);
+        if (retriedForContent(true)) {
+            return;
+        }
         over = true;
         if (!begun) {
             begin(response);
@@ -192,8 +276,8 @@ final class Forward {
         if (!sent) {
             disconnect();
         }
-        service.finish(ticket, verdict);
-        call.complete(whole);
+        call.judged(verdict, failureStatus);
+        call.complete(last);
     }
 
     private void broken(Throwable cause) {
@@ -204,13 +288,28 @@ final class Forward {
                 "closed the connection, or did not answer in HTTP");
     }
 
+    /// {@return whether the replica has ended} A lost machine closes no connection.
+    boolean isGone(long silentMillis) {
+        return silentMillis > LAST_BYTES_MILLIS && service.isGone(epoch);
+    }
+
     void checkTimeout(long now) {
+        if (over || paused) {
+            return;
+        }
+        if (isGone(now - heardAt)) {
+            failed(Result.UNREACHABLE, 502, "replica_failed", "has ended, or its node is lost");
+            return;
+        }
+        if (held != null && answer != null && now - heldAt > FIRST_EVENT_MILLIS) {
+            pass(answer, metered(Buffer.buffer(0), false));
+        }
         RouteRules rules = service.rules();
-        long limitMillis = begun ? rules.idleTimeoutMillis() : rules.firstByteTimeoutMillis();
-        if (!paused && now - heardAt > limitMillis) {
+        long limitMillis = hasOutput ? rules.idleTimeoutMillis() : rules.firstByteTimeoutMillis();
+        if (now - heardAt > limitMillis) {
             failed(
                     // Without a connection, no engine has begun the work.
-                    request == null ? Result.UNREACHABLE : Result.TIMEOUT,
+                    request == null ? Result.CONNECT_TIMEOUT : Result.TIMEOUT,
                     504,
                     "replica_timeout",
                     "did not answer within %d ms (route.firstByteTimeout)".formatted(limitMillis));
@@ -222,7 +321,10 @@ final class Forward {
             return;
         }
         disconnect();
-        service.finish(ticket, result);
+        call.judged(result, failureStatus);
+        if (!begun) {
+            service.finish(ticket, result);
+        }
         call.fail(
                 new GatewayError(
                         status,
@@ -237,6 +339,9 @@ final class Forward {
         over = service.retry(ticket, result);
         if (over) {
             disconnect();
+            if (call.usage() instanceof CallUsage usage) {
+                usage.discard();
+            }
         }
         return over;
     }
@@ -246,11 +351,12 @@ final class Forward {
         if (!over) {
             disconnect();
             boolean flowing =
-                    begun
-                            && verdict == Result.SUCCESS
-                            && (call.response().getStatusCode() == 101
-                                    || EventLoop.now() - heardAt < FLOWING_MILLIS);
-            service.finish(ticket, flowing ? Result.SUCCESS : Result.NEUTRAL);
+                    call.response().getStatusCode() == 101
+                            || hasOutput
+                                    && verdict == Result.SUCCESS
+                                    && EventLoop.now() - heardAt < FLOWING_MILLIS;
+            // Clients leave as soon as they read an error.
+            service.finish(ticket, flowing || failureStatus > 0 ? verdict : Result.NEUTRAL);
         }
     }
 

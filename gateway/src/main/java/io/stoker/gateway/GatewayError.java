@@ -11,6 +11,7 @@ import io.stoker.server.http.Problem;
 public final class GatewayError extends RuntimeException {
     private static final long serialVersionUID = 1;
     private static final int MAX_QUOTED = 100;
+    private static final long MAX_SLEEP_MILLIS = 60_000;
 
     private final int status;
     private final String code;
@@ -87,6 +88,12 @@ public final class GatewayError extends RuntimeException {
     /// {@return 0 if trying again will not help}
     long retryAfterSeconds() {
         return Math.ceilDiv(retryAfterMillis, 1_000);
+    }
+
+    /// {@return whether clients should show the error at once} Those of OpenAI and Anthropic would
+    /// sleep for any `Retry-After`.
+    boolean discouragesRetry() {
+        return status == 429 && (retryAfterMillis == 0 || retryAfterMillis > MAX_SLEEP_MILLIS);
     }
 
     /// {@return the body in the form of OpenAI's API}

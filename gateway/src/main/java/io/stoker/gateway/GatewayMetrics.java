@@ -5,6 +5,7 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.stoker.control.route.BreakerState;
+import io.stoker.control.route.Result;
 import io.stoker.model.key.TokenCount;
 import io.stoker.server.metrics.Metrics;
 import java.util.List;
@@ -22,6 +23,7 @@ final class GatewayMetrics {
     private final PrometheusRegistry registry;
     private final Counter requests;
     private final Counter retries;
+    private final Counter retryCauses;
     private final Counter cuts;
     private final Counter tokens;
     private final Histogram firstToken;
@@ -34,10 +36,16 @@ final class GatewayMetrics {
         requests =
                 counter(
                         "stoker_gateway_requests_total",
-                        "Requests by status; 499 if the caller left before any answer",
+                        "Requests by status, or by that of an error within the answer; 499 if the caller left before any answer",
                         "service",
                         "code");
         retries = counter("stoker_gateway_retries_total", "Further tries of requests", "service");
+        retryCauses =
+                counter(
+                        "stoker_gateway_retry_causes_total",
+                        "Further tries by cause: busy, error, failure, unreachable or connect_timeout",
+                        "service",
+                        "cause");
         cuts =
                 counter(
                         "stoker_gateway_broken_streams_total",
@@ -57,7 +65,10 @@ final class GatewayMetrics {
                 histogram(
                         "stoker_gateway_request_duration_seconds",
                         "Time from a request's arrival to the end of a successful answer");
-        gauge("stoker_gateway_open_requests", "Requests that are open at replicas", Gauges::open);
+        registerGauges(); }
+
+private void registerGauges() {
+gauge("stoker_gateway_open_requests", "Requests that are open at replicas", Gauges::open);
         gauge(
                 "stoker_gateway_queued_requests",
                 "Requests that wait for a replica",
@@ -136,7 +147,8 @@ final class GatewayMetrics {
         tokens.labelValues(service, "completion").inc(count.completion());
     }
 
-    void retried(String service) {
+    void retried(String service, Result cause) {
+        retryCauses.labelValues(service, cause.name().toLowerCase(Locale.ROOT)).inc();
         retries.labelValues(service).inc();
     }
 
@@ -153,7 +165,7 @@ final class GatewayMetrics {
     }
 
     void forget(String service) {
-        Stream.of(requests, retries, cuts, tokens)
+        Stream.of(requests, retries, retryCauses, cuts, tokens)
                 .forEach(metric -> metric.removeIf(labels -> labels.getFirst().equals(service)));
         firstToken.remove(service);
         duration.remove(service);

@@ -29,7 +29,8 @@ final class KeyAccess {
         return who.uses(service.queue())
                 && (!scope.isKey()
                         || scope.names(model, service.owner())
-                        || scope.names(service.name(), service.owner()));
+                        || scope.names(service.name(), service.owner())
+                        || scope.names(service.catalog().shortName(model), service.owner()));
     }
 
     /// Passes if a key may send this request.

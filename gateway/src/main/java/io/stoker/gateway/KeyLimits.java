@@ -1,5 +1,6 @@
 package io.stoker.gateway;
 
+import io.stoker.api.service.KeyBudgets;
 import io.stoker.api.service.RoutingTable;
 import io.stoker.control.route.Rates;
 import io.stoker.control.route.TokenBucket;
@@ -16,6 +17,15 @@ final class KeyLimits {
     static final class Use {
         private final TokenBucket requests = new TokenBucket();
         private int open;
+        private TokenScope scope;
+
+        private Use(TokenScope scope) {
+            this.scope = scope;
+        }
+
+        TokenScope scope() {
+            return scope;
+        }
 
         void release() {
             open--;
@@ -36,10 +46,10 @@ final class KeyLimits {
     ///
     /// @param spends whether it uses tokens
     Use admit(String key, TokenScope scope, boolean spends) {
-        if (spends && scope.tokens() > 0) {
+        if (spends) {
             requireBudget(key, scope);
         }
-        Use use = uses.computeIfAbsent(key, _ -> new Use());
+        Use use = uses.computeIfAbsent(key, _ -> new Use(scope));
         if (scope.maxOpen() > 0 && use.open >= scope.maxOpen()) {
             throw new GatewayError(
                     429,
@@ -64,7 +74,21 @@ final class KeyLimits {
         return use;
     }
 
-    private void requireBudget(String key, TokenScope scope) {
+    /// Takes a key's limits from a controller. They hold for its waiting requests too.
+    void checked(String key, TokenScope scope, KeyBudgets.Spent spent) {
+        if (uses.get(key) instanceof Use use) {
+            use.scope = scope;
+        }
+        if (scope.tokens() > 0) {
+            ledger.setPeriod(key, scope.period());
+            ledger.raise(spent);
+        }
+    }
+
+    void requireBudget(String key, TokenScope scope) {
+        if (scope.tokens() == 0) {
+            return;
+        }
         long now = System.currentTimeMillis();
         long spent = ledger.spent(key, scope.period().startAt(now));
         if (spent >= scope.tokens()) {
@@ -78,7 +102,7 @@ final class KeyLimits {
                                     spent,
                                     scope.tokens(),
                                     endAt == 0
-                                            ? "ask for another key"
+                                            ? "ask for a larger budget (stoker key update)"
                                             : "its budget starts again at "
                                                     + Instant.ofEpochMilli(endAt)),
                     Math.max(0, endAt - now));

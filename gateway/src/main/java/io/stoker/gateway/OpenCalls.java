@@ -8,6 +8,7 @@ import java.util.Set;
 /// less than a timer for each token. Belongs to the event loop.
 final class OpenCalls {
     private static final long SWEEP_MILLIS = 100;
+    private static final long PAUSE_MILLIS = 500;
 
     final EventLoop loop;
     final MemoryBudget memory;
@@ -16,6 +17,8 @@ final class OpenCalls {
     final long bodyTimeoutMillis;
     private final Set<Call> calls = new LinkedHashSet<>();
     private boolean sweeping;
+    private boolean skipped;
+    private long sweptAt;
 
     OpenCalls(EventLoop loop, MemoryBudget memory, GatewayMetrics metrics, long bodyTimeoutMillis) {
         this.loop = loop;
@@ -38,7 +41,12 @@ final class OpenCalls {
 
     private void sweep() {
         long now = EventLoop.now();
-        List.copyOf(calls).forEach(call -> call.guarded(() -> call.checkTimeout(now)));
+        // After a pause of this process, what arrived meanwhile is read first.
+        skipped = !skipped && now - sweptAt > PAUSE_MILLIS;
+        sweptAt = now;
+        if (!skipped) {
+            List.copyOf(calls).forEach(call -> call.guarded(() -> call.checkTimeout(now)));
+        }
         sweeping = !calls.isEmpty();
         if (sweeping) {
             loop.after(SWEEP_MILLIS, this::sweep);

@@ -1,20 +1,10 @@
 package io.stoker.gateway;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
+import io.stoker.gateway.usage.InferenceBody;
 import java.util.Arrays;
-import java.util.Set;
 
-/// Reads from a request's body what routing needs, without building its JSON tree.
+/// Hashes a prompt for the balance `prefix`.
 final class Prompts {
-    private static final JsonFactory JSON =
-            JsonFactory.builder().disable(JsonFactory.Feature.INTERN_FIELD_NAMES).build();
-
-    /// The fields that hold the prompt in the APIs of OpenAI, TGI and SGLang.
-    private static final Set<String> PROMPT_FIELDS =
-            Set.of("messages", "prompt", "input", "inputs", "text");
 
     /// Small blocks tell short prompts apart, and larger ones reach far into long prompts.
     private static final int SMALL_BLOCKS = 16;
@@ -27,17 +17,11 @@ final class Prompts {
     private Prompts() {}
 
     /// {@return a hash for each block of the prompt, or of the whole body if it has no prompt}
-    static long[] blocks(byte[] body) {
-        try (JsonParser parser = JSON.createParser(body)) {
-            if (seek(parser, PROMPT_FIELDS) && parser.currentTokenLocation().getByteOffset() >= 0) {
-                int from = (int) parser.currentTokenLocation().getByteOffset();
-                parser.skipChildren().nextToken();
-                return blocks(body, from, (int) parser.currentTokenLocation().getByteOffset());
-            }
-        } catch (IOException malformed) {
-            // The replica judges the body.
-        }
-        return blocks(body, 0, body.length);
+    ///
+    /// @param read `EMPTY` if the body has not been parsed
+    static long[] blocks(byte[] body, InferenceBody read) {
+        InferenceBody json = read == InferenceBody.EMPTY ? new InferenceBody(body) : read;
+        return blocks(body, json.promptFrom(), json.promptTo());
     }
 
     private static long[] blocks(byte[] body, int from, int to) {
@@ -56,20 +40,5 @@ final class Prompts {
             blocks[count++] = hash;
         }
         return Arrays.copyOf(blocks, count);
-    }
-
-    /// {@return whether the parser now stands on the value of one of these top-level fields}
-    private static boolean seek(JsonParser parser, Set<String> names) throws IOException {
-        if (parser.nextToken() != JsonToken.START_OBJECT) {
-            return false;
-        }
-        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
-            parser.nextToken();
-            if (names.contains(name)) {
-                return true;
-            }
-            parser.skipChildren();
-        }
-        return false;
     }
 }

@@ -2,7 +2,6 @@ package io.stoker.gateway;
 
 import io.stoker.api.service.GatewayCaller;
 import io.stoker.api.service.RoutingTable;
-import io.stoker.gateway.usage.UsageLedger;
 import io.stoker.model.AccessRole;
 import io.stoker.model.key.BudgetPeriod;
 import io.stoker.model.key.TokenScope;
@@ -14,6 +13,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /// Remembers who holds a token, so that a request waits for no controller and goes on without one.
@@ -28,31 +28,49 @@ final class TokenCache {
     /// For the others, only so that the controller sees them in use.
     private static final long REFRESH_MILLIS = 30_000;
 
-    private record Grant(Identity who, long checkedAt) {}
+    /// How long the requests of a new token wait for a controller that is slow.
+    private static final long NEW_TOKEN_MILLIS = 15_000;
+
+    /// A check that fails sooner has not timed out: no controller runs.
+    private static final long SLOW_MILLIS = 1_000;
+
+    private record Grant(Identity who, String limits, long checkedAt) {}
 
     private final EventLoop loop;
     private final ControlPlane controllers;
-    private final UsageLedger ledger;
+    private final KeyLimits keys;
     private final LinkedHashMap<String, Grant> grants = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<String, Future<Identity>> checks = new HashMap<>();
     private Set<String> validIds = Set.of();
+    private Map<String, String> keyLimits = Map.of();
 
-    TokenCache(EventLoop loop, ControlPlane controllers, UsageLedger ledger) {
-        this.ledger = ledger;
+    TokenCache(EventLoop loop, ControlPlane controllers, KeyLimits keys) {
+        this.keys = keys;
         this.loop = loop;
         this.controllers = controllers;
     }
 
-    /// Forgets revoked tokens.
+    /// Forgets revoked tokens, and checks changed keys again.
     void update(RoutingTable table) {
         if (table.changed()) {
             validIds = Set.copyOf(table.tokenIds());
-            ledger.retainKeys(validIds);
+            keys.ledger.retainKeys(validIds);
+            keyLimits = Objects.requireNonNullElse(table.keyLimits(), Map.of());
         }
         grants.values()
                 .removeIf(grant ->
                         !grant.who().tokenId().isEmpty()
                                 && !validIds.contains(grant.who().tokenId()));
+        grants.forEach((token, grant) -> {
+            if (isOutdated(grant)) {
+                check(token);
+            }
+        });
+    }
+
+    private boolean isOutdated(Grant grant) {
+        return keyLimits.get(grant.who().tokenId()) instanceof String limits
+                && !limits.equals(grant.limits());
     }
 
     /// {@return who holds the token; fails with a [GatewayError]}
@@ -73,11 +91,13 @@ final class TokenCache {
                                     .formatted(Instant.ofEpochMilli(who.expiresAt()))));
         }
         boolean listed = validIds.contains(who.tokenId());
+        boolean outdated = connected && isOutdated(grant);
         // Also without a table: it may be only the gateway's own token that is refused.
-        if (EventLoop.now() - grant.checkedAt()
-                >= (connected && listed ? REFRESH_MILLIS : RECHECK_MILLIS)) {
+        if (outdated
+                || EventLoop.now() - grant.checkedAt()
+                        >= (connected && listed ? REFRESH_MILLIS : RECHECK_MILLIS)) {
             Future<Identity> checked = check(token);
-            if (connected && !listed) {
+            if (outdated || connected && !listed) {
                 return checked.recover(failure ->
                         grants.containsKey(token)
                                 ? Future.succeededFuture(who)
@@ -99,15 +119,29 @@ final class TokenCache {
         }
         Promise<Identity> promise = Promise.promise();
         checks.put(token, promise.future());
+        long untilAt = EventLoop.now() + (grants.containsKey(token) ? 0 : NEW_TOKEN_MILLIS);
         Thread.startVirtualThread(() -> {
             try {
-                GatewayCaller caller = controllers.identify(token);
+                GatewayCaller caller = ask(token, untilAt);
                 loop.execute(() -> granted(token, caller, promise));
             } catch (IOException | RuntimeException failure) {
                 loop.execute(() -> denied(token, failure, promise));
             }
         });
         return promise.future();
+    }
+
+    private GatewayCaller ask(String token, long untilAt) throws IOException {
+        while (true) {
+            long askedAt = EventLoop.now();
+            try {
+                return controllers.identify(token);
+            } catch (IOException failure) {
+                if (EventLoop.now() >= untilAt || EventLoop.now() - askedAt < SLOW_MILLIS) {
+                    throw failure;
+                }
+            }
+        }
     }
 
     private void granted(String token, GatewayCaller caller, Promise<Identity> promise) {
@@ -132,17 +166,17 @@ final class TokenCache {
                         caller.key() instanceof GatewayCaller.Scope key
                                 ? scope(key)
                                 : TokenScope.API);
-        grants.put(token, new Grant(who, EventLoop.now()));
+        if (caller.key() instanceof GatewayCaller.Scope key) {
+            keys.checked(who.tokenId(), who.scope(), key.spent());
+        }
+        grants.put(token, new Grant(who, who.scope().limitsText(), EventLoop.now()));
         if (grants.size() > MAX_TOKENS) {
             grants.pollFirstEntry();
         }
         promise.complete(who);
     }
 
-    private TokenScope scope(GatewayCaller.Scope key) {
-        if (key.tokens() > 0) {
-            ledger.raise(key.spent());
-        }
+    static TokenScope scope(GatewayCaller.Scope key) {
         return new TokenScope(
                 TokenScope.Kind.KEY,
                 key.models().entrySet().stream()
@@ -160,7 +194,8 @@ final class TokenCache {
             grants.remove(token);
             promise.fail(failure);
         } else {
-            grants.computeIfPresent(token, (_, grant) -> new Grant(grant.who(), EventLoop.now()));
+            grants.computeIfPresent(
+                    token, (_, grant) -> new Grant(grant.who(), grant.limits(), EventLoop.now()));
             promise.fail(
                     new GatewayError(
                             503,

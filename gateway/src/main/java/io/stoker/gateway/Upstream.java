@@ -17,9 +17,11 @@ import io.stoker.model.RouteRules;
 import io.stoker.model.route.RouteOptions;
 import io.vertx.core.net.SocketAddress;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -35,6 +37,13 @@ final class Upstream implements ServiceRouter.Listener<Call> {
     private final ModelCatalog catalog;
     private final EngineGauge gauge = new EngineGauge();
     private final Map<Long, EngineClient> engines = new HashMap<>();
+
+    /// The replicas that still run, ready or not.
+    private final Set<Long> running = new HashSet<>();
+
+    /// Replicas up to this epoch belong to a deleted service of this name, of which no table tells.
+    private long deletedEpoch;
+
     private boolean deleted;
     private boolean reported;
     private long timer;
@@ -122,6 +131,11 @@ final class Upstream implements ServiceRouter.Listener<Call> {
         return engines.containsKey(epoch);
     }
 
+    /// An older controller does not say which replicas still run.
+    boolean isGone(long epoch) {
+        return entry.running() != null && epoch > deletedEpoch && !running.contains(epoch);
+    }
+
     /// @param origin of another site's page; empty for none
     boolean allowsOrigin(String origin) {
         return origin.isEmpty() || !deleted && rules.options().allowsOrigin(origin);
@@ -137,6 +151,9 @@ final class Upstream implements ServiceRouter.Listener<Call> {
 
     void update(RoutingTable.Entry next, Map<Long, SocketAddress> resolved) {
         entry = next;
+        running.clear();
+        next.targets().forEach(target -> running.add(target.epoch()));
+        running.addAll(Objects.requireNonNullElse(next.running(), List.of()));
         rules = rules(next.rules());
 
         engines.clear();
@@ -177,6 +194,7 @@ final class Upstream implements ServiceRouter.Listener<Call> {
 
     void delete() {
         deleted = true;
+        deletedEpoch = running.stream().reduce(deletedEpoch, Math::max);
         router.delete(EventLoop.now());
         engines.clear();
         catalog.update(entry, engines, false);
@@ -202,7 +220,7 @@ final class Upstream implements ServiceRouter.Listener<Call> {
     boolean retry(Ticket<Call> ticket, Result result) {
         boolean again = router.retry(EventLoop.now(), ticket, result);
         if (again) {
-            metrics.retried(name());
+            metrics.retried(name(), result);
             settle();
         }
         return again;
@@ -213,7 +231,7 @@ final class Upstream implements ServiceRouter.Listener<Call> {
         Forward forward =
                 new Forward(this, ticket, epoch, Objects.requireNonNull(engines.get(epoch)));
         ticket.request().forwardedBy(forward);
-        forward.start();
+        ticket.request().guarded(forward::start);
     }
 
     @Override

@@ -121,4 +121,12 @@ final class CallerTokensTest {
         assertThat(limited.headers().firstValueAsLong("Retry-After").orElseThrow())
                 .isBetween(900L, 1_000L);
     }
+
+    @Test
+    void aNewTokenWaitsForAControllerThatPauses() throws Exception {
+        rig.serve("chat", rig.answering(200, "ok"));
+        grant("new", "1", 0);
+        rig.paused = true;
+        assertThat(call("/s/chat/", "new").body()).isEqualTo("ok");
+    }
 }

@@ -176,4 +176,35 @@ final class FailingReplicasTest {
         rig.report(report -> report.healthy().contains(rig.epoch(stalled)));
         assertThat(rig.call("/s/stalled/", body).body()).isEqualTo("again");
     }
+
+    @Test
+    void requestsLeaveALostReplicaAndStayAtADrainingOne() throws Exception {
+        ScriptedReplica draining = rig.silent();
+        ScriptedReplica lost = rig.silent();
+        rig.serve("chat", draining, lost);
+        var kept = rig.send("/s/chat/", "x");
+        Seen held = draining.seen.take();
+        var moved = rig.send("/s/chat/", "x");
+        lost.seen.take();
+        rig.serve(
+                "chat",
+                rules -> rules.running = List.of(rig.epoch(draining)),
+                rig.answering(200, "new"));
+
+        assertThat(moved.join().body()).isEqualTo("new");
+        held.answer(200, "old");
+        assertThat(kept.join().body()).isEqualTo("old");
+    }
+
+    @Test
+    void anEngineCannotProlongTheLifeOfAnIdleConnection() throws Exception {
+        ScriptedReplica replica =
+                rig.replica(request ->
+                        request.write(
+                                "HTTP/1.1 200 OK\r\nKeep-Alive: timeout=600, max=5\r\nContent-Length: 2\r\n\r\nok"));
+        rig.serve("chat", replica);
+
+        assertThat(rig.call("/s/chat/", "x").body()).isEqualTo("ok");
+        replica.seen.take().closed().get();
+    }
 }

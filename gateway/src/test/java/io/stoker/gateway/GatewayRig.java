@@ -31,6 +31,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -54,6 +55,8 @@ final class GatewayRig implements ControlPlane, AutoCloseable {
         long idleMillis = 60_000;
         long maxBodyBytes = 2 << 20;
         List<String> models = List.of();
+        List<Long> running;
+        boolean loadsAdapters;
         RoutingOptions options = new RoutingOptions(0, List.of(), List.of(), "", false);
         UnaryOperator<RoutingTable.Target> target = one -> one;
     }
@@ -63,6 +66,10 @@ final class GatewayRig implements ControlPlane, AutoCloseable {
 
     final Gateway gateway;
     volatile boolean away;
+
+    /// Whether the next check of a token times out.
+    volatile boolean paused;
+
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final List<ScriptedReplica> replicas = new ArrayList<>();
@@ -148,7 +155,9 @@ final class GatewayRig implements ControlPlane, AutoCloseable {
                                 .toList(),
                         null,
                         new RoutingTable.Scaling(0, 0, 0, "", ""),
-                        null);
+                        null,
+                        rules.running,
+                        rules.loadsAdapters);
         return change(() -> services.put(name, entry));
     }
 
@@ -227,7 +236,8 @@ final class GatewayRig implements ControlPlane, AutoCloseable {
                         .filter(id -> !id.isEmpty())
                         .toList(),
                 "key of responses",
-                Map.of("held", "former"));
+                Map.of("held", "former"),
+                keyLimits());
     }
 
     @Override
@@ -238,6 +248,11 @@ final class GatewayRig implements ControlPlane, AutoCloseable {
 
     @Override
     public GatewayCaller identify(String token) throws IOException {
+        if (paused) {
+            paused = false;
+            new CompletableFuture<>().completeOnTimeout("", 1_100, TimeUnit.MILLISECONDS).join();
+            throw new IOException("timed out");
+        }
         requirePresent();
         return Optional.ofNullable(tokens.get(token))
                 .orElseThrow(() -> new GatewayError(401, "invalid_token", "unknown"));
@@ -246,6 +261,16 @@ final class GatewayRig implements ControlPlane, AutoCloseable {
     @Override
     public KeyBudgets count(String name, GatewayUsage batch) {
         return new KeyBudgets(List.of());
+    }
+
+    private Map<String, String> keyLimits() {
+        Map<String, String> limits = new TreeMap<>();
+        for (GatewayCaller caller : tokens.values()) {
+            if (caller.key() != null) {
+                limits.put(caller.tokenId(), TokenCache.scope(caller.key()).limitsText());
+            }
+        }
+        return limits;
     }
 
     private void requirePresent() throws IOException {

@@ -171,4 +171,35 @@ final class KeysTest {
         call("/s/chat" + CHAT, "{\"stream\":true}");
         assertThat(replica.seen.take().body()).doesNotContain("stream_options");
     }
+
+    @Test
+    void aBudgetHoldsForWaitingRequestsAndCanBeRaised() throws Exception {
+        key("a", "", 0, 0, 120);
+        rig.serve("chat", rules -> rules.models = List.of("a"));
+        var calls =
+                Stream.generate(() -> rig.send(CHAT, BODY, "Authorization", "Bearer secret"))
+                        .limit(6)
+                        .toList();
+        rig.awaitWaiting(6);
+        rig.serve(
+                "chat",
+                rules -> {
+                    rules.models = List.of("a");
+                    rules.maxConcurrency = 1;
+                },
+                replica);
+
+        assertThat(calls.stream().map(one -> one.join().statusCode()))
+                .containsExactlyInAnyOrder(200, 200, 429, 429, 429, 429);
+        assertThat(call(CHAT, BODY).headers().firstValue("x-should-retry")).contains("false");
+        key("a", "", 0, 0, 130);
+        assertThat(threeCalls()).containsExactly(200, 429, 429);
+    }
+
+@Test void tgiCountsInItsHeaders() throws Exception {
+key("a", "", 0, 0, 101);
+replica.script = request -> request.write("HTTP/1.1 200 OK\r\nx-prompt-tokens: 30\r\nx-generated-tokens: 12\r\nContent-Length: 2\r\n\r\n{}");
+call("/generate", BODY);
+assertThat(call("/generate_stream", BODY).body()).contains("has used 142 of");
+}
 }

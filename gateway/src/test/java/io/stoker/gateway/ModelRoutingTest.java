@@ -232,4 +232,40 @@ class ModelRoutingTest {
         assertThat(rig.call(CHAT, "{\"model\":\"a\",\"model\":\"b\"}").body())
                 .contains("expected it once");
     }
+
+    @Test
+    void aServiceThatLoadsAdaptersHasNoAliasInItsModels() throws Exception {
+        rig.serve(
+                "chat",
+                rules -> {
+                    rules.models = List.of("sql");
+                    rules.loadsAdapters = true;
+                    rules.options = new RoutingOptions(0, List.of(), List.of(), "", true);
+                },
+                rig.replica(engine("big")));
+        awaitList("big", "chat");
+
+        assertThat(chat("sql").statusCode()).isEqualTo(404);
+        assertThat(chat("chat").statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void sglangGetsAnAdapterBehindTheNameOfItsBase() throws Exception {
+        String list =
+                "{'data':[{'id':'big','owned_by':'sglang','max_model_len':512},{'id':'sql','parent':'big'}]}"
+                        .replace('\'', '"');
+        serve(
+                "chat",
+                List.of("sql", "unloaded"),
+                rig.replica(request ->
+                        request.answer(200, request.body().isEmpty() ? list : request.body())));
+        awaitList("big", "big:sql", "chat", "sql");
+
+        assertThat(
+                        Stream.of("sql", "big:sql", "unloaded", "chat")
+                                .map(name -> chat(name).body().split("\"", -1)[3]))
+                .containsExactly("big:sql", "big:sql", "big:unloaded", "big");
+        assertThat(rig.call("/generate", "{\"model\":\"sql\"}").body()).contains("add lora_path");
+        assertThat(rig.call("/v1/models/sql", "").body()).contains("\"max_model_len\":512");
+    }
 }

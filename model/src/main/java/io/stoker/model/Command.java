@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.stoker.model.key.TokenScope;
 import io.stoker.model.key.UsageRow;
 import io.stoker.model.reason.DrainSource;
 import io.stoker.model.reason.LegacyCodes;
@@ -375,6 +376,9 @@ public sealed interface Command
     ///
     /// @param id the part of the token that may be shown
     record RevokeToken(long at, String id, String by) implements AccessCommand {}
+
+    /// Gives a key other limits.
+    record ChangeKey(long at, String id, TokenScope scope, String by) implements AccessCommand {}
 
     /// Gives a cluster that has none the key that its jobs' tokens are signed with.
     record SetSigningKey(long at, SigningKey key) implements AccessCommand {}

@@ -519,6 +519,14 @@ public sealed interface Event
         }
     }
 
+    /// A key has other limits.
+    record KeyChanged(AccessToken token, String by) implements AccessEvent {
+        @Override
+        public Subject subject() {
+            return Subject.of(Subject.TOKEN, token.id());
+        }
+    }
+
     /// A token opens nothing any more: revoked, or expired long ago.
     record TokenRevoked(String id, String user, String by) implements AccessEvent {
         @Override

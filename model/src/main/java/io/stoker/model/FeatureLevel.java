@@ -132,6 +132,7 @@ public final class FeatureLevel {
                     Command.ForceCancelJob _,
                     Command.ReopenJob _,
                     Command.AmendJob _,
+                    Command.ChangeKey _,
                     UserCommand.DeleteUser _,
                     RecoveryCommand.ReplaceHungWorkers _,
                     NodeTestCommand.RequestNodeTest _,

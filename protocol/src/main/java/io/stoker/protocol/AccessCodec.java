@@ -63,6 +63,13 @@ final class AccessCodec {
                 .build();
     }
 
+    static CommandRecord.ChangeKey.Builder encode(Command.ChangeKey command) {
+        return CommandRecord.ChangeKey.newBuilder()
+                .setId(command.id())
+                .setScope(KeyCodec.encode(command.scope()))
+                .setBy(command.by());
+    }
+
     static CommandRecord.SetSigningKey encode(Command.SetSigningKey command) {
         return CommandRecord.SetSigningKey.newBuilder().setKey(bytes(command.key().hex())).build();
     }
@@ -73,6 +80,11 @@ final class AccessCodec {
             var body = record.getCreateToken();
             WordsCodec.require(body.hasToken(), "token");
             return new Command.CreateToken(at, decode(body.getToken()), body.getBy());
+        }
+        if (record.hasChangeKey()) {
+            var body = record.getChangeKey();
+            return new Command.ChangeKey(
+                    at, body.getId(), KeyCodec.decode(body.getScope()), body.getBy());
         }
         if (record.hasRevokeToken()) {
             var body = record.getRevokeToken();

@@ -256,6 +256,7 @@ public final class CommandCodec {
             case PoolCommand c -> record.setPool(PoolCodec.encode(c));
             case ServiceCommand c -> record.setService(ServiceCodec.encode(c));
             case Command.CreateToken c -> record.setCreateToken(AccessCodec.encode(c));
+            case Command.ChangeKey c -> record.setChangeKey(AccessCodec.encode(c));
             case Command.RevokeToken c -> record.setRevokeToken(AccessCodec.encode(c));
             case Command.SetSigningKey c -> record.setSetSigningKey(AccessCodec.encode(c));
             case Command.RaiseFeatureLevel c ->
@@ -352,7 +353,8 @@ public final class CommandCodec {
                         FailureCodec.decode(record.getAt(), record.getReportStraggler());
                 case PUT_POWER_BUDGET, DELETE_POWER_BUDGET -> PowerCodec.command(record);
                 case RECORD_USAGE -> KeyCodec.decode(record.getAt(), record.getRecordUsage());
-                case CREATE_TOKEN, REVOKE_TOKEN, SET_SIGNING_KEY -> AccessCodec.command(record);
+                case CREATE_TOKEN, REVOKE_TOKEN, CHANGE_KEY, SET_SIGNING_KEY ->
+                        AccessCodec.command(record);
                 case REPORT_FOREIGN_USE ->
                         LeaseCodec.decode(record.getAt(), record.getReportForeignUse());
                 case SET_RATE -> CostCodec.decode(record.getAt(), record.getSetRate());

@@ -386,6 +386,7 @@ final class Examples {
                                 0,
                                 KEY),
                         "ada"));
+        all.put("ChangeKey", new Command.ChangeKey(AT, "0badcafe", KEY, "root"));
         all.put("RevokeToken", new Command.RevokeToken(AT, "0badcafe", "root"));
         all.put(
                 "SetSigningKey",

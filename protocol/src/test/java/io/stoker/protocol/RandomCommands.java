@@ -155,7 +155,8 @@ final class RandomCommands extends RandomCluster {
             case 43 -> new Command.CreateToken(at, accessToken(), text(0, 9));
             case 44 ->
                     draws.happens(0.5)
-                            ? Examples.commands().get("RecordUsage")
+                            ? Examples.commands()
+                                    .get(draws.happens(0.5) ? "RecordUsage" : "ChangeKey")
                             : new Command.RevokeToken(at, text(0, 20), text(0, 9));
             case 45 -> new Command.SetSigningKey(at, signingKey());
             case 46 -> new Command.RaiseFeatureLevel(at, whole());

@@ -72,10 +72,11 @@ final class PortCheck {
         StringBuilder line = new StringBuilder();
         while (line.length() < MAX_LINE_BYTES) {
             long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-            if (leftMillis <= 0) {
+            // After a pause of the agent, the answer may be there already.
+            if (leftMillis <= 0 && socket.getInputStream().available() == 0) {
                 throw new SocketTimeoutException();
             }
-            socket.setSoTimeout((int) leftMillis);
+            socket.setSoTimeout((int) Math.max(1, leftMillis));
             int next = socket.getInputStream().read();
             if (next < 0 || next == '\n') {
                 break;

@@ -15,7 +15,21 @@ public record RoutingTable(
         @Doc("ids of the tokens that are not revoked") List<String> tokenIds,
         @Doc("encrypts the ids of responses") @Nullable String responseKey,
         @Doc("the user who has or last had each model name")
-                @Nullable Map<String, String> nameOwners) {
+                @Nullable Map<String, String> nameOwners,
+        @Doc("for each key, a text that changes with its limits")
+                @Nullable Map<String, String> keyLimits) {
+    public RoutingTable(
+            String version,
+            long index,
+            boolean changed,
+            boolean open,
+            List<Entry> services,
+            List<String> tokenIds,
+            @Nullable String responseKey,
+            @Nullable Map<String, String> nameOwners) {
+        this(version, index, changed, open, services, tokenIds, responseKey, nameOwners, null);
+    }
+
     public RoutingTable(
             String version,
             long index,
@@ -34,7 +48,22 @@ public record RoutingTable(
             @Doc("ready replicas") List<Target> targets,
             @Nullable Traffic traffic,
             @Nullable Scaling scaling,
-            @Nullable String owner) {
+            @Nullable String owner,
+            @Doc("epochs of the replicas that still run, ready or not")
+                    @Nullable List<Long> running,
+            @Doc("whether its command turns adapters on") @Nullable Boolean loadsAdapters) {
+        public Entry(
+                String name,
+                String queue,
+                long createdAt,
+                Rules rules,
+                List<Target> targets,
+                @Nullable Traffic traffic,
+                @Nullable Scaling scaling,
+                @Nullable String owner) {
+            this(name, queue, createdAt, rules, targets, traffic, scaling, owner, null, null);
+        }
+
         public Entry(String name, String queue, long createdAt, Rules rules, List<Target> targets) {
             this(name, queue, createdAt, rules, targets, null, null, null);
         }

@@ -1,5 +1,9 @@
 package io.stoker.bench.gateway;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import io.stoker.bench.gateway.GatewayRig.Target;
 import io.stoker.bench.rig.HttpLink;
 import java.io.IOException;
@@ -19,7 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /// The load on a proxy.
 final class Callers {
-    private static final int CONNECTIONS = 8;
+    private static final int CONNECTIONS = 8; private static final Pattern ERROR_CODE = Pattern.compile("\"code\":\"(\\w+)\"");
     static final String PATH = "/v1/chat/completions";
     private static final String BODY = body("fast", false);
 
@@ -78,13 +82,13 @@ final class Callers {
     }
 
     /// @param peak streams that flowed at the same time
-    /// @param failure the end of one answer that was not whole; empty for none
+    /// @param failure the answers that were not whole, counted by error code; empty for none
     record Streams(long whole, int peak, String failure) {}
 
     static Streams stream(Target target, int count) throws IOException, InterruptedException {
         AtomicInteger flowing = new AtomicInteger();
         AtomicInteger peak = new AtomicInteger();
-        AtomicReference<String> failure = new AtomicReference<>("");
+        Map<String, Integer> failures = new ConcurrentSkipListMap<>();
         List<Callable<Boolean>> callers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             long delayMillis = 2_000L * i / count;
@@ -100,9 +104,7 @@ final class Callers {
                     flowing.decrementAndGet();
                     boolean ok = isWhole(text);
                     if (!ok) {
-                        failure.set(
-                                text.substring(Math.max(0, text.length() - 200))
-                                        .replaceAll("\\s+", " "));
+                        Matcher code = ERROR_CODE.matcher(text); failures.merge(code.find() ? code.group(1) : "cut", 1, Integer::sum);
                     }
                     return ok;
                 }
@@ -112,7 +114,7 @@ final class Callers {
                 all(Executors.newVirtualThreadPerTaskExecutor(), callers).stream()
                         .filter(ok -> ok)
                         .count();
-        return new Streams(whole, peak.get(), String.valueOf(failure.get()));
+        return new Streams(whole, peak.get(), failures.isEmpty() ? "" : failures.toString());
     }
 
     /// Chunks may end anywhere within a token. Every second line is the size of one.

@@ -13,6 +13,7 @@ import io.stoker.model.ServiceStatus;
 import io.stoker.model.ServiceStatus.Phase;
 import io.stoker.model.ServiceStatus.Replica;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +21,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// No replica stays in a phase beyond its deadline, names and owners stay, and a bad canary stops.
+/// No replica stays in a phase beyond its deadline, names and owners stay, a bad canary stops, no
+/// replica outlives a worker, and a scale-down leaves room for the open requests.
 public final class ServiceCheck implements Check {
     /// The label with the model name that a replica's program accepts.
     public static final String MODEL_LABEL = "model";
@@ -34,6 +36,9 @@ public final class ServiceCheck implements Check {
     private Map<String, Long> wrongSince = new TreeMap<>();
     private long checkedAt;
 
+    /// For each service, the reports of the last `GRACE_MILLIS` and the one before them.
+    private final Map<String, TreeMap<Long, Double>> openRequests = new TreeMap<>();
+
     @Override
     public void input(long now, Input input, ClusterState state) {
         if (now > checkedAt) {
@@ -43,6 +48,12 @@ public final class ServiceCheck implements Check {
         if (input instanceof Input.GatewayReported(GatewayReport report)) {
             ejected.addAll(report.ejected());
             for (GatewayReport.Load load : report.loads()) {
+                TreeMap<Long, Double> open =
+                        openRequests.computeIfAbsent(load.service(), _ -> new TreeMap<>());
+                open.merge(now, load.concurrency(), Math::min);
+                if (open.floorKey(now - GRACE_MILLIS) instanceof Long oldest) {
+                    open.headMap(oldest).clear();
+                }
                 if (state.services().get(load.service()) instanceof Service service
                         && service.status().canary().active()
                         && load.answers()
@@ -102,6 +113,10 @@ public final class ServiceCheck implements Check {
     }
 
     private Optional<String> faultOfReady(long now, Service service, Replica one, Job job) {
+        if (job.liveAttempt() instanceof Attempt live
+                && live.workers().stream().anyMatch(worker -> worker.exited() && !worker.left())) {
+            return Optional.of("replica-outlives-worker");
+        }
         if (job.spec().labels().get(MODEL_LABEL) instanceof String model
                 && !(service.models().contains(model)
                         && service.settings(one.revision()).route().models().contains(model))) {
@@ -127,6 +142,7 @@ public final class ServiceCheck implements Check {
     public void event(long now, Event event, ClusterState state) {
         if (event instanceof ServiceEvent changed) {
             Service service = changed.service();
+            requireRoom(now, service);
             if (event instanceof ServiceEvent.ReplicasAdded && now < service.status().retryAt()) {
                 throw new Violation("retry-without-backoff: a new replica of " + service.name());
             }
@@ -141,6 +157,25 @@ public final class ServiceCheck implements Check {
                                     .formatted(name, first, service.owner()));
                 }
             }
+        }
+    }
+
+    private void requireRoom(long now, Service service) {
+        int room = service.settings(service.routed().number()).route().maxConcurrency();
+        if (room == 0
+                || service.decisions().isEmpty()
+                || !(openRequests.get(service.name()) instanceof TreeMap<Long, Double> reports)) {
+            return;
+        }
+        Service.ScaleDecision last = service.decisions().getLast();
+        double open = Collections.min(reports.values());
+        if (last.at() == now
+                && last.trigger() == Service.Trigger.REACTIVE
+                && last.to() < last.from()
+                && open > last.to() * room + 0.5) {
+            throw new Violation(
+                    "scale-down-without-room: %s keeps %d replicas for %s requests"
+                            .formatted(service.name(), last.to(), open));
         }
     }
 }

@@ -33,7 +33,9 @@ import io.stoker.model.SigningKey;
 import io.stoker.model.cost.Curve;
 import io.stoker.model.cost.Rate;
 import io.stoker.model.health.Finding;
+import io.stoker.model.key.BudgetPeriod;
 import io.stoker.model.key.TokenCount;
+import io.stoker.model.key.TokenScope;
 import io.stoker.model.key.UsageLabels;
 import io.stoker.model.key.UsageRow;
 import io.stoker.simulator.shell.Scenario;
@@ -284,6 +286,11 @@ final class OperatorSteps {
         }
     }
 
+    private static TokenScope budget(BudgetPeriod period) {
+        return new TokenScope(
+                TokenScope.Kind.KEY, List.of(new TokenScope.Grant("chat", "")), 0, 0, 100, period);
+    }
+
     private void access(Step step) {
         String user = step.word(1);
         String id = "%08x".formatted(step.seconds());
@@ -296,7 +303,8 @@ final class OperatorSteps {
                         List.of(),
                         "",
                         cluster.now(),
-                        0);
+                        0,
+                        step.seconds() % 2 == 0 ? TokenScope.API : budget(BudgetPeriod.TOTAL));
         client.send(at -> new Command.SetSigningKey(at, new SigningKey(id.repeat(8))));
         client.during(
                 step.number(2),
@@ -309,6 +317,7 @@ final class OperatorSteps {
                 step.number(2),
                 at -> new Command.RecordUsage(at, id, 1, rows),
                 at -> new Command.RecordUsage(at, id, 1, rows));
+        client.send(at -> new Command.ChangeKey(at, id, budget(BudgetPeriod.DAY), BY));
         client.during(
                 step.number(2),
                 at ->

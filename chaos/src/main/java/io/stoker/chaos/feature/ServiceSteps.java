@@ -9,12 +9,16 @@ import io.stoker.control.service.GatewayReport;
 import io.stoker.control.service.GatewayReport.Answers;
 import io.stoker.control.service.ReplicaProbe;
 import io.stoker.control.service.ServiceLoop;
+import io.stoker.model.Cause;
+import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
+import io.stoker.model.RouteRules;
 import io.stoker.model.ScalingRules;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceSpec;
 import io.stoker.model.ServiceStatus.Replica;
+import io.stoker.model.WorkerExit;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -30,6 +34,8 @@ record ServiceSteps(Client client, Service service) {
                     "unready",
                     "eject",
                     "errors",
+                    "widen",
+                    "exit-worker",
                     "claim-names");
 
     static void run(Client client, Step step) {
@@ -60,6 +66,16 @@ record ServiceSteps(Client client, Service service) {
                             List.of(
                                     new Answers(service.status().target(), 100, step.number(2)),
                                     new Answers(service.status().stable(), 100, step.number(3))));
+            case "widen" -> widen();
+            case "exit-worker" ->
+                    ready.ifPresent(one ->
+                            client.send(at ->
+                                    new Command.ReportWorkerExited(
+                                            at,
+                                            one.jobId(),
+                                            one.epoch(),
+                                            0,
+                                            new WorkerExit(0, Cause.SUCCESS, ""))));
             default -> claimNames();
         }
     }
@@ -80,6 +96,41 @@ record ServiceSteps(Client client, Service service) {
                 spec.withTemplate(spec.template().withJob(next))
                         .withRoute(spec.route().withModels(List.of(model)))
                         .withRollout(spec.rollout().withCanaryPercent(step.number(2))));
+    }
+
+    /// A revision with two workers, which takes one request at a time and scales by its queue.
+    private void widen() {
+        ServiceSpec spec = service.spec();
+        RouteRules route = spec.route();
+        put(
+                spec.withTemplate(spec.template().withJob(spec.template().job().withWorkers(2)))
+                        .withRollout(spec.rollout().withCanaryPercent(0))
+                        .withScaling(
+                                new ScalingRules(
+                                        1,
+                                        4,
+                                        ScalingRules.Metric.QUEUE,
+                                        2,
+                                        0.1,
+                                        30_000,
+                                        60_000,
+                                        60_000,
+                                        false,
+                                        86_400_000,
+                                        Optional.empty()))
+                        .withRoute(
+                                new RouteRules(
+                                        route.balance(),
+                                        route.retries(),
+                                        0,
+                                        0,
+                                        1,
+                                        route.queueSize(),
+                                        route.queueTimeoutMillis(),
+                                        route.firstByteTimeoutMillis(),
+                                        route.idleTimeoutMillis(),
+                                        route.maxBodyBytes(),
+                                        route.models())));
     }
 
     /// Another user tries to take the model name of each revision.
@@ -117,7 +168,15 @@ record ServiceSteps(Client client, Service service) {
     private void report(List<Long> ejected, List<Answers> answers) {
         var load =
                 new GatewayReport.Load(
-                        service.name(), 1_000, 0, 0, 0, 0, answers, GatewayReport.Load.NO_METRIC, 0);
+                        service.name(),
+                        1_000,
+                        0,
+                        0,
+                        0,
+                        0,
+                        answers,
+                        GatewayReport.Load.NO_METRIC,
+                        0);
         client.cluster()
                 .tell(
                         new Input.GatewayReported(

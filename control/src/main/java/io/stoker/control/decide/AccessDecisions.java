@@ -2,10 +2,12 @@ package io.stoker.control.decide;
 
 import io.stoker.control.bounds.Limits;
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.UsageTable;
 import io.stoker.model.AccessToken;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.Rejection;
+import io.stoker.model.usage.UsageEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,6 +67,37 @@ final class AccessDecisions {
         return token == null
                 ? Decision.refused(new Rejection.UnknownToken(c.id()))
                 : Decision.done(new Event.TokenRevoked(token.id(), token.user(), c.by()));
+    }
+
+    static Decision changeKey(ClusterState state, Command.ChangeKey c) {
+        AccessToken key = state.tokens().get(c.id());
+        if (key == null || !key.scope().isKey()) {
+            return Decision.refused(new Rejection.UnknownToken(c.id()));
+        }
+        if (!c.scope().isKey() || !c.scope().grants().equals(key.scope().grants())) {
+            return refused("only the limits of a key can change; create another for other models");
+        }
+        var events = new ArrayList<Event>();
+        // A count of one kind of period says nothing about another.
+        if (c.scope().period() != key.scope().period()
+                && UsageTable.of(state).get(new UsageEntry.Spent(c.id(), 0, 0).subject().id())
+                        instanceof UsageEntry spent) {
+            events.add(new Event.UsageChanged(spent, true));
+        }
+        events.add(
+                new Event.KeyChanged(
+                        new AccessToken(
+                                key.id(),
+                                key.hash(),
+                                key.user(),
+                                key.role(),
+                                key.queues(),
+                                key.note(),
+                                key.createdAt(),
+                                key.expiresAt(),
+                                c.scope()),
+                        c.by()));
+        return Decision.done(events, 0);
     }
 
     static Decision setKey(ClusterState state, Command.SetSigningKey c) {

@@ -87,6 +87,7 @@ public final class Decider {
             case Command.DeletePowerBudget c -> PowerDecisions.delete(state, c);
             case Command.CreateToken c -> AccessDecisions.create(state, c);
             case Command.RevokeToken c -> AccessDecisions.revoke(state, c);
+            case Command.ChangeKey c -> AccessDecisions.changeKey(state, c);
             case Command.RecordUsage c -> UsageDecisions.decide(state, c);
             case Command.SetSigningKey c -> AccessDecisions.setKey(state, c);
             case Command.RaiseFeatureLevel c -> raise(state, c);

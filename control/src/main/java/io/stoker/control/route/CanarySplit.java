@@ -39,7 +39,10 @@ final class CanarySplit {
     }
 
     void ended(Targets targets, Replica replica, Ticket<?> ticket, Result result) {
-        if (targets.canary() != 0 && ticket.compared && result != Result.NEUTRAL) {
+        if (targets.canary() != 0
+                && ticket.compared
+                && result != Result.NEUTRAL
+                && result != Result.CONNECT_TIMEOUT) {
             // An ejected canary gets no requests, and would otherwise show no errors.
             int revision = ticket.diverted ? targets.canary() : replica.revision;
             int errors = ticket.diverted || result != Result.SUCCESS ? 1 : 0;

@@ -20,6 +20,12 @@ final class Replica {
 
     private static final long RELIABLE_MILLIS = 60_000;
 
+    /// Connect timeouts without any answer are a pause for this long, and a failure afterwards.
+    private static final long MAX_PAUSE_MILLIS = 30_000;
+
+    private static final long PAUSE_AVOIDED_MILLIS = 10_000;
+    private static final long NEVER = Long.MIN_VALUE / 2;
+
     /// One user's failures in a row.
     private static final class Streak {
         int failures;
@@ -41,13 +47,18 @@ final class Replica {
     private final Recent<Streak> streaks = new Recent<>(Streak::new);
     private long busyUntilAt = Long.MIN_VALUE;
 
+    /// The first and the last connect timeout since its last answer.
+    private long pausedAt;
+
+    private long timedOutAt = NEVER;
+
     /// The user of all requests since it was idle; null if there were several.
     private @Nullable String soleUser;
 
     /// Requests that have failed since the last good answer.
     private int failures;
 
-    private long failedAt = Long.MIN_VALUE / 2;
+    private long failedAt = NEVER;
 
     /// The first user with a failure since then or since the last opening, and whether a second one
     /// followed.
@@ -91,6 +102,7 @@ final class Replica {
         Streak streak = streaks.values.get(user);
         boolean doubted = breaker.openings() > 0 || streak != null && streak.avoidUntilAt > 0;
         return now < busyUntilAt
+                || now < timedOutAt + PAUSE_AVOIDED_MILLIS
                 || doubted && open > 0 && failures > 0
                 || streak != null && now < streak.avoidUntilAt;
     }
@@ -108,6 +120,7 @@ final class Replica {
 
     /// A good answer has begun, or is `whole`.
     void answered(long now, Ticket<?> ticket, boolean whole) {
+        timedOutAt = NEVER;
         // An old connection says nothing about new ones.
         if (ticket.generation == breaker.generation()) {
             breaker.close();
@@ -126,23 +139,34 @@ final class Replica {
         switch (result) {
             case SUCCESS -> answered(now, ticket, true);
             case BUSY -> busyUntilAt = now + BUSY_MILLIS;
-            case UNREACHABLE -> {
-                if (succeededAt > ticket.sentAt) {
-                    // It has answered others meanwhile, so only its listen queue was full.
-                    busyUntilAt = now + BUSY_MILLIS;
-                } else if (current) {
-                    failures++;
-                    failedAt = now;
-                    // A flood of requests can fill an engine's listen queue.
-                    eject(now, ticket.alone);
-                }
-            }
+            case CONNECT_TIMEOUT -> connectTimedOut(now, ticket);
+            case UNREACHABLE -> unreachable(now, ticket);
             case ERROR, FAILURE, TIMEOUT -> {
                 if (current && ticket.failedAt(this)) {
                     failed(now, ticket, result == Result.TIMEOUT);
                 }
             }
             case NEUTRAL, REJECTED -> {}
+        }
+    }
+
+    private void connectTimedOut(long now, Ticket<?> ticket) {
+        pausedAt = now - timedOutAt > MAX_PAUSE_MILLIS && breaker.openings() == 0 ? now : pausedAt;
+        timedOutAt = now;
+        if (now - pausedAt >= MAX_PAUSE_MILLIS) {
+            unreachable(now, ticket);
+        }
+    }
+
+    private void unreachable(long now, Ticket<?> ticket) {
+        if (succeededAt > ticket.sentAt) {
+            // It has answered others meanwhile, so only its listen queue was full.
+            busyUntilAt = now + BUSY_MILLIS;
+        } else if (ticket.generation == breaker.generation()) {
+            failures++;
+            failedAt = now;
+            // A flood of requests can fill an engine's listen queue.
+            eject(now, ticket.alone);
         }
     }
 

@@ -16,6 +16,8 @@ public enum Result {
     FAILURE,
     /// The engine may still be at work, so the request is not sent again.
     TIMEOUT,
-    /// No connection could be made, so the replica has not seen the request.
+    /// Connecting took too long, as when the engine or the gateway pauses. The request waits again.
+    CONNECT_TIMEOUT,
+    /// The connection was refused or the replica is gone, so it does no work for the request.
     UNREACHABLE
 }

@@ -178,9 +178,13 @@ public final class ServiceRouter<T> {
     /// @return false if they do not; the request is then still open, and needs [#finish]
     public boolean retry(long now, Ticket<T> ticket, Result result) {
         // A replica that was never reached did no work, so the next try adds no load.
-        boolean free = result == Result.UNREACHABLE;
+        boolean free = result == Result.UNREACHABLE || result == Result.CONNECT_TIMEOUT;
+        if (result == Result.CONNECT_TIMEOUT
+                && now - ticket.arrivedAt < rules.queueTimeoutMillis()) {
+            ticket.connectTimeouts++;
+        }
         if (ticket.replica == null
-                || ticket.tries > rules.retries()
+                || ticket.tries - ticket.connectTimeouts > rules.retries()
                 || result == Result.TIMEOUT
                 || !free && !budget.take(now, ticket.demand.retryAccount())) {
             return false;

@@ -52,6 +52,10 @@ public final class Ticket<T> {
     long sentAt;
     long retryAt;
     int tries;
+
+    /// Those of the tries that do not count against `retries`.
+    int connectTimeouts;
+
     boolean over;
 
     Ticket(long id, long arrivedAt, T request, Demand demand) {

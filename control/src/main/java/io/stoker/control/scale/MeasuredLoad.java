@@ -22,6 +22,7 @@ final class MeasuredLoad {
     private final ScalingRules rules;
     private final MovingMean window;
     private final MovingMean recent;
+    private final MovingMean open;
     private final TreeMap<String, Last> gateways = new TreeMap<>();
     private final long sinceAt;
     private long heardAt;
@@ -33,6 +34,7 @@ final class MeasuredLoad {
         this.rules = rules;
         this.window = new MovingMean(rules.windowMillis());
         this.recent = new MovingMean(Math.min(PANIC_MILLIS, rules.windowMillis()));
+        this.open = new MovingMean(PANIC_MILLIS);
         this.sinceAt = sinceAt;
         this.heardAt = sinceAt;
         this.usedAt = sinceAt;
@@ -63,6 +65,7 @@ final class MeasuredLoad {
         long fromAt = Math.max(sinceAt, heardAt - Math.max(1, load.millis()));
         window.add(fromAt, heardAt, level);
         recent.add(fromAt, heardAt, level);
+        open.add(fromAt, heardAt, load.concurrency());
         windowMean = window.mean(heardAt, Math.max(PANIC_MILLIS, coveredMillis()));
         recentMean = recent.mean(heardAt, Math.max(PANIC_MILLIS, coveredMillis()));
         if (used(load) || load.background() > 0) {
@@ -77,6 +80,11 @@ final class MeasuredLoad {
                             heardAt,
                             last == null ? level : last.level() + share * (level - last.level())));
         }
+    }
+
+    /// {@return the open and waiting requests of the last seconds, whatever the metric}
+    double openRequests() {
+        return open.mean(heardAt, Math.max(1, coveredMillis()));
     }
 
     long heardAt() {

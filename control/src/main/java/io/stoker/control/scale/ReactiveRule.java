@@ -19,11 +19,18 @@ final class ReactiveRule {
     private final ScalingRules rules;
     private final MeasuredLoad load;
     private final MovingMaximum peaks;
+    private final MovingMaximum openPeaks;
+    private double openPeak;
+
+    /// The open requests for each ready replica at the last scale-up; 0 before any.
+    private double overloadedOpen;
+
     private long panicUntilAt = Long.MIN_VALUE;
 
     ReactiveRule(ScalingRules rules, MeasuredLoad load) {
         this.rules = rules;
         this.load = load;
+        this.openPeaks = new MovingMaximum(rules.cooldownMillis());
         this.peaks = new MovingMaximum(rules.cooldownMillis());
     }
 
@@ -39,6 +46,7 @@ final class ReactiveRule {
         double mean = load.mean();
         double unreported = load.unreported();
         double peak = peaks.add(now, mean + unreported);
+        openPeak = openPeaks.add(now, load.openRequests());
         if (desired == 0) {
             return used
                     ? Optional.of(
@@ -56,6 +64,7 @@ final class ReactiveRule {
         double tolerance =
                 Horizon.tolerance(rules, floor > 0, changedWithinCooldown(now, service, -1));
         if (level > capacity * (1 + tolerance)) {
+            rememberOverload(service);
             long millis =
                     panic
                             ? Math.min(MeasuredLoad.PANIC_MILLIS, rules.windowMillis())
@@ -105,6 +114,7 @@ final class ReactiveRule {
         int needed =
                 rules.clamp(
                         Math.max(oneByOne ? Math.max(1, desired - 1) : 1, replicas(rules, peak)));
+        needed = Math.max(needed, withRoom(service, oneByOne));
         int kept = Math.max(needed, floor);
         if (kept >= desired
                 || peak >= capacity * (1 - rules.tolerance())
@@ -124,6 +134,26 @@ final class ReactiveRule {
                                                         Math.max(
                                                                 rules.cooldownMillis(),
                                                                 rules.windowMillis())))));
+    }
+
+    private void rememberOverload(Service service) {
+        int ready = service.status().count(ServiceStatus.Phase.READY);
+        if (ready > 0 && service.desired() < rules.max()) {
+            overloadedOpen = load.openRequests() / ready;
+        }
+    }
+
+    /// {@return the replicas that the open requests need}
+    ///
+    /// @param blind whether the metric stays low until the replicas are full
+    private int withRoom(Service service, boolean blind) {
+        double room = service.settings(service.routed().number()).route().maxConcurrency();
+        if (room == 0 && blind && overloadedOpen > 0) {
+            room = Math.max(1, overloadedOpen * (1 - rules.tolerance()));
+        }
+        return room == 0
+                ? 0
+                : (int) Math.ceil((blind ? openPeak : load.openRequests()) / room - 1e-6);
     }
 
     boolean changedWithinCooldown(long now, Service service, int direction) {

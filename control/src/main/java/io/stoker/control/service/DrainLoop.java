@@ -24,6 +24,9 @@ public final class DrainLoop implements Loop, StopGate {
 
     private static final long CHECK_MILLIS = 250;
 
+    /// A check that is this late shows a pause of the controller.
+    private static final long PAUSE_MILLIS = 5_000;
+
     private static final class Drain {
         private final Attempt attempt;
         private final long index;
@@ -92,9 +95,13 @@ public final class DrainLoop implements Loop, StopGate {
     @Override
     public void wake(long now, ClusterState state, Actions actions) {
         if (drains.isEmpty()) {
+            checkAt = 0;
             return;
         }
         if (now >= checkAt) {
+            if (checkAt > 0 && now - checkAt > PAUSE_MILLIS) {
+                gateways.resumed(now);
+            }
             checkAt = now + CHECK_MILLIS;
             drains.values().removeIf(drain -> drain.attempt.holding() == 0);
             for (Drain drain : drains.values()) {

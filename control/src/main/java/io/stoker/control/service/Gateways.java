@@ -47,6 +47,11 @@ public final class Gateways {
         completeAt = known ? now + RECONNECT_MILLIS : 0;
     }
 
+    /// The controller has paused, so missing reports do not show that gateways are gone.
+    void resumed(long now) {
+        completeAt = now + RECONNECT_MILLIS;
+    }
+
     /// {@return whether the gateway's opinion of any replica has changed}
     boolean heard(long now, GatewayReport report) {
         live(now);

@@ -4,6 +4,7 @@ import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
+import io.stoker.control.state.Worker;
 import io.stoker.model.JobState;
 import io.stoker.model.ServiceStatus.Phase;
 import io.stoker.model.ServiceStatus.Replica;
@@ -93,6 +94,13 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
                             "no probe has been reported yet");
             step.set(replica);
             step.note("replica %d starts", replica.jobId());
+        }
+        for (Worker worker : live.workers()) {
+            // An engine may exit with code 0 after a failure, which ends no job of several workers.
+            if (worker.exited() && !worker.left()) {
+                step.stop(replica, true, "its worker %d exited".formatted(worker.rank()));
+                return;
+            }
         }
         // Without a result, as under a new leader, the journalled phase holds.
         ReplicaProbe probe = probes.get(replica.jobId());

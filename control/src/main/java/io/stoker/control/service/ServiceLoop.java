@@ -79,6 +79,7 @@ public final class ServiceLoop implements Loop {
                 });
         on.event(Event.GangPlaced.class, (at, e, _, actions) -> touched(e.jobId(), at, actions));
         on.event(Event.JobStarted.class, (at, e, _, actions) -> touched(e.jobId(), at, actions));
+        on.event(Event.WorkerExited.class, (at, e, _, actions) -> touched(e.jobId(), at, actions));
         on.event(Event.AttemptEnded.class, (at, e, _, actions) -> touched(e.jobId(), at, actions));
         on.event(
                 Event.JobFinished.class,

@@ -67,6 +67,7 @@ public final class Evolver {
             case Event.ScheduleEvent e -> state.schedules.evolve(state.featureLevel, e);
             case Event.PowerEvent e -> state.powerBudgets.evolve(state, e);
             case Event.TokenCreated e -> state.tokens.put(e.token().id(), e.token());
+            case Event.KeyChanged e -> state.tokens.put(e.token().id(), e.token());
             case Event.TokenRevoked e -> state.tokens.remove(e.id());
             case Event.SigningKeySet e -> state.signingKey = Optional.of(e.key());
             case Event.TimelineStarted e -> state.timelines.store(state, e.timeline());

@@ -144,7 +144,7 @@ final class ServiceRouterTest extends RouterRig {
                 Ticket<String> ticket = List.copyOf(open.keySet()).get(random.nextInt(open.size()));
                 open.remove(ticket);
                 Result result = Result.values()[random.nextInt(Result.values().length)];
-                assertThat(ticket.tries()).isLessThanOrEqualTo(3);
+                assertThat(ticket.tries() - ticket.connectTimeouts).isLessThanOrEqualTo(3);
                 if (result == Result.SUCCESS || !router.retry(now, ticket, result)) {
                     router.finish(now, ticket, result);
                     unfinished--;

@@ -299,4 +299,16 @@ final class SharedRouterTest extends RouterRig {
 
         assertThat(moved).isBetween(70, 130);
     }
+
+    @Test
+    void connectTimeoutsUseNoRetryAndEjectOnlyAfterHalfAMinute() {
+        router.update(0, RouteRules.DEFAULT, replicas(1));
+        Ticket<String> ticket = arrive(0, "ann");
+        for (long now = 2_000; now <= 32_000; now += 2_000) {
+            assertThat(open.remove(ticket)).isOne();
+            assertThat(router.retry(now, ticket, Result.CONNECT_TIMEOUT)).isTrue();
+            assertThat(report(now).ejected()).hasSize(now < 32_000 ? 0 : 1);
+        }
+        assertThat(refused).containsEntry(ticket, Refusal.ALL_EJECTED);
+    }
 }

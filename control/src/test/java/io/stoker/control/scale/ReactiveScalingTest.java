@@ -11,6 +11,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
+import io.stoker.model.RouteRules;
 import io.stoker.model.ScalingRules;
 import io.stoker.model.ScalingRules.Metric;
 import io.stoker.model.Service;
@@ -27,6 +28,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReactiveScalingTest {
     private final Theatre cluster = new Theatre();
@@ -239,5 +241,49 @@ class ReactiveScalingTest {
         background(400);
         assertThat(service().desired()).isOne();
         assertThat(service().status().count(ServiceStatus.Phase.READY)).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 8})
+    void anEmptyQueueRemovesNoReplicaThatTheOpenRequestsNeed(int maxConcurrency) {
+        create(1, Metric.ENGINE);
+        var route =
+                new RouteRules(
+                        RouteRules.Balance.LEAST_LOAD,
+                        2,
+                        0,
+                        0,
+                        maxConcurrency,
+                        5,
+                        5_000,
+                        1,
+                        1,
+                        1,
+                        List.of());
+        cluster.ask(
+                new ServiceCommand.PutService(
+                        cluster.now, service().spec().withRoute(route), "ada", Optional.empty()));
+        cluster.join(NodeSpec.simulated("n1", 8, "H100").withRealm(Realm.REAL));
+        for (int second = 0; second < 1_400; second++) {
+            cluster.pass(1_000);
+            ready();
+            int callers = second < 1_000 ? 15 : 6;
+            report(
+                    "g0",
+                    new GatewayReport.Load(
+                            "chat",
+                            1_000,
+                            1,
+                            callers,
+                            0,
+                            0,
+                            List.of(),
+                            Math.max(0, callers - 8 * service().desired()),
+                            0));
+            if (second > 60 && callers == 15) {
+                assertThat(service().desired()).as("second %d", second).isEqualTo(2);
+            }
+        }
+        assertThat(service().desired()).isOne();
     }
 }

@@ -1,14 +1,18 @@
 package io.stoker.gateway.engine;
 
+import io.netty.channel.ConnectTimeoutException;
 import io.stoker.api.service.RoutingTable;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 
 /// Which replicas of one service have which model: by their revision's `route.models`, and by their
@@ -19,6 +23,9 @@ public final class ModelCatalog {
     /// A program without a list is asked ever more rarely.
     private static final long MAX_PERIOD_MILLIS = 300_000;
 
+    /// An engine that pauses is not yet one without a list.
+    private static final int MAX_TIMEOUTS = 3;
+
     private static final class Replica {
         final EngineClient engine;
         final int revision;
@@ -28,6 +35,10 @@ public final class ModelCatalog {
         Future<?> reading = Future.succeededFuture();
         boolean asked;
         boolean hasList;
+        int timeouts;
+
+        /// Whether its revision has `route.adapters`, so that its other names are aliases.
+        boolean namesAdapters;
 
         Replica(EngineClient engine, int revision) {
             this.engine = engine;
@@ -49,6 +60,10 @@ public final class ModelCatalog {
     /// base model never answers for them.
     private final Set<String> adapters = new HashSet<>();
 
+    /// The adapters that engines listed last, also those unloaded since.
+    private final LinkedHashSet<String> seenAdapters = new LinkedHashSet<>();
+
+    private boolean loadsAdapters;
     private boolean discovers;
 
     /// @param timer runs a task after so many milliseconds
@@ -67,6 +82,7 @@ public final class ModelCatalog {
             discovered.clear();
         }
         discovers = discover;
+        loadsAdapters = Boolean.TRUE.equals(entry.loadsAdapters());
         replicas.entrySet()
                 .removeIf(one -> !one.getValue().engine.equals(engines.get(one.getKey())));
         declared.clear();
@@ -79,6 +95,7 @@ public final class ModelCatalog {
                 replica.declared =
                         Objects.requireNonNullElse(target.models(), entry.rules().models());
                 declared.addAll(replica.declared);
+                replica.namesAdapters = target.adapters() != null && !target.adapters().isEmpty();
                 adapters.addAll(Objects.requireNonNullElse(target.adapters(), List.of()));
             }
         }
@@ -121,19 +138,34 @@ public final class ModelCatalog {
                     replica.engine
                             .get("/v1/models", ModelList.MAX_BYTES)
                             .map(ModelList::parse)
-                            .otherwise(Optional.empty())
+                            .recover(failure ->
+                                    isTimeout(failure) && ++replica.timeouts < MAX_TIMEOUTS
+                                            ? Future.failedFuture(failure)
+                                            : Future.succeededFuture(Optional.empty()))
                             .onSuccess(answer -> {
                                 ModelList list = answer.orElse(replica.list);
                                 replica.hasList |= answer.isPresent();
                                 if (!replica.asked || !list.equals(replica.list)) {
                                     replica.asked = true;
                                     replica.list = list;
+                                    rememberAdapters(list);
                                     index();
                                     changed.run();
                                 }
                             });
         }
         return replica.reading;
+    }
+
+    private static boolean isTimeout(Throwable failure) {
+        return failure instanceof TimeoutException || failure instanceof ConnectTimeoutException;
+    }
+
+    private void rememberAdapters(ModelList list) {
+        list.names().stream().filter(list::hasAdapter).forEach(seenAdapters::addLast);
+        while (seenAdapters.size() > 2 * ModelList.MAX_NAMES) {
+            seenAdapters.removeFirst();
+        }
     }
 
     /// Reads the lists now, of the engines that may have one.
@@ -161,7 +193,7 @@ public final class ModelCatalog {
             replica.served = new HashSet<>(replica.list.names());
             replica.served.add(service);
             for (String name : replica.declared) {
-                if (replica.list.names().contains(name) && !replica.list.bases().contains(name)) {
+                if (replica.list.hasAdapter(name)) {
                     adapters.add(name);
                 }
                 // An adapter may be loaded in only some replicas of a revision.
@@ -192,7 +224,50 @@ public final class ModelCatalog {
     public boolean offers(String model) {
         return replicas.isEmpty()
                 || served.contains(model)
-                        && (discovered.contains(model) || !adapters.contains(model));
+                        && (discovered.contains(model)
+                                || replicas.values().stream()
+                                        .noneMatch(one -> mayBeAdapter(one, model)));
+    }
+
+    /// A name in `route.models` that the engine does not list is an alias of the base model, unless
+    /// the service uses adapters and does not say which they are.
+    private boolean mayBeAdapter(Replica replica, String model) {
+        if (replica.list.names().contains(model) || model.equals(service)) {
+            return replica.list.hasAdapter(model);
+        }
+        if (!replica.declared.contains(model)) {
+            return adapters.contains(model) || seenAdapters.contains(model);
+        }
+        return adapters.contains(model)
+                || replica.hasList
+                        && !replica.namesAdapters
+                        && (loadsAdapters || !adapters.isEmpty());
+    }
+
+    /// SGLang answers with the base model unless an adapter is named as `BASE:NAME`.
+    public boolean isSglangAdapter(long epoch, String model) {
+        return replicas.get(epoch) instanceof Replica replica
+                && !replica.list.prefix().isEmpty()
+                && mayBeAdapter(replica, model);
+    }
+
+    /// {@return `NAME` for SGLang's `BASE:NAME`, and any other name unchanged}
+    public String shortName(String model) {
+        return replicas.values().stream()
+                .map(one -> one.list)
+                .filter(list -> list.hasAdapter(model) && model.startsWith(list.prefix()))
+                .map(list -> model.substring(list.prefix().length()))
+                .findFirst()
+                .orElse(model);
+    }
+
+    /// {@return the smallest context length among the replicas that have the model}
+    public OptionalLong maxModelLength(String model) {
+        return replicas.values().stream()
+                .filter(one -> one.served.contains(model))
+                .mapToLong(one -> one.list.length(model))
+                .filter(length -> length > 0)
+                .min();
     }
 
     /// {@return whether a replica is ready, and its list has not been read yet}
@@ -212,6 +287,9 @@ public final class ModelCatalog {
     ///   the engine loads on demand
     public String engineName(long epoch, String model, boolean refused) {
         Replica replica = replicas.get(epoch);
+        if (replica != null && isSglangAdapter(epoch, model)) {
+            return model.startsWith(replica.list.prefix()) ? model : replica.list.prefix() + model;
+        }
         if (replica == null
                 || replica.list.bases().isEmpty()
                 || replica.list.names().contains(model)) {
@@ -224,7 +302,7 @@ public final class ModelCatalog {
                         : refused
                                 && list.single()
                                 && replica.declared.contains(model)
-                                && !adapters.contains(model);
+                                && !mayBeAdapter(replica, model);
         return alias
                 ? replica.declared.stream()
                         .filter(list.bases()::contains)

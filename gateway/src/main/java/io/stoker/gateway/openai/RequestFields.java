@@ -1,10 +1,9 @@
 package io.stoker.gateway.openai;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
+import io.stoker.gateway.usage.InferenceBody;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -19,19 +18,23 @@ import org.jspecify.annotations.Nullable;
 /// @param previous `previous_response_id`
 /// @param malformed whether the body could not be read to its end
 /// @param ambiguous whether the request names two models, of which an engine may take either
+/// @param json its other fields
 public record RequestFields(
-        Format format, Field model, Field previous, boolean malformed, boolean ambiguous) {
+        Format format,
+        Field model,
+        Field previous,
+        boolean malformed,
+        boolean ambiguous,
+        InferenceBody json) {
     public static final RequestFields NONE =
             new RequestFields(Format.JSON, Field.NONE, Field.NONE, false, false);
 
-    /// Python writes and reads `-Infinity`, as in a `logit_bias`.
-    private static final JsonFactory PARSERS =
-            JsonFactory.builder()
-                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                    .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
-                    .build();
-
     private static final Pattern PARAMETER = Pattern.compile("(?<=[?&])model=([^&]*)");
+
+    RequestFields(
+            Format format, Field model, Field previous, boolean malformed, boolean ambiguous) {
+        this(format, model, previous, malformed, ambiguous, InferenceBody.EMPTY);
+    }
 
     /// Where the fields come from.
     public enum Format {
@@ -71,35 +74,37 @@ public record RequestFields(
                     : new RequestFields(
                             Format.QUERY, named.getFirst(), Field.NONE, false, named.size() > 1);
         }
-        return contentType != null && MultipartForm.is(contentType)
-                ? MultipartForm.read(contentType, body)
-                : json(body);
+        var found = new JsonFields();
+        // Also for a form, because an engine may read JSON whatever the Content-Type says.
+        var json = new InferenceBody(body, found);
+        if (contentType != null && MultipartForm.is(contentType)) {
+            RequestFields form = MultipartForm.read(contentType, body);
+            return new RequestFields(
+                    form.format, form.model, form.previous, form.malformed, form.ambiguous, json);
+        }
+        return new RequestFields(
+                Format.JSON,
+                found.model,
+                found.previous,
+                json.isMalformed(),
+                found.ambiguous,
+                json);
     }
 
-    private static RequestFields json(byte[] body) {
+    private static final class JsonFields implements InferenceBody.FieldReader {
         Field model = Field.NONE;
         Field previous = Field.NONE;
-        boolean ambiguous = false;
-        try (JsonParser parser = PARSERS.createParser(body)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
-                return NONE;
+        boolean ambiguous;
+
+        @Override
+        public void read(String name, JsonParser parser) throws IOException {
+            if (name.equals("model")) {
+                Field next = text(parser);
+                ambiguous |= model.contradicts(next);
+                model = next;
+            } else if (name.equals("previous_response_id")) {
+                previous = text(parser);
             }
-            for (String name = parser.nextFieldName();
-                    name != null;
-                    name = parser.nextFieldName()) {
-                parser.nextToken();
-                if (name.equals("model")) {
-                    Field next = text(parser);
-                    ambiguous |= model.contradicts(next);
-                    model = next;
-                } else if (name.equals("previous_response_id")) {
-                    previous = text(parser);
-                }
-                parser.skipChildren();
-            }
-            return new RequestFields(Format.JSON, model, previous, false, ambiguous);
-        } catch (IOException malformed) {
-            return new RequestFields(Format.JSON, model, previous, true, ambiguous);
         }
     }
 

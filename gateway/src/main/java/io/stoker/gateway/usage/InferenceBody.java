@@ -9,7 +9,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The top-level fields of a JSON request that matter for keys and counting.
+/// The top-level fields of a JSON request that matter for keys, counting and balancing. It does not
+/// keep the body.
 public final class InferenceBody {
     /// For estimates, where an engine gives no count.
     static final int BYTES_PER_TOKEN = 4;
@@ -17,54 +18,93 @@ public final class InferenceBody {
     /// A longer run of Base64 is an image or audio, whose size says little about its tokens.
     private static final int MAX_RUN_BYTES = 4_096;
 
+    /// Python writes and reads `-Infinity`, as in a `logit_bias`.
     private static final JsonFactory JSON =
             JsonFactory.builder()
                     .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
                     .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
                     .build();
+
     private static final String INCLUDE = "\"include_usage\":true";
 
-    private final byte[] bytes;
+    /// Reads further top-level fields in the same pass.
+    @FunctionalInterface
+    public interface FieldReader {
+        void read(String name, JsonParser atValue) throws IOException;
+    }
+
+    public static final InferenceBody EMPTY = new InferenceBody(new byte[0]);
+
+    private final int length;
+    private final long estimatedTokens;
     private final List<String> models = new ArrayList<>(1);
     private boolean json;
     private boolean stream;
     private boolean background;
+    private boolean malformed;
+    private boolean hasLoraPath;
+    private int choices = 1;
+    private int promptFrom;
+    private int promptTo;
 
     /// Replaces the bytes from `from` to `to` in order to ask for usage; empty if nothing should.
     private String patch = "";
 
     private int from = -1;
     private int to;
+    private boolean patchesEnd;
 
     public InferenceBody(byte[] bytes) {
-        this.bytes = bytes;
-        try (JsonParser parser = JSON.createParser(bytes)) {
-            // Without offsets it is not UTF-8.
-            if (parser.nextToken() == JsonToken.START_OBJECT && offset(parser) >= 0) {
-                read(parser);
-                json = true;
-            }
-        } catch (IOException malformed) {
-            // The replica judges the body.
-        }
+        this(bytes, (_, _) -> {});
     }
 
-    private void read(JsonParser parser) throws IOException {
+    public InferenceBody(byte[] bytes, FieldReader more) {
+        length = bytes.length;
+        try (JsonParser parser = JSON.createParser(bytes)) {
+            if (parser.nextToken() == JsonToken.START_OBJECT) {
+                read(parser, more);
+                // Without offsets it is not UTF-8.
+                json = offset(parser) >= 0;
+            }
+        } catch (IOException notJson) {
+            malformed = true;
+        }
+        estimatedTokens =
+                Math.ceilDiv(
+                        json ? textBytes(bytes) : Math.min(length, MAX_RUN_BYTES), BYTES_PER_TOKEN);
+    }
+
+    private void read(JsonParser parser, FieldReader more) throws IOException {
         for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            endPrompt(parser);
             JsonToken value = parser.nextToken();
+            more.read(name, parser);
             switch (name) {
                 case "model" -> models.add(value == JsonToken.VALUE_NULL ? "" : parser.getText());
                 case "stream" -> stream = parser.getValueAsBoolean();
                 case "background" ->
                         background =
                                 value != JsonToken.VALUE_FALSE && value != JsonToken.VALUE_NULL;
+                case "n" -> choices = Math.max(1, (int) parser.getValueAsDouble());
+                case "lora_path" -> hasLoraPath = value != JsonToken.VALUE_NULL;
+                // The prompt in the APIs of OpenAI, TGI and SGLang.
+                case "messages", "prompt", "input", "inputs", "text" ->
+                        promptFrom = promptFrom > 0 ? promptFrom : offset(parser);
                 case "stream_options" -> options(parser);
                 default -> {}
             }
             parser.skipChildren();
         }
+        endPrompt(parser);
         if (stream && from < 0) {
+            patchesEnd = true;
             replace(parser, 0, ",\"stream_options\":{" + INCLUDE + "}");
+        }
+    }
+
+    private void endPrompt(JsonParser parser) {
+        if (promptFrom > 0 && promptTo == 0) {
+            promptTo = offset(parser);
         }
     }
 
@@ -93,9 +133,9 @@ public final class InferenceBody {
         }
     }
 
-    private void replace(JsonParser parser, int length, String text) {
+    private void replace(JsonParser parser, int bytes, String text) {
         from = offset(parser);
-        to = from + length;
+        to = from + bytes;
         patch = text;
     }
 
@@ -121,23 +161,58 @@ public final class InferenceBody {
         return json && stream && !patch.isEmpty();
     }
 
-    /// {@return the same bytes, but with `stream_options.include_usage`}
-    public Buffer withUsage() {
-        return Buffer.buffer(bytes.length + patch.length())
-                .appendBytes(bytes, 0, from)
+    /// {@return the body with `stream_options.include_usage`}
+    ///
+    /// @param changed whether a value in it has been replaced since it was read
+    public Buffer withUsage(Buffer body, boolean changed) {
+        if (changed && !patchesEnd) {
+            return new InferenceBody(body.getBytes()).withUsage(body, false);
+        }
+        int shift = body.length() - length;
+        return Buffer.buffer(body.length() + patch.length())
+                .appendBuffer(body, 0, from + shift)
                 .appendString(patch)
-                .appendBytes(bytes, to, bytes.length - to);
+                .appendBuffer(body, to + shift, length - to);
+    }
+
+    public boolean isMalformed() {
+        return malformed;
+    }
+
+    public boolean hasLoraPath() {
+        return hasLoraPath;
+    }
+
+    /// {@return `n`, the answers for each prompt}
+    public int choices() {
+        return choices;
+    }
+
+    /// {@return where the prompt begins, or the body if it has none}
+    public int promptFrom() {
+        return promptTo > 0 ? promptFrom : 0;
+    }
+
+    public int promptTo() {
+        return promptTo > 0 ? promptTo : length;
     }
 
     public long estimatedTokens() {
+        return estimatedTokens;
+    }
+
+    /// An escaped character counts its three bytes in UTF-8, and is no Base64 unless it is a slash.
+    private static int textBytes(byte[] bytes) {
         int counted = bytes.length;
         if (counted > MAX_RUN_BYTES) {
             int run = 0;
+            boolean escaped = false;
             for (byte next : bytes) {
-                run = next >= '+' && next != ',' ? run + 1 : 0;
-                counted -= run > MAX_RUN_BYTES ? 1 : 0;
+                run = next >= '+' && next != ',' && (!escaped || next == '/') ? run + 1 : 0;
+                counted -= run > MAX_RUN_BYTES ? 1 : escaped && next == 'u' ? 3 : 0;
+                escaped = !escaped && next == '\\';
             }
         }
-        return Math.ceilDiv(json ? counted : Math.min(counted, MAX_RUN_BYTES), BYTES_PER_TOKEN);
+        return counted;
     }
 }

@@ -67,7 +67,8 @@ public enum InferencePath {
                     "/completion",
                     "/completions",
                     "/infill",
-                    "/generate" ->
+                    "/generate",
+                    "/generate_stream" ->
                     GENERATION;
             case "/v1/embeddings",
                     "/embeddings",

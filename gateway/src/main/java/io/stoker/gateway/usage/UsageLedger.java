@@ -27,6 +27,8 @@ public final class UsageLedger {
     /// By key: the leader's last figure and what this gateway has counted beyond it.
     private final Map<String, KeyBudgets.Spent> spent = new HashMap<>();
 
+    private final Map<String, BudgetPeriod> periods = new HashMap<>();
+
     private GatewayUsage batch = new GatewayUsage(0, List.of());
 
     public synchronized void add(UsageLabels labels, TokenScope scope, TokenCount count, long now) {
@@ -60,8 +62,19 @@ public final class UsageLedger {
         return known == null || known.periodAt() != periodAt ? 0 : known.tokens();
     }
 
+    /// A key's count starts again when it gets another kind of period.
+    public synchronized void setPeriod(String key, BudgetPeriod period) {
+        if (periods.put(key, period) instanceof BudgetPeriod before && before != period) {
+            spent.remove(key);
+        }
+    }
+
     /// Takes a figure unless a higher or later one is known: controllers may lag.
     public synchronized void raise(KeyBudgets.Spent figure) {
+        if (periods.get(figure.key()) instanceof BudgetPeriod period
+                && period.startAt(figure.periodAt()) != figure.periodAt()) {
+            return; // From before a change of the period.
+        }
         spent.merge(
                 figure.key(),
                 figure,
@@ -75,6 +88,7 @@ public final class UsageLedger {
 
     public synchronized void retainKeys(Set<String> valid) {
         spent.keySet().retainAll(valid);
+        periods.keySet().retainAll(valid);
     }
 
     /// {@return the same batch until it is confirmed, so that the leader can tell a repeat}

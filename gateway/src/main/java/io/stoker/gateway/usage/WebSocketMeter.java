@@ -52,7 +52,7 @@ public final class WebSocketMeter {
                 last = (next & 0x80) != 0;
                 data = opcode < FIRST_CONTROL;
                 if (data && opcode != CONTINUATION) {
-                    message = opcode == TEXT ? new UsageScanner() : null;
+                    message = opcode == TEXT ? new UsageScanner(true) : null;
                 }
             }
             case 1 -> {
@@ -67,7 +67,7 @@ public final class WebSocketMeter {
     private void endFrame() {
         headerRead = 0;
         if (data && last && message instanceof UsageScanner whole && whole.endEvent()) {
-            counted.accept(whole.count(true, 0, 0));
+            counted.accept(whole.count(true, 1, 0, 0));
         }
     }
 }

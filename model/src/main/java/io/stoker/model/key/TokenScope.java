@@ -63,4 +63,9 @@ public record TokenScope(
         }
         return false;
     }
+
+    /// {@return a text that changes with any limit}
+    public String limitsText() {
+        return requestsPerSecond + " " + maxOpen + " " + tokens + " " + period;
+    }
 }

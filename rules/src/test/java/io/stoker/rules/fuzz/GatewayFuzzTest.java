@@ -87,7 +87,7 @@ class GatewayFuzzTest {
     private static Object askedForUsage(byte[] bytes) {
         var body = new InferenceBody(bytes);
         if (body.omitsUsage()) {
-            var sent = new InferenceBody(body.withUsage().getBytes());
+            var sent = new InferenceBody(body.withUsage(Buffer.buffer(bytes), false).getBytes());
             assertThat(sent.isJson()).isTrue();
             assertThat(sent.omitsUsage()).isFalse();
             assertThat(sent.models()).isEqualTo(body.models());
@@ -156,7 +156,7 @@ class GatewayFuzzTest {
             meter.pass(chunk, false);
         }
         meter.pass(Buffer.buffer(), true);
-        return meter.finish(InferencePath.COMPLETION, true, 1);
+        return meter.finish(InferencePath.COMPLETION, true, 1, 1);
     }
 
     private static Object metered(String type, String text) throws DataFormatException {

@@ -87,6 +87,8 @@ final class CommandRules {
             }
             case Command.PutQueue c -> queue(who, c.queue());
             case Command.CreateToken c -> token(who, c.token());
+            case Command.ChangeKey c ->
+                    views.access().token(c.id()).ifPresent(key -> token(who, key));
             case Command.RevokeToken c -> revoke(who, c.id(), c.at());
             case IssuerUserCommand.UnlinkIssuerUser _,
                     PriceCommand _,

@@ -60,6 +60,7 @@ final class PrivateEvents {
             // GuardedViews shows these to administrators only.
             case Event.TokenCreated _,
                     Event.TokenRevoked _,
+                    Event.KeyChanged _,
                     Event.SigningKeySet _,
                     Event.UsageChanged _,
                     IssuerUserEvent.IssuerUserLinked _,

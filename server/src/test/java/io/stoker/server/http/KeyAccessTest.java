@@ -175,4 +175,34 @@ final class KeyAccessTest {
                 .hasSize(4)
                 .isEqualTo(image.resources(UsageEntry.class));
     }
+
+    @Test
+    void aChangedBudgetKeepsItsCountUnlessThePeriodChanges() {
+        String id =
+                door.post(ada, KEYS, CHAT + ",\"tokens\":\"5\",\"maxOpen\":3}")
+                        .json()
+                        .get("id")
+                        .asText();
+        door.post(
+                gateway,
+                "/api/v1/gateways/g/usage",
+                new String(
+                        Json.bytes(new GatewayUsage(1, List.of(row("ada", id, 7, 3)))),
+                        StandardCharsets.UTF_8));
+        String path = KEYS + "/" + id;
+
+        assertThat(door.send(owner, "PATCH", path, "{\"tokens\":\"1k\"}").status()).isEqualTo(404);
+        assertThat(door.send(ada, "PATCH", path, "{\"tokens\":\"lots\"}").body())
+                .contains("5M/day", "lots");
+        assertThat(door.send(ada, "PATCH", path, "{\"tokens\":\"1k\"}").body())
+                .contains("\"tokens\":1000,", "\"usedTokens\":10,", "\"maxOpen\":3,");
+        assertThat(
+                        door.send(admin, "PATCH", path, "{\"tokens\":\"1k/day\",\"maxOpen\":\"8\"}")
+                                .body())
+                .contains("\"usedTokens\":0,", "\"maxOpen\":8,");
+        assertThat(
+                        door.send(admin, "PATCH", path, "{\"tokens\":\"1k\",\"maxOpen\":\"none\"}")
+                                .body())
+                .contains("\"usedTokens\":0,", "\"maxOpen\":0,");
+    }
 }

@@ -62,6 +62,7 @@ record ServiceTour(RecordedCluster api) {
                 HEAD /metrics/tokens
                 GET /api/v1/keys => /items/0/usedTokens
                 GET /api/v1/keys/ID
+                PATCH /api/v1/keys/ID {'tokens':'9M/day','rate':'none'}
                 DELETE /api/v1/keys/ID => /id
                 """
                         .replace("ID", key.get("id").asText()));

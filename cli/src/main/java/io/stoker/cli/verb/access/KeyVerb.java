@@ -4,6 +4,7 @@ import static io.stoker.cli.output.Listing.Column.left;
 import static io.stoker.cli.output.Listing.Column.right;
 
 import io.stoker.api.access.ModelKey;
+import io.stoker.api.access.ModelKeyChange;
 import io.stoker.api.access.ModelKeyRequest;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
@@ -32,7 +33,7 @@ public final class KeyVerb {
         return Verb.group(
                 "key",
                 Verb.Group.CLUSTER,
-                "Create, list and revoke keys that only call models.",
+                "Create, list, update and revoke keys that only call models.",
                 List.of(EXAMPLE, "stoker key list", "stoker key revoke 4f0c2a9e"),
                 KeyVerb::verbs);
     }
@@ -52,6 +53,16 @@ public final class KeyVerb {
                         (client, filters, max) -> client.keys().list(filters, max),
                         _ -> listing()),
                 Verb.of(
+                        "update",
+                        "Change the limits of a key; the value none removes one.",
+                        List.of("stoker key update 4f0c2a9e --tokens 10M/day --rate none"),
+                        spec -> {
+                            Options.words(spec, "ID", "As `stoker key list` shows it.");
+                            declareLimits(spec);
+                            Options.outputAndServer(spec);
+                        },
+                        KeyVerb::update),
+                Verb.of(
                         "revoke",
                         "Revoke keys, with immediate effect.",
                         List.of("stoker key revoke 4f0c2a9e"),
@@ -69,14 +80,7 @@ public final class KeyVerb {
                 "A model, or a service with all its models; may be repeated.",
                 "--model");
         Options.text(spec, "USER", "Whose key it is; default you. For administrators.", "--user");
-        Options.text(
-                spec, "RATE", "Requests a second, minute or hour, such as 100/minute.", "--rate");
-        Options.text(spec, "N", "Requests that may be open at once.", "--max-open");
-        Options.text(
-                spec,
-                "BUDGET",
-                "Tokens in total, or a minute, hour, day or month, such as 5M/day.",
-                "--tokens");
+        declareLimits(spec);
         Options.text(
                 spec, "TIME", "How long it lasts, such as 90d (default), or never.", "--expires");
         Options.text(spec, "TEXT", "Description of the key.", "--note");
@@ -117,6 +121,37 @@ public final class KeyVerb {
         } else {
             listing().printOne(session, format, reply.json(), key);
         }
+        return ExitCode.OK;
+    }
+
+    private static void declareLimits(CommandSpec spec) {
+        Options.text(
+                spec, "RATE", "Requests a second, minute or hour, such as 100/minute.", "--rate");
+        Options.text(spec, "N", "Requests that may be open at once.", "--max-open");
+        Options.text(
+                spec,
+                "BUDGET",
+                "Tokens in total, or a minute, hour, day or month, such as 5M/day.",
+                "--tokens");
+    }
+
+    private static int update(Arguments arguments, Session session) {
+        var change =
+                new ModelKeyChange(
+                        arguments.textOrNull("--rate"),
+                        arguments.textOrNull("--max-open"),
+                        arguments.textOrNull("--tokens"));
+        if (arguments.positionals().size() != 1
+                || change.equals(new ModelKeyChange(null, null, null))) {
+            throw CliFailure.usage(
+                    "expected the id of one key, and --tokens, --rate or --max-open; `stoker key list` lists the ids");
+        }
+        OutputFormat format = Listing.format(arguments);
+        Reply<ModelKey> reply =
+                Servers.client(arguments, session)
+                        .keys()
+                        .update(arguments.positionals().getFirst(), change);
+        listing().printOne(session, format, reply.json(), reply.value());
         return ExitCode.OK;
     }
 

@@ -11,15 +11,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Reads the models and limits of a new key.
+/// Reads the models and limits of a key.
 final class KeyFields {
     private static final Pattern AMOUNT =
             Pattern.compile("(\\d{1,15}(?:\\.\\d{1,6})?)([kKMB]?)(?:/([a-z]+))?");
     private static final int MAX_REQUESTS = 1_000_000;
+    private static final String NONE = "none";
 
     private record Amount(double count, String unit) {}
 
@@ -49,27 +52,50 @@ final class KeyFields {
                                                         "models",
                                                         "no service has the model %.256s; see `stoker services`, or write MODEL@SERVICE if only the engine lists it"
                                                                 .formatted(name))));
-        double rate =
-                fields.parsed(
-                                "rate",
-                                "requests a second, minute or hour, such as 100/minute, up to 1M/second",
-                                text -> amount(text).flatMap(KeyFields::perSecond))
-                        .orElse(0.0);
-        int maxOpen = (int) fields.whole("maxOpen", 1, MAX_REQUESTS).orElse(0);
-        Budget budget =
-                fields.parsed(
-                                "tokens",
-                                "1 to 10^15 tokens in total or a minute, hour, day or month, such as 500k or 5M/day",
-                                text -> amount(text).flatMap(KeyFields::budget))
-                        .orElse(new Budget(0, BudgetPeriod.TOTAL));
         // Without grants the request has a problem, and its value is not used.
-        return new TokenScope(
-                TokenScope.Kind.KEY,
-                grants.isEmpty() ? List.of(new TokenScope.Grant("", "")) : grants,
-                rate,
-                maxOpen,
-                budget.tokens(),
-                budget.period());
+        return limits(fields)
+                .apply(
+                        new TokenScope(
+                                TokenScope.Kind.KEY,
+                                grants.isEmpty() ? List.of(new TokenScope.Grant("", "")) : grants,
+                                0,
+                                0,
+                                0,
+                                BudgetPeriod.TOTAL));
+    }
+
+    /// {@return what sets the limits that the fields name, and keeps the others}
+    static UnaryOperator<TokenScope> limits(Fields fields) {
+        Optional<Double> rate =
+                fields.parsed(
+                        "rate",
+                        "requests a second, minute or hour, such as 100/minute, up to 1M/second",
+                        text ->
+                                text.equals(NONE)
+                                        ? Optional.of(0.0)
+                                        : amount(text).flatMap(KeyFields::perSecond));
+        OptionalLong maxOpen =
+                fields.text("maxOpen").filter(NONE::equals).isPresent()
+                        ? OptionalLong.of(0)
+                        : fields.whole("maxOpen", 1, MAX_REQUESTS);
+        Optional<Budget> budget =
+                fields.parsed(
+                        "tokens",
+                        "1 to 10^15 tokens in total or a minute, hour, day or month, such as 500k or 5M/day",
+                        text ->
+                                text.equals(NONE)
+                                        ? Optional.of(new Budget(0, BudgetPeriod.TOTAL))
+                                        : amount(text).flatMap(KeyFields::budget));
+        return old ->
+                new TokenScope(
+                        old.kind(),
+                        old.grants(),
+                        rate.orElse(old.requestsPerSecond()),
+                        (int) maxOpen.orElse(old.maxOpen()),
+                        budget.map(Budget::tokens).orElse(old.tokens()),
+                        budget.filter(one -> one.tokens() > 0)
+                                .map(Budget::period)
+                                .orElse(old.period()));
     }
 
     private static Optional<TokenScope.Grant> grant(String name, List<Service> services) {

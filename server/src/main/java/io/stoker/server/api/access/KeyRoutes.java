@@ -3,6 +3,7 @@ package io.stoker.server.api.access;
 import static io.stoker.api.ApiVersion.V1;
 
 import io.stoker.api.access.ModelKey;
+import io.stoker.api.access.ModelKeyChange;
 import io.stoker.api.access.ModelKeyRequest;
 import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
@@ -30,6 +31,7 @@ import io.stoker.spec.document.Fields;
 import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// `/api/v1/keys`: access tokens that only call models.
@@ -70,6 +72,10 @@ public final class KeyRoutes implements ResourceApi {
                                 request -> Reply.json(named(request)))
                         .needs(AccessRole.VIEWER)
                         .replies(ModelKey.class),
+                Route.patch(PATH + "/{id}", TAG, "Changes the limits of a key", this::update)
+                        .needs(AccessRole.VIEWER)
+                        .takes(ModelKeyChange.class)
+                        .replies(ModelKey.class),
                 Route.delete(PATH + "/{id}", TAG, "Revokes a key", this::revoke)
                         .needs(AccessRole.VIEWER)
                         .replies(ModelKey.class));
@@ -99,15 +105,28 @@ public final class KeyRoutes implements ResourceApi {
     }
 
     private ModelKey named(Request request) {
+        return shape(stored(request), spent(), null);
+    }
+
+    private AccessToken stored(Request request) {
         return views.access()
                 .token(request.pathValue("id"))
                 .filter(key -> sees(request.caller(), key))
-                .map(key -> shape(key, spent(), null))
                 .orElseThrow(() ->
                         new ProblemException(
                                 Problem.of(
                                         ProblemCode.UNKNOWN_TOKEN,
                                         "id: you have no such key; `stoker key list` shows the ids")));
+    }
+
+    private Reply update(Request request) {
+        UnaryOperator<TokenScope> change = Bodies.fields(request, KeyFields::limits);
+        AccessToken key = stored(request);
+        asking.requireFeatureLevel(FeatureLevel.RELEASE_0_3, "changes of keys");
+        asking.ask(at ->
+                new Command.ChangeKey(
+                        at, key.id(), change.apply(key.scope()), Callers.by(request)));
+        return Reply.json(named(request));
     }
 
     private Reply revoke(Request request) {

@@ -100,6 +100,11 @@ public final class TokenRoutes implements ResourceApi {
                                     "token %s of %s is no longer valid%s",
                                     id, user, by.isEmpty() ? "" : ", revoked by " + by)
                             .by(by);
+            case Event.KeyChanged(AccessToken key, String by) ->
+                    EventText.of(
+                                    "the limits of key %s of %s were changed by %s",
+                                    key.id(), key.user(), by)
+                            .by(by);
             case Event.SigningKeySet _ -> EventText.of("tokens of jobs are signed from now on");
         };
     }

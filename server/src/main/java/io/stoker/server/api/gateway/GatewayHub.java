@@ -10,6 +10,7 @@ import io.stoker.api.service.RoutingTable;
 import io.stoker.control.route.Targets;
 import io.stoker.control.service.GatewayReport;
 import io.stoker.model.AccessToken;
+import io.stoker.model.AttemptImage;
 import io.stoker.model.Event;
 import io.stoker.model.HeldName;
 import io.stoker.model.Realm;
@@ -18,6 +19,7 @@ import io.stoker.model.ScalingRules;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.UserEvent;
+import io.stoker.model.WorkerImage;
 import io.stoker.model.key.TokenScope;
 import io.stoker.model.route.Adapters;
 import io.stoker.model.route.EngineKey;
@@ -135,16 +137,21 @@ public final class GatewayHub implements AutoCloseable {
                         .sorted()
                         .toList();
         Map<String, String> owners = nameOwners(views);
+        Map<String, String> keyLimits = new TreeMap<>();
+        views.access().tokens().values().stream()
+                .filter(token -> token.scope().isKey())
+                .forEach(key -> keyLimits.put(key.id(), key.scope().limitsText()));
         Optional<String> responseKey = views.access().responseKey();
         return new RoutingTable(
-                digest(List.of(services, tokenIds, responseKey.isPresent(), owners)),
+                digest(List.of(services, tokenIds, responseKey.isPresent(), owners, keyLimits)),
                 index,
                 true,
                 open,
                 services,
                 tokenIds,
                 responseKey.orElse(null),
-                owners);
+                owners,
+                keyLimits);
     }
 
     private Map<String, String> nameOwners(Views views) {
@@ -199,7 +206,25 @@ public final class GatewayHub implements AutoCloseable {
                         .toList(),
                 percent == 0 ? null : new RoutingTable.Traffic(service.status().target(), percent),
                 scaling(service),
-                service.owner());
+                service.owner(),
+                running(views, service),
+                Adapters.areEnabled(service.routed().template().job())
+                        || Adapters.areEnabled(service.target().template().job()));
+    }
+
+    private static List<Long> running(Views views, Service service) {
+        return service.status().replicas().stream()
+                .flatMap(replica -> views.job(replica.jobId()).stream())
+                .flatMap(job -> job.attempts().stream())
+                .filter(attempt ->
+                        attempt.workers().stream().anyMatch(WorkerImage::holding)
+                                && attempt.workers().stream()
+                                        .allMatch(one ->
+                                                one.holding()
+                                                        || one.leftAt() != 0
+                                                        || one.startedAt() == 0))
+                .map(AttemptImage::epoch)
+                .toList();
     }
 
     private static RoutingTable.Scaling scaling(Service service) {
