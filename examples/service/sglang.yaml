@@ -1,4 +1,4 @@
-# Not run: written from SGLang's documentation. See docs/serve/engines.md.
+# Run against a stand-in only: see docs/serve/engines.md.
 kind: Service
 name: sglang
 gpus: 1

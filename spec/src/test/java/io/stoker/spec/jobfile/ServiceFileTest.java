@@ -29,7 +29,7 @@ class ServiceFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"vllm", "sglang", "triton"})
+    @ValueSource(strings = {"vllm", "vllm-two-nodes", "sglang", "tgi", "triton"})
     void readsTheExampleOfAnEngine(String engine) throws IOException, MalformedException {
         ServiceSpec spec = read(Files.readString(Path.of("../examples/service", engine + ".yaml")));
 
