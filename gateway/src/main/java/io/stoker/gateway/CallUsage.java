@@ -26,7 +26,7 @@ final class CallUsage {
     private final boolean asksForUsage;
     private @Nullable AnswerMeter meter;
     private @Nullable TokenCount headerCount;
-private boolean sent;
+    private boolean sent;
     private boolean begun;
     private boolean whole;
 
@@ -107,7 +107,9 @@ private boolean sent;
                     new AnswerMeter(
                             headers.get(HttpHeaders.CONTENT_TYPE),
                             headers.get(HttpHeaders.CONTENT_ENCODING),
-                            asksForUsage); headerCount = path == InferencePath.GENERATION ? AnswerMeter.countInHeaders(headers) : null;
+                            asksForUsage);
+            headerCount =
+                    path == InferencePath.GENERATION ? AnswerMeter.countInHeaders(headers) : null;
         }
         return meter;
     }
@@ -149,7 +151,9 @@ private boolean sent;
         }
         if (path.counted() && begun && meter != null) {
             if (!failed || meter.hasOutput() || meter.failure() == 0 && !meter.onlyOpened()) {
-                TokenCount count = meter.finish(path, whole, body.choices(), body.estimatedTokens()); add(count.estimated() > 0 && headerCount != null ? headerCount : count);
+                TokenCount count =
+                        meter.finish(path, whole, body.choices(), body.estimatedTokens());
+                add(count.estimated() > 0 && headerCount != null ? headerCount : count);
             }
         } else if (path.counted() && abandoned && sent) {
             add(new TokenCount(0, 1, body.estimatedTokens(), 0, 1));

@@ -65,10 +65,11 @@ final class GatewayMetrics {
                 histogram(
                         "stoker_gateway_request_duration_seconds",
                         "Time from a request's arrival to the end of a successful answer");
-        registerGauges(); }
+        registerGauges();
+    }
 
-private void registerGauges() {
-gauge("stoker_gateway_open_requests", "Requests that are open at replicas", Gauges::open);
+    private void registerGauges() {
+        gauge("stoker_gateway_open_requests", "Requests that are open at replicas", Gauges::open);
         gauge(
                 "stoker_gateway_queued_requests",
                 "Requests that wait for a replica",

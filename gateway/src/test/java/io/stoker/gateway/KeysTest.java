@@ -196,10 +196,14 @@ final class KeysTest {
         assertThat(threeCalls()).containsExactly(200, 429, 429);
     }
 
-@Test void tgiCountsInItsHeaders() throws Exception {
-key("a", "", 0, 0, 101);
-replica.script = request -> request.write("HTTP/1.1 200 OK\r\nx-prompt-tokens: 30\r\nx-generated-tokens: 12\r\nContent-Length: 2\r\n\r\n{}");
-call("/generate", BODY);
-assertThat(call("/generate_stream", BODY).body()).contains("has used 142 of");
-}
+    @Test
+    void tgiCountsInItsHeaders() throws Exception {
+        key("a", "", 0, 0, 101);
+        replica.script =
+                request ->
+                        request.write(
+                                "HTTP/1.1 200 OK\r\nx-prompt-tokens: 30\r\nx-generated-tokens: 12\r\nContent-Length: 2\r\n\r\n{}");
+        call("/generate", BODY);
+        assertThat(call("/generate_stream", BODY).body()).contains("has used 142 of");
+    }
 }

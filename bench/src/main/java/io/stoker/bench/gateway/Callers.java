@@ -1,9 +1,5 @@
 package io.stoker.bench.gateway;
 
-import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import io.stoker.bench.gateway.GatewayRig.Target;
 import io.stoker.bench.rig.HttpLink;
 import java.io.IOException;
@@ -12,18 +8,22 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// The load on a proxy.
 final class Callers {
-    private static final int CONNECTIONS = 8; private static final Pattern ERROR_CODE = Pattern.compile("\"code\":\"(\\w+)\"");
+    private static final int CONNECTIONS = 8;
+    private static final Pattern ERROR_CODE = Pattern.compile("\"code\":\"(\\w+)\"");
     static final String PATH = "/v1/chat/completions";
     private static final String BODY = body("fast", false);
 
@@ -104,7 +104,8 @@ final class Callers {
                     flowing.decrementAndGet();
                     boolean ok = isWhole(text);
                     if (!ok) {
-                        Matcher code = ERROR_CODE.matcher(text); failures.merge(code.find() ? code.group(1) : "cut", 1, Integer::sum);
+                        Matcher code = ERROR_CODE.matcher(text);
+                        failures.merge(code.find() ? code.group(1) : "cut", 1, Integer::sum);
                     }
                     return ok;
                 }

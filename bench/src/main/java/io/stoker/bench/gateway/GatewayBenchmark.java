@@ -85,8 +85,10 @@ public final class GatewayBenchmark implements Benchmark {
                     gateway.withKey(rig.key("stalled", "stalled")),
                     Math.ceilDiv(parameters.whole("rounds"), 2),
                     rows);
-            
-Callers.Streams streams = Callers.stream(checked(gateway.withKey(rig.key("streams", "fast"))),
+
+            Callers.Streams streams =
+                    Callers.stream(
+                            checked(gateway.withKey(rig.key("streams", "fast"))),
                             parameters.whole("streams"));
             rows.add(row("streams", "atOnce", streams.peak()));
             rows.add(row("streams", "whole", streams.whole()));
@@ -120,9 +122,14 @@ Callers.Streams streams = Callers.stream(checked(gateway.withKey(rig.key("stream
     }
 
     /// Has the gateway check a new key, so that a slow controller is not measured.
-private static Target checked(Target target) throws IOException { try (HttpLink link = new HttpLink(target.port(), target.key())) { link.get("/v1/models"); } return target; }
+    private static Target checked(Target target) throws IOException {
+        try (HttpLink link = new HttpLink(target.port(), target.key())) {
+            link.get("/v1/models");
+        }
+        return target;
+    }
 
-private static Map<String, Object> row(String part, String figure, Object value) {
+    private static Map<String, Object> row(String part, String figure, Object value) {
         return BenchResult.row("case", part, "figure", figure, "value", value);
     }
 

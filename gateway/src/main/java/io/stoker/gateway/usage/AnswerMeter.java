@@ -1,7 +1,7 @@
 package io.stoker.gateway.usage;
 
-import io.vertx.core.MultiMap;
 import io.stoker.model.key.TokenCount;
+import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import java.util.Locale;
 import java.util.zip.DataFormatException;
@@ -148,8 +148,13 @@ public final class AnswerMeter {
         readable = false;
     }
 
-/// {@return the count of TGI's `/generate`; null for other answers}
-public static @Nullable TokenCount countInHeaders(MultiMap headers) {
-return headers.get("x-prompt-tokens") instanceof String prompt && headers.get("x-generated-tokens") instanceof String generated && prompt.matches("\\d{1,9}") && generated.matches("\\d{1,9}") ? new TokenCount(0, 1, Long.parseLong(prompt), Long.parseLong(generated), 0) : null;
-}
+    /// {@return the count of TGI's `/generate`; null for other answers}
+    public static @Nullable TokenCount countInHeaders(MultiMap headers) {
+        return headers.get("x-prompt-tokens") instanceof String prompt
+                        && headers.get("x-generated-tokens") instanceof String generated
+                        && prompt.matches("\\d{1,9}")
+                        && generated.matches("\\d{1,9}")
+                ? new TokenCount(0, 1, Long.parseLong(prompt), Long.parseLong(generated), 0)
+                : null;
+    }
 }
