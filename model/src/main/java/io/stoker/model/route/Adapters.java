@@ -1,9 +1,8 @@
 package io.stoker.model.route;
 
-import io.stoker.model.JobSpec;
-import io.stoker.model.Workload;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /// `route.adapters`: the model names of a revision that its base model never answers for. An engine
@@ -25,14 +24,7 @@ public final class Adapters {
 
     /// {@return whether a replica's command or variables turn on the adapters of vLLM, SGLang or
     /// TGI}
-    public static boolean areEnabled(JobSpec job) {
-        String command =
-                switch (job.workload()) {
-                    case Workload.Exec(List<String> words) -> String.join(" ", words);
-                    case Workload.Script script -> script.text();
-                    default -> "";
-                };
-        return FLAG.matcher(command).find()
-                || job.environment().keySet().stream().anyMatch(VARIABLE.asPredicate());
+    public static boolean areEnabled(String command, Set<String> variables) {
+        return FLAG.matcher(command).find() || variables.stream().anyMatch(VARIABLE.asPredicate());
     }
 }

@@ -13,6 +13,7 @@ import io.stoker.model.AccessToken;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Event;
 import io.stoker.model.HeldName;
+import io.stoker.model.JobSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.RouteRules;
 import io.stoker.model.ScalingRules;
@@ -20,6 +21,7 @@ import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.UserEvent;
 import io.stoker.model.WorkerImage;
+import io.stoker.model.Workload;
 import io.stoker.model.key.TokenScope;
 import io.stoker.model.route.Adapters;
 import io.stoker.model.route.EngineKey;
@@ -208,8 +210,18 @@ public final class GatewayHub implements AutoCloseable {
                 scaling(service),
                 service.owner(),
                 running(views, service),
-                Adapters.areEnabled(service.routed().template().job())
-                        || Adapters.areEnabled(service.target().template().job()));
+                loadsAdapters(service.routed()) || loadsAdapters(service.target()));
+    }
+
+    private static boolean loadsAdapters(Service.Revision revision) {
+        JobSpec job = revision.template().job();
+        String command =
+                switch (job.workload()) {
+                    case Workload.Exec exec -> String.join(" ", exec.argv());
+                    case Workload.Script script -> script.text();
+                    default -> "";
+                };
+        return Adapters.areEnabled(command, job.environment().keySet());
     }
 
     private static List<Long> running(Views views, Service service) {
