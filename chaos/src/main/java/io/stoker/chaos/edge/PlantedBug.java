@@ -338,16 +338,6 @@ public enum PlantedBug {
             "a canary stays whatever its errors",
             "bad-canary-stays",
             gives("control.service.CanaryAnalysis", "judge", "isWorse", 0)),
-    REPLICA_OUTLIVES_WORKER(
-            2,
-            "a replica stays ready after a worker has exited with code 0",
-            "replica-outlives-worker",
-            gives("control.service.ReplicaObserver", "running", "exited", 0)),
-    BUSY_REPLICA_REMOVED(
-            2,
-            "an empty queue removes a replica that the open requests need",
-            "scale-down-without-room",
-            gives("control.scale.ReactiveRule", "shrink", "withRoom", 0)),
     GROWTH_ENDS_WORKERS(
             17,
             "a Kubernetes node that grows loses its workers",

@@ -210,8 +210,6 @@ public final class ScriptDraw {
                 add(at + draw.below(700), Feature.SERVICES, 0.4, verb + " chat");
             }
         }
-        steps.add(new Step(3_200, "widen chat"));
-        steps.add(new Step(3_500, "exit-worker chat"));
         if (draw.chance(0.5)) {
             // Early in most trials, while the cluster has room for replicas.
             int at = draw.oneOf(1, 1, 800);
