@@ -8,6 +8,7 @@ import re
 import signal
 import threading
 import warnings
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, SupportsFloat, SupportsInt
@@ -86,6 +87,13 @@ def progress(step: SupportsInt, of: SupportsInt | None = None, **metrics: Suppor
         _report("\n".join(lines))
     except OSError as failed:  # A full disk must not end the training over a metric.
         warnings.warn(f"progress was not reported: {failed}", stacklevel=2)
+
+
+def inputs() -> Iterator[tuple[str, Path]]:
+    """In a `map` job, yields an input and the path for its result, which counts when the loop asks for the next."""
+    from ._map import MapInputs  # Windows has no fcntl.
+
+    return iter(MapInputs(progress))
 
 
 def checkpoint_dir() -> Path:

@@ -9,6 +9,7 @@ import io.stoker.cli.verb.access.UserVerb;
 import io.stoker.cli.verb.array.TasksVerb;
 import io.stoker.cli.verb.attach.ExecVerb;
 import io.stoker.cli.verb.attach.PortForwardVerb;
+import io.stoker.cli.verb.batch.BatchVerb;
 import io.stoker.cli.verb.cluster.ClustersVerb;
 import io.stoker.cli.verb.cluster.ControllersVerb;
 import io.stoker.cli.verb.cluster.DecommissionVerb;
@@ -105,6 +106,7 @@ public final class Verbs {
                 new SshVerb(),
                 new PortForwardVerb(),
                 new CpVerb(),
+                new BatchVerb(),
                 new DeleteOutputsVerb(),
                 SecretVerb.verb(),
                 new ImportVerb(),

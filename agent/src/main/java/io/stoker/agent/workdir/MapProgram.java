@@ -100,6 +100,11 @@ public final class MapProgram {
               echo "progress --step $finished --of $count" >> "$STOKER_NOTIFY"
             }
 
+            # For stoker.worker.inputs(), which takes further lines and notes its current one.
+            current=$directory/.current.$STOKER_NODE.$STOKER_RANK.$$.$STOKER_JOB_ID.part
+            export STOKER_MAP_DIR="$PWD" STOKER_MAP_INPUTS="$inputs" STOKER_MAP_OUTPUT="$output"
+            export STOKER_MAP_STATE="$state" STOKER_MAP_CURRENT="$current" STOKER_MAP_COUNT="$count"
+
             at=0 failed=0 code=0
             while take; [ "$number" -le "$last" ]; do
               while [ "$at" -lt "$number" ]; do
@@ -113,7 +118,14 @@ public final class MapProgram {
               STOKER_ITEM=$item STOKER_ITEM_NUMBER=$number STOKER_OUTPUT=$part \\
                 env -- "$@" 8>&- 9<&-
               result=$?
-              if [ "$result" -ne 0 ]; then
+              if [ -e "$current" ]; then
+                read -r number item < "$current"
+                rm -f "$current"
+                say "line $number ($item): its command left the loop over inputs(), with exit code $result"
+                [ "$result" -ne 0 ] || result=1
+              elif [ -e "$final" ] && [ ! -e "$part" ]; then
+                [ "$result" -eq 0 ] || say "the command failed with exit code $result"
+              elif [ "$result" -ne 0 ]; then
                 say "line $number ($item) failed with exit code $result"
               elif [ ! -e "$part" ]; then
                 say "line $number ($item): its command succeeded and wrote nothing to STOKER_OUTPUT"

@@ -21,7 +21,7 @@ public final class PythonPackage {
                     _archive _batches _checkpoints _client _collectives _comparison _config
                     _discovery _errors _exchange _git _gradients _hang _job _login _membership
                     _objects _process _ranks _regrouping _rendezvous _replicas _rotation _rpc _shards _state
-                    _structure _transport torch worker
+                    _inference _inference_calls _inference_files _map _structure _transport torch worker
                     warm/_child warm/_generators warm/_lightning warm/_marks warm/_meeting
                     warm/_model warm/_rank warm/_script warm/_store warm/_supervisor
                     warm/_transformers warm/__main__ warm/__init__ __init__

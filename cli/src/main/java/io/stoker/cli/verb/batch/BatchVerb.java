@@ -1,0 +1,94 @@
+package io.stoker.cli.verb.batch;
+
+import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
+import io.stoker.cli.core.NamedVerb;
+import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Session;
+import io.stoker.cli.verb.Servers;
+import io.stoker.cli.verb.job.JobRequest;
+import io.stoker.cli.verb.job.RunVerb;
+import io.stoker.client.StokerClient;
+import io.stoker.protocol.files.ArchiveReader;
+import io.stoker.spec.json.Json;
+import io.stoker.spec.json.JsonWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// `stoker batch`: submits a job that runs `python/stoker/_inference.py`.
+public final class BatchVerb extends NamedVerb {
+    /// With `-S`, an installed package of another release does not replace the agent's.
+    private static final String PROGRAM =
+            "exec python3 -S -u -c 'from stoker._inference import main; main()'";
+
+    public BatchVerb() {
+        super(
+                "batch",
+                Group.JOBS,
+                "Run a file of requests through a service, on its spare capacity.",
+                List.of("stoker batch prompts.jsonl --out results.jsonl --model chat"));
+    }
+
+    @Override
+    public void declare(CommandSpec spec) {
+        Options.words(spec, "FILE", "Requests in OpenAI's batch format, one in each line.");
+        Options.text(spec, "FILE", "The results; requests that it has are skipped.", "--out");
+        Options.text(spec, "NAME", "Replaces the model of every request.", "--model");
+        Options.flag(spec, "Print the job's id and do not wait.", "--detach");
+        Options.server(spec);
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws IOException {
+        String out = arguments.text("--out").orElse("");
+        if (arguments.positionals().size() != 1 || out.isEmpty()) {
+            throw CliFailure.usage(
+                    "expected one file and --out, such as `stoker batch prompts.jsonl --out results.jsonl`");
+        }
+        Path input = session.path(arguments.positionals().getFirst());
+        if (!Files.isRegularFile(input)) {
+            throw CliFailure.usage("expected a file of requests, found none at " + input);
+        }
+        StokerClient client = Servers.client(arguments, session);
+        Map<String, Json> variables = new TreeMap<>();
+        variables.put("BATCH_INPUT", Json.of(input.toRealPath().toString()));
+        variables.put("BATCH_OUTPUT", Json.of(create(session.path(out)).toString()));
+        arguments.text("--model").ifPresent(name -> variables.put("BATCH_MODEL", Json.of(name)));
+        Map<String, Json> job = new TreeMap<>();
+        job.put("name", Json.of("batch"));
+        job.put("gpus", Json.of(0));
+        job.put("retries", Json.of(6));
+        job.put("run", Json.of(PROGRAM));
+        job.put("env", new Json.Obj(variables));
+        String id =
+                new JobRequest(JsonWriter.line(new Json.Obj(job)), "", Optional.empty(), false)
+                        .submit(client, session);
+        if (arguments.has("--detach")) {
+            session.out().println(id);
+            return ExitCode.OK;
+        }
+        return RunVerb.watch(client, id, true, true, session);
+    }
+
+    /// The job never creates the file, so a node that does not share it fails at once.
+    private static Path create(Path output) {
+        if (Files.exists(output) && !Files.isRegularFile(output)) {
+            throw CliFailure.usage("--out: expected a regular file, found " + output);
+        }
+        try {
+            Files.write(output, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            return output.toRealPath();
+        } catch (IOException failed) {
+            throw CliFailure.usage(
+                    "--out: expected a file that you can write: " + ArchiveReader.describe(failed));
+        }
+    }
+}
