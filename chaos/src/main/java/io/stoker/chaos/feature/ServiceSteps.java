@@ -9,8 +9,6 @@ import io.stoker.control.service.GatewayReport;
 import io.stoker.control.service.GatewayReport.Answers;
 import io.stoker.control.service.ReplicaProbe;
 import io.stoker.control.service.ServiceLoop;
-import io.stoker.model.Cause;
-import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
 import io.stoker.model.RouteRules;
 import io.stoker.model.ScalingRules;
@@ -18,7 +16,6 @@ import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceSpec;
 import io.stoker.model.ServiceStatus.Replica;
-import io.stoker.model.WorkerExit;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -35,7 +32,6 @@ record ServiceSteps(Client client, Service service) {
                     "eject",
                     "errors",
                     "widen",
-                    "exit-worker",
                     "claim-names");
 
     static void run(Client client, Step step) {
@@ -67,15 +63,6 @@ record ServiceSteps(Client client, Service service) {
                                     new Answers(service.status().target(), 100, step.number(2)),
                                     new Answers(service.status().stable(), 100, step.number(3))));
             case "widen" -> widen();
-            case "exit-worker" ->
-                    ready.ifPresent(one ->
-                            client.send(at ->
-                                    new Command.ReportWorkerExited(
-                                            at,
-                                            one.jobId(),
-                                            one.epoch(),
-                                            0,
-                                            new WorkerExit(0, Cause.SUCCESS, ""))));
             default -> claimNames();
         }
     }
