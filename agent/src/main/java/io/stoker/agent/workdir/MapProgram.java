@@ -105,6 +105,8 @@ public final class MapProgram {
             export STOKER_MAP_DIR="$PWD" STOKER_MAP_INPUTS="$inputs" STOKER_MAP_OUTPUT="$output"
             export STOKER_MAP_STATE="$state" STOKER_MAP_CURRENT="$current" STOKER_MAP_COUNT="$count"
 
+            in_file=
+            case $* in *STOKER_ITEM_FILE*) in_file=${current%.part}.item.$STOKER_JOB_ID.part ;; esac
             at=0 failed=0 code=0
             while take; [ "$number" -le "$last" ]; do
               while [ "$at" -lt "$number" ]; do
@@ -115,8 +117,14 @@ public final class MapProgram {
               case $item in *[![:space:]]*) ;; *) continue ;; esac
               part=$directory/.$number.$STOKER_NODE.$$.$STOKER_JOB_ID.part
               final=$before$number$after
-              STOKER_ITEM=$item STOKER_ITEM_NUMBER=$number STOKER_OUTPUT=$part \\
-                env -- "$@" 8>&- 9<&-
+              [ -z "$in_file" ] || printf '%s\\n' "$item" > "$in_file" || exit 1
+              # Linux takes no variable above 128 KiB. Some shells count characters, of up to 4 bytes.
+              long=
+              if [ "${#item}" -gt 32000 ] && [ "$(printf %s "$item" | wc -c)" -gt 131059 ]; then
+                long=yes item=
+              fi
+              STOKER_ITEM=$item STOKER_ITEM_FILE=$in_file STOKER_ITEM_NUMBER=$number STOKER_OUTPUT=$part \\
+                env ${long:+-u STOKER_ITEM} -- "$@" 8>&- 9<&-
               result=$?
               if [ -e "$current" ]; then
                 read -r number item < "$current"
@@ -125,6 +133,9 @@ public final class MapProgram {
                 [ "$result" -ne 0 ] || result=1
               elif [ -e "$final" ] && [ ! -e "$part" ]; then
                 [ "$result" -eq 0 ] || say "the command failed with exit code $result"
+              elif [ -n "$long" ] && [ -z "$in_file" ]; then
+                say "line $number: expected less than 128 KiB for STOKER_ITEM; name STOKER_ITEM_FILE in the command, and read that file"
+                result=1
               elif [ "$result" -ne 0 ]; then
                 say "line $number ($item) failed with exit code $result"
               elif [ ! -e "$part" ]; then
@@ -139,7 +150,7 @@ public final class MapProgram {
                   if mv "$part" "$final"; then gained=1; else result=1; fi
                 fi
               fi
-              rm -rf "$part"
+              rm -rf "$part" ${in_file:+"$in_file"}
               if [ "$result" -ne 0 ]; then
                 failed=$((failed + 1))
                 [ "$code" -ne 0 ] || code=$result

@@ -178,4 +178,15 @@ class MapProgramTest {
         assertThat(Files.readAllLines(directory.resolve("ran")))
                 .containsExactlyInAnyOrder("<one>", "<two>");
     }
+
+    @Test
+    void aLineThatNoVariableHoldsNeedsItsFile() throws Exception {
+        Files.writeString(directory.resolve("list"), "x".repeat(200_000) + "\n");
+
+        assertThat(attempt(1, "echo $STOKER_ITEM > $STOKER_OUTPUT")).contains(1);
+        assertThat(outputs()).isEmpty();
+        assertThat(attempt(2, "wc -c < $STOKER_ITEM_FILE > $STOKER_OUTPUT")).containsOnly(0);
+        assertThat(outputs()).containsExactly("1.txt");
+        assertThat(directory.resolve("out/1.txt")).hasContent("200001");
+    }
 }
