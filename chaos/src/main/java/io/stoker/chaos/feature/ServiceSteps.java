@@ -9,6 +9,7 @@ import io.stoker.control.service.GatewayReport;
 import io.stoker.control.service.GatewayReport.Answers;
 import io.stoker.control.service.ReplicaProbe;
 import io.stoker.control.service.ServiceLoop;
+import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
 import io.stoker.model.RouteRules;
 import io.stoker.model.ScalingRules;
@@ -16,6 +17,7 @@ import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceSpec;
 import io.stoker.model.ServiceStatus.Replica;
+import io.stoker.model.WorkerExit;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -32,6 +34,7 @@ record ServiceSteps(Client client, Service service) {
                     "eject",
                     "errors",
                     "widen",
+                    "exit-worker",
                     "claim-names");
 
     static void run(Client client, Step step) {
@@ -63,6 +66,7 @@ record ServiceSteps(Client client, Service service) {
                                     new Answers(service.status().target(), 100, step.number(2)),
                                     new Answers(service.status().stable(), 100, step.number(3))));
             case "widen" -> widen();
+            case "exit-worker" -> ready.ifPresent(this::exitWorker);
             default -> claimNames();
         }
     }
@@ -136,6 +140,16 @@ record ServiceSteps(Client client, Service service) {
         client.send(at ->
                 new ServiceCommand.PutService(
                         at, spec, spec.template().job().user(), Optional.empty()));
+    }
+
+    /// The engine exits with code 0, while the replica's other workers go on.
+    private void exitWorker(Replica one) {
+        client.cluster()
+                .fleet()
+                .drop(client.state().nodeOf(one.jobId(), one.epoch(), 0), one.epoch(), 0);
+        client.send(at ->
+                new Command.ReportWorkerExited(
+                        at, one.jobId(), one.epoch(), 0, WorkerExit.SUCCESS));
     }
 
     private void failProbe(Replica one) {
