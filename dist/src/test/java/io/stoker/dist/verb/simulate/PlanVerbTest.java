@@ -158,4 +158,14 @@ class PlanVerbTest {
                                 .err())
                 .contains("note: cluster.nodes=1: 2 of 3 jobs");
     }
+
+    @Test
+    void anEarlyEndBeforeTheHorizonMeetsNoGoal() throws IOException {
+        Json plan =
+                plan(
+                        "cluster: {nodes: 8}\nhorizon: 9d\nqueues: {a: {borrow: 0}}\nworkload: {trace: jobs.csv}",
+                        "--goal waitSeconds.p95<1h --vary quota.a=0..64");
+
+        assertThat(plan.at("answer").at("quota").whole()).isEqualTo(16);
+    }
 }

@@ -108,6 +108,9 @@ public record Result(
         all.put("jobsFailed", OptionalDouble.of(measures.jobsFailed()));
         all.put("jobsRejected", OptionalDouble.of(measures.jobsRejected()));
         all.put("jobsWaiting", OptionalDouble.of(measures.jobsWaiting()));
+        all.put(
+                "jobsStuck",
+                OptionalDouble.of(horizonReached || interrupted ? 0 : measures.jobsWaiting()));
         all.put("placements", OptionalDouble.of(measures.placements()));
         all.put("decisions", OptionalDouble.of(measures.decisions()));
         all.put("events", OptionalDouble.of(events));

@@ -251,7 +251,7 @@ public final class PlanRun {
         String problem =
                 leftOut > 0 || any.test("jobsRejected")
                         ? "the cluster cannot hold every job"
-                        : world.horizonMillis() == 0 && any.test("jobsWaiting")
+                        : any.test("jobsStuck")
                                 ? "some jobs never start"
                                 : any.test("invariantViolations")
                                         ? "the simulation violated an invariant"
