@@ -4,6 +4,8 @@ import json
 import os
 import re
 import subprocess
+import sys
+import time
 import urllib.error
 
 import cluster as k
@@ -65,8 +67,18 @@ def start_scheduler() -> None:
 
 
 def holds(binds: int) -> None:
-    line = f"\nstoker_extender_held_binds {binds}.0"
-    k.wait(f"{binds} binds are held", lambda: line in k.call(url(leader()) + "/metrics"), 40)
+    """Each held bind costs TLS handshakes, so the timeout is for progress, and not for all of them."""
+    distance = sys.maxsize
+
+    def comes_closer() -> bool:
+        nonlocal distance
+        held = re.findall(r"\nstoker_extender_held_binds (\d+)", k.call(url(leader()) + "/metrics"))
+        before, distance = distance, min([distance, *(abs(binds - int(count)) for count in held)])
+        return distance < before
+
+    while distance:
+        k.wait(f"{binds} binds are held", comes_closer, 40)
+        time.sleep(0.5 if distance else 0)
 
 
 def selected_node(claim: str) -> str:
