@@ -62,6 +62,7 @@ class ExportReplayIT {
                                     "--vary",
                                     "nodes=1..3"))
                     .contains("meets the goal: 1 node.", "In the back-test");
+            planForAQueue(lab);
         }
     }
 
@@ -89,5 +90,15 @@ class ExportReplayIT {
         lab.stop("c1");
         lab.controller("c1");
         TlsLab.await().until(() -> lab.shell("c1").run("job", "2").code() == 0);
+    }
+
+    private static void planForAQueue(TlsLab lab) {
+        for (int job = 0; job < 3; job++) {
+            lab.run(
+                    "c1", "submit", "--gpus", "1", "--cpus", "0.1", "--time", "100h", "--", "sleep",
+                    "1000");
+        }
+        assertThat(lab.run("c1", "plan", "--goal", "waitSeconds.p95<1m", "--vary", "nodes=1..5"))
+                .contains("meets the goal: 3 nodes.");
     }
 }

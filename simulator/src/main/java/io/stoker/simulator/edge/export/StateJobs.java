@@ -1,7 +1,9 @@
 package io.stoker.simulator.edge.export;
 
+import io.stoker.control.forecast.RunTimeDraws;
 import io.stoker.control.forecast.RunTimeHistory;
 import io.stoker.model.JobImage;
+import io.stoker.simulator.fleet.RunTimes;
 import io.stoker.simulator.workload.PlainRow;
 import java.util.Optional;
 
@@ -26,8 +28,26 @@ public final class StateJobs {
                                 ran));
     }
 
-    /// {@return the same, or a running job for as long as it has run}
-    public static Optional<PlainRow> rowUntil(JobImage job, long now) {
+    /// {@return the same, or an unfinished job with a drawn run time} Where nothing can be drawn, a
+    /// running job lasts as long as it has run.
+    public static Optional<PlainRow> rowUntil(JobImage job, long now, RunTimeDraws draws) {
+        if (!job.state().terminal()
+                && job.spec().array().isEmpty()
+                && job.heldBy().isEmpty()
+                && job.spec().dependencies().isNone()) {
+            draws.takeUp(job, now);
+            long millis = draws.runMillis(job.id(), job.spec(), 0);
+            if (millis != RunTimes.FOREVER) {
+                long limit = job.spec().time().limitMillis();
+                return Optional.of(
+                        PlainRow.of(
+                                job.spec(),
+                                job.submittedAt(),
+                                job.releasedAt(),
+                                job.firstStartedAt(),
+                                limit == 0 ? millis : Math.min(millis, limit)));
+            }
+        }
         return row(job).or(() ->
                 job.liveAttempt()
                         .filter(live -> live.startedAt() != 0)

@@ -1,6 +1,8 @@
 package io.stoker.simulator.edge.plan;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.stoker.control.forecast.RunTimeDraws;
+import io.stoker.control.forecast.RunTimeHistory;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
@@ -109,9 +111,10 @@ public record PlanSource(
 
     /// {@return the nodes, queues, policies and remembered jobs of a cluster}
     public static PlanSource ofCluster(TraceFolder traces, StateImage state, long now) {
+        var draws = new RunTimeDraws(RunTimeHistory.of(state.jobs()), 1);
         List<PlainRow> ran =
                 state.jobs().stream()
-                        .flatMap(job -> StateJobs.rowUntil(job, now).stream())
+                        .flatMap(job -> StateJobs.rowUntil(job, now, draws).stream())
                         .toList();
         List<NodeSpec> nodes =
                 state.nodes().stream().map(node -> node.spec().withRealm(Realm.SIMULATED)).toList();
@@ -148,9 +151,12 @@ public record PlanSource(
                 "the live cluster",
                 keys,
                 List.of(
-                        "The jobs are those that the controller remembers. Running ones count for as long as they have run, and those that wait (%d) are left out, because their run times are unknown."
+                        "The jobs are those that the controller remembers. Unfinished ones get drawn run times, as in whatif. Left out are %d that wait for a release, for other jobs or in an array, or whose run time cannot be drawn."
                                 .formatted(
                                         state.jobs().stream()
+                                                .filter(job ->
+                                                        StateJobs.rowUntil(job, now, draws)
+                                                                .isEmpty())
                                                 .mapToLong(JobImage::waitingCount)
                                                 .sum()),
                         "All known nodes are up, under today's queues and policies, without reservations, pools, learned weights, and limits on power, dollars, memory, network and storage."));
