@@ -88,4 +88,15 @@ class TraceTest {
         Files.createDirectory(folder.resolve("empty"));
         assertThat(shell.run("trace", "convert", "empty").err()).contains("empty");
     }
+
+    @Test
+    void detailsStandBetweenTheEarlierColumnsAndCanBeLeftOut() throws IOException {
+        Files.writeString(
+                folder.resolve("slurm.txt"), SACCT.replace("gres/gpu=16", "cpu=8,gres/gpu=16"));
+
+        assertThat(shell.run("trace", "convert", "slurm.txt").out().lines())
+                .contains("0,job-7,2,8,,3600,500,,,,,4000m,,,,,,ana,7200");
+        assertThat(shell.run("trace", "convert", "slurm.txt", "--no-details").out().lines())
+                .contains("0,job-7,2,8,,3600,500,,ana,7200");
+    }
 }

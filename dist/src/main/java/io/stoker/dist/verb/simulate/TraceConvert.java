@@ -9,6 +9,7 @@ import io.stoker.model.PreemptionRules;
 import io.stoker.model.reason.Plural;
 import io.stoker.simulator.edge.trace.PlainTrace;
 import io.stoker.simulator.edge.trace.TraceRead;
+import io.stoker.simulator.recorded.JobDetails;
 import io.stoker.simulator.workload.PlainRow;
 import java.io.IOException;
 import java.time.Instant;
@@ -32,6 +33,10 @@ final class TraceConvert extends NamedVerb {
     @Override
     public void declare(CommandSpec spec) {
         TraceArgument.declare(spec);
+        Options.flag(
+                spec,
+                "Leave out the columns for queues, nodes, cores, memory and waits.",
+                "--no-details");
         Options.text(spec, "FILE", "Write it there instead of printing it.", "--out");
     }
 
@@ -45,7 +50,12 @@ final class TraceConvert extends NamedVerb {
             about.add("submit_s 0 is " + Instant.ofEpochMilli(read.originAt()));
         }
         StringBuilder text = new StringBuilder();
-        PlainTrace.write(read.rows(), about, text);
+        PlainTrace.write(
+                arguments.has("--no-details")
+                        ? read.rows().stream().map(row -> row.withDetails(JobDetails.NONE)).toList()
+                        : read.rows(),
+                about,
+                text);
         TraceArgument.write(arguments, session, text.toString());
         read.notices().forEach(notice -> session.say("note: " + notice));
         long lossy =

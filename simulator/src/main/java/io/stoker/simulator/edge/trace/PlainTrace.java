@@ -91,8 +91,8 @@ public final class PlainTrace {
         }
         boolean detailed = rows.stream().anyMatch(row -> !row.details().equals(JobDetails.NONE));
         out.append(String.join(",", COLUMNS))
-                .append(",user,expected_s")
                 .append(detailed ? DETAILS : "")
+                .append(",user,expected_s")
                 .append('\n');
         for (PlainRow row : rows) {
             List<String> fields =
@@ -109,12 +109,10 @@ public final class PlainTrace {
                             row.deadlineMillis() == 0 ? "" : seconds(row.deadlineMillis()),
                             row.user(),
                             row.expectedMillis() == 0 ? "" : seconds(row.expectedMillis()));
-            out.append(
-                    String.join(
-                            ",",
-                            Stream.concat(fields.stream(), detailed ? details(row) : Stream.empty())
-                                    .map(CsvText::field)
-                                    .toList()));
+            // Scripts find the first eight columns by number, and the last two at the end.
+            List<String> all = new ArrayList<>(fields);
+            all.addAll(COLUMNS.size(), detailed ? details(row).toList() : List.of());
+            out.append(String.join(",", all.stream().map(CsvText::field).toList()));
             out.append('\n');
         }
     }
