@@ -219,6 +219,26 @@ class GreedyJobsTest extends RulesCluster {
         assertThat(reason(first + 4)).isEqualTo("Priority");
     }
 
+    @Test
+    void theReservationOfABorrowerBindsLaterBorrowersButNoOwner() {
+        twoTeams();
+        queue(quota("idle"));
+        policy(PolicySpec.DEFAULT.withPreemption("priority").withBackfill("easy"));
+        var minRun = new PreemptionRules(true, 5 * MINUTE);
+        submit(limited(2 * HOUR, job(1, 4).withQueue("b").withPreemption(minRun)));
+        submit(limited(HOUR, job(1, 3).withQueue("b").withPreemption(minRun)));
+        long first = submit(limited(DAY, job(1, 4).withQueue("b")));
+        long owner = submit(limited(DAY, job(1, 4).withQueue("a").withPriority(0)));
+        long later = submit(limited(DAY, job(1, 1).withQueue("b")));
+
+        assertThat(List.of(first, owner, later)).allMatch(id -> nodesOf(id).isEmpty());
+
+        t.pass(6 * MINUTE);
+        obey();
+
+        assertThat(nodesOf(owner)).hasSize(1);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"paper", "fans"})
     void aReservationGoesByTheLimitAndTheGracePeriod(String name) {

@@ -48,6 +48,7 @@ final class JobTrial {
     private final MadeRoom made;
     private final Protection protection;
     private final QuotaOwners owners;
+    final BorrowerReservation borrowed;
     private final List<QueuedJob> leftOut = new ArrayList<>();
     private final Set<Demand.Key> passedOver = new LinkedHashSet<>();
     private final Set<Demand> passedOverDemands = new LinkedHashSet<>();
@@ -56,6 +57,7 @@ final class JobTrial {
         this.cycle = cycle;
         this.protection = new Protection(cycle, realm);
         this.owners = new QuotaOwners(cycle, realm);
+        this.borrowed = new BorrowerReservation(guard, owners);
         this.queue = cycle.queue;
         this.free = cycle.free;
 
@@ -397,9 +399,14 @@ final class JobTrial {
         }
     }
 
-    /// Room that is kept for a borrower would keep the owner of a quota from reclaiming.
+    /// Room that is kept for a borrower would keep the owner of a quota from reclaiming, so such a
+    /// job gets at most a [BorrowerReservation].
     private boolean keepsRoomFor(QueuedJob job) {
-        return !guard.asksForMore() && anyRefused() || owners.competingWith(job).isEmpty();
+        boolean keeps = !guard.asksForMore() && anyRefused() || owners.competingWith(job).isEmpty();
+        if (!keeps) {
+            borrowed.refused(job);
+        }
+        return keeps;
     }
 
     boolean mayStart(QueuedJob job) {

@@ -202,6 +202,10 @@ final class LaneFeed {
         }
     }
 
+    void reservationChanged() {
+        reviewDue = true;
+    }
+
     void resume() {
         resumed = true;
     }
@@ -312,7 +316,10 @@ final class LaneFeed {
         cycle.count(some.size());
         List<Feed> withdrawn = new ArrayList<>();
         for (Feed feed : some) {
-            IdleTurns.Skip next = feed.reached ? turns.of(feed.lane) : IdleTurns.Skip.NOTHING;
+            IdleTurns.Skip next =
+                    feed.reached && !mayTakeReservation(feed.lane)
+                            ? turns.of(feed.lane)
+                            : IdleTurns.Skip.NOTHING;
             if (!next.continues(feed.skip)) {
                 if (feed.offered != null) {
                     line.withdraw(feed.offered);
@@ -327,6 +334,12 @@ final class LaneFeed {
             }
         }
         withdrawn.forEach(this::offerDeferred);
+    }
+
+    private boolean mayTakeReservation(Lane lane) {
+        return trial.borrowed.isProvisional()
+                && (!lane.hasOneSize()
+                        || cycle.preemption.orElseThrow().similarMayReclaim(lane.first().job()));
     }
 
     /// Applies the skipped turns that have gone by, and goes back to the first that has not.
@@ -417,6 +430,7 @@ final class LaneFeed {
     private boolean maySkip() {
         return guard.head().isPresent()
                 && !guard.asksForMore()
+                && !trial.borrowed.isProvisional()
                 && cycle.view.kept().isEmpty()
                 && !cycle.policy.elastic()
                 && !cycle.queue.hasOwnOrders();

@@ -76,8 +76,9 @@ final class QuotaOwners {
         return false;
     }
 
-    private boolean waits(QueuedJob job) {
-        return cycle.isCandidate(job.job()) && isOwner(job) && cycle.sizes.refuses(job).isEmpty();
+    /// {@return whether the job is an owner that the rules let start}
+    boolean waits(QueuedJob job) {
+        return isOwner(job) && cycle.isCandidate(job.job()) && cycle.sizes.refuses(job).isEmpty();
     }
 
     private boolean isOwner(QueuedJob job) {

@@ -62,6 +62,7 @@ final class TurnWalk {
     }
 
     void run() {
+        trial.borrowed.enable();
         start();
         boolean suspended = false;
         boolean complete = false;
@@ -147,7 +148,9 @@ final class TurnWalk {
             // Finding the place to go on from may itself take the budget.
             return !resumed || advanced;
         }
-        if (trial.anyRefused() && (guard.hearsAll() || !guard.asksForMore())) {
+        if (trial.anyRefused()
+                && !trial.borrowed.isProvisional()
+                && (guard.hearsAll() || !guard.asksForMore())) {
             toResume = false;
             resumed = true;
             limit = cycle.spent() + Cycle.BUDGET / 2;
@@ -169,7 +172,12 @@ final class TurnWalk {
             advanced = resumed;
             cycle.count(Cycle.TURN_WORK);
             boolean exhausted = shape.demand().exhausted().isPresent();
+            boolean withdrawn = trial.borrowed.withdrawFor(shape.head());
             takeTurn(shape);
+            if (withdrawn) {
+                trial.borrowed.restore(trial::mayStart);
+                feed.ifPresent(LaneFeed::reservationChanged);
+            }
             if (!exhausted && shape.demand().exhausted().isPresent()) {
                 feed.ifPresent(lazily -> lazily.exhausted(shape.demand()));
             }

@@ -160,6 +160,21 @@ final class EasyBackfill implements TimeGuard {
     }
 
     @Override
+    public boolean reserveProvisionally(QueuedJob job) {
+        boolean reserved = asksForMore() && !room.waitsForWindow(job) && kept().keep(job);
+        if (reserved) {
+            head = Optional.of(job);
+        }
+        return reserved;
+    }
+
+    @Override
+    public void withdraw() {
+        head = Optional.empty();
+        kept = Optional.empty();
+    }
+
+    @Override
     public Optional<QueuedJob> waitedFor() {
         long headEndsAt =
                 head.map(job -> ConservativeBackfill.endOf(job, room.now())).orElse(Long.MAX_VALUE);

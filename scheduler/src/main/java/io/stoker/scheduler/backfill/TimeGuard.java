@@ -49,6 +49,16 @@ public sealed interface TimeGuard permits NoGuard, EasyBackfill, ConservativeBac
     /// that were tried and refused in this cycle or rest since an earlier one.
     void refused(QueuedJob job);
 
+    /// Makes a refused job the [#head] until [#withdraw] is called.
+    ///
+    /// @return false when it gets no such reservation; nothing has changed then
+    default boolean reserveProvisionally(QueuedJob job) {
+        return false;
+    }
+
+    /// Ends a provisional reservation.
+    default void withdraw() {}
+
     /// {@return whether it wants to hear of more refused jobs}
     boolean asksForMore();
 

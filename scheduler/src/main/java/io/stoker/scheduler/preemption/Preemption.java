@@ -163,6 +163,11 @@ public final class Preemption {
         return rivalry.mayReclaim(job);
     }
 
+    /// {@return false if no job of its queue with as many GPUs would}
+    public boolean similarMayReclaim(PendingJob job) {
+        return rivalry.quotas().gpusStayWithin(job.spec());
+    }
+
     /// {@return places to keep}
     public List<GangPlacement> claims() {
         return claims;

@@ -111,7 +111,12 @@ public final class ReclaimRule {
 
     /// {@return whether the job could reclaim from anybody at all}
     public boolean mayReclaim(JobSpec wanted) {
-        return mayReclaim(wanted, counted(wanted));
+        return gpusStayWithin(wanted) && mayReclaim(wanted, counted(wanted));
+    }
+
+    /// {@return the same if the job made no GPUs unusable}
+    public boolean gpusStayWithin(JobSpec wanted) {
+        return mayReclaim(wanted, wanted.totalGpuMilli());
     }
 
     private boolean mayReclaim(JobSpec wanted, long gpuMilli) {
@@ -128,7 +133,7 @@ public final class ReclaimRule {
     public boolean mayReclaimWithout(JobSpec wanted, long gpuMilli) {
         long freed = gpuMilli + extra(wanted.queue());
         tree.take(wanted.queue(), -freed);
-        boolean may = mayReclaim(wanted, wanted.totalGpuMilli());
+        boolean may = gpusStayWithin(wanted);
         tree.take(wanted.queue(), freed);
         return may;
     }

@@ -14,6 +14,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The GPUs that a job makes unusable beside those that it holds, in thousandths. A worker counts
 /// as its largest share of a node's cores, memory, network or scratch space, and an exclusive gang
@@ -27,6 +28,9 @@ public final class NodeShares {
     private final long roster;
     private final List<BitSet> kinds;
     private final Map<Level, Long> largestDomains = new LinkedHashMap<>();
+    private @Nullable JobSpec lastJob;
+    private int lastPlaces;
+    private long lastMaximum;
 
     public NodeShares(FreeIndex free) {
         this.free = free;
@@ -107,7 +111,16 @@ public final class NodeShares {
 
     /// {@return the most of those}
     public long most(JobSpec job, int places) {
-        return of(job, places).stream().mapToLong(Extra::gpuMilli).max().orElse(0);
+        // Identity is enough: one search asks about the same job many times.
+        if (job != lastJob || places != lastPlaces) {
+            lastJob = job;
+            lastPlaces = places;
+            lastMaximum = 0;
+            for (Extra extra : of(job, places)) {
+                lastMaximum = Math.max(lastMaximum, extra.gpuMilli());
+            }
+        }
+        return lastMaximum;
     }
 
     /// {@return what a gang makes unusable where it stands} It is never above [#most]: a job that
