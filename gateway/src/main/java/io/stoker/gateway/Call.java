@@ -9,7 +9,6 @@ import io.stoker.gateway.http.Headers;
 import io.stoker.gateway.http.Locations;
 import io.stoker.gateway.http.TrustedProxies;
 import io.stoker.gateway.openai.IdRewriter;
-import io.stoker.gateway.usage.WebSocketMeter;
 import io.stoker.model.RouteRules;
 import io.stoker.server.access.Identity;
 import io.stoker.server.listener.Connection;
@@ -285,7 +284,7 @@ final class Call {
                         caller -> {
                             tunnel = new Tunnel(connection, caller, replica);
                             tunnel.start(
-                                    usage == null ? _ -> {} : new WebSocketMeter(usage::add)::pass,
+                                    usage == null ? _ -> {} : usage.upgraded()::pass,
                                     this::callerLeft);
                         },
                         _ -> connection.abort());
@@ -411,6 +410,9 @@ final class Call {
 
     private void close(int status) {
         over = true;
+        if (usage != null && forward != null && usage.webSocketFailed()) {
+            forward.failedWith(500);
+        }
         calls.remove(this);
         release(heldBytes);
         calls.metrics.answered(service, failureStatus > 0 ? failureStatus : status);

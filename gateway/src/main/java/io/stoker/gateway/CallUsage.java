@@ -4,6 +4,7 @@ import io.stoker.gateway.http.Headers;
 import io.stoker.gateway.usage.AnswerMeter;
 import io.stoker.gateway.usage.InferenceBody;
 import io.stoker.gateway.usage.InferencePath;
+import io.stoker.gateway.usage.WebSocketMeter;
 import io.stoker.model.key.TokenCount;
 import io.stoker.model.key.TokenScope;
 import io.stoker.model.key.UsageLabels;
@@ -25,6 +26,7 @@ final class CallUsage {
     private final InferenceBody body;
     private final boolean asksForUsage;
     private @Nullable AnswerMeter meter;
+    private @Nullable WebSocketMeter messages;
     private @Nullable TokenCount headerCount;
     private boolean sent;
     private boolean begun;
@@ -114,6 +116,16 @@ final class CallUsage {
         return meter;
     }
 
+    /// {@return the reader of what the replica sends over a WebSocket}
+    WebSocketMeter upgraded() {
+        messages = new WebSocketMeter(this::add);
+        return messages;
+    }
+
+    boolean webSocketFailed() {
+        return path == InferencePath.REALTIME && messages != null && messages.hasFailed();
+    }
+
     /// The try has failed, and costs nothing.
     void discard() {
         if (meter != null) {
@@ -161,7 +173,7 @@ final class CallUsage {
         discard();
     }
 
-    void add(TokenCount count) {
+    private void add(TokenCount count) {
         calls.keys.ledger.add(
                 labels,
                 use == null ? TokenScope.API : use.scope(),

@@ -222,9 +222,15 @@ final class Forward {
         if (!begun && !meter.hasOutput() && retriedForVerdict()) {
             return true;
         }
-        call.judged(verdict, status);
-        failureStatus = status;
+        failedWith(status);
         return false;
+    }
+
+    /// The answer that the caller gets has an error, which counts like this status.
+    void failedWith(int status) {
+        verdict = verdict(status);
+        failureStatus = status;
+        call.judged(verdict, status);
     }
 
     private boolean retriedForVerdict() {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
@@ -26,10 +27,16 @@ class WebSocketsTest {
     }
 
     private Socket open(String target) throws IOException {
+        return open(target, "secret");
+    }
+
+    private Socket open(String target, String token) throws IOException {
         return rig.raw(
                 "GET "
                         + target
-                        + " HTTP/1.1\r\nHost: localhost\r\nConnection: keep-alive, Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Protocol: realtime, openai-insecure-api-key.secret\r\n\r\n");
+                        + " HTTP/1.1\r\nHost: localhost\r\nConnection: keep-alive, Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Protocol: realtime, openai-insecure-api-key."
+                        + token
+                        + "\r\n\r\n");
     }
 
     private static String read(Socket socket, String end) throws IOException {
@@ -104,5 +111,39 @@ class WebSocketsTest {
         try (Socket socket = open("/s/voice/ws")) {
             assertThat(read(socket, "refused")).startsWith("HTTP/1.1 " + status);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    true  | {"type":"error","error":"engine is dead","code":"processing_error"}
+                    true  | {"type":"error","error":{"type":"server_error"}}
+                    true  | {"type":"response.done","response":{"status":"failed"}}
+                    false | {"type":"error","error":"no JSON","code":"invalid_json"}
+                    false | {"type":"transcription.delta","delta":"server_error"}
+                    false | {"code":"processing_error"};{"usage":{"prompt_tokens":1}}
+                    """)
+    void aSessionThatEndsAfterAFailureOfTheEngineCountsForItsBreaker(boolean fails, String messages)
+            throws Exception {
+        rig.tokens.put("other", new GatewayCaller("bob", List.of(), "2", 0, 0));
+        ScriptedReplica replica =
+                rig.replica(request -> {
+                    request.write(SWITCH);
+                    for (String message : messages.split(";")) {
+                        request.write("" + (char) 0x81 + (char) message.length() + message);
+                    }
+                    request.socket().close();
+                });
+        rig.serve("voice", replica);
+
+        for (String token : List.of("secret", "secret", "secret", "secret", "other")) {
+            try (Socket socket = open("/s/voice/v1/realtime", token)) {
+                socket.getInputStream().readAllBytes();
+            }
+        }
+
+        assertThat(rig.serve("voice", replica).ejected()).hasSize(fails ? 1 : 0);
     }
 }

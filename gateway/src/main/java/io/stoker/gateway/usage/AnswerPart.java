@@ -19,6 +19,9 @@ final class AnswerPart {
     /// Only llama.cpp sends `timings`.
     boolean hasTimings;
 
+    /// Whether it names the engine as the cause of an error.
+    boolean blamesEngine;
+
     private long prompt = -1;
     private long total = -1;
     private long cached;
@@ -82,6 +85,11 @@ final class AnswerPart {
 
     /// Takes a string that is not empty.
     void text(Word[] path, int depth, Word value) {
+        blamesEngine |=
+                value == Word.FAILED
+                        && depth == 2
+                        && path[1] == Word.RESPONSE
+                        && path[2] == Word.STATUS;
         if (path[1] == Word.CHOICES) {
             choiceText(path, depth, value);
         } else if (describesError(path, depth)) {
@@ -117,6 +125,7 @@ final class AnswerPart {
     private void kind(Word value) {
         switch (value) {
             case ERROR, FAILED, RESPONSE_FAILED, ABORT -> failed = true;
+            case PROCESSING_ERROR, SERVER_ERROR -> blamesEngine = true;
             case OVERLOADED, OVERLOADED_ERROR, RATE_LIMIT_ERROR, RATE_LIMIT_EXCEEDED ->
                     codeOfType = 429;
             case VALIDATION,

@@ -151,6 +151,11 @@ final class UsageScanner {
         return failure;
     }
 
+    /// {@return whether the last object reports a failure of the engine, and not of the caller}
+    boolean blamesEngine() {
+        return part.blamesEngine;
+    }
+
     boolean hasOutput() {
         return hasOutput;
     }

@@ -5,8 +5,8 @@ import io.vertx.core.buffer.Buffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the usage in the text messages that an engine sends over a WebSocket (RFC 6455, section
-/// 5.2), in constant memory. A server's frames are not masked.
+/// Finds the usage and failures in the text messages that an engine sends over a WebSocket (RFC
+/// 6455, section 5.2), in constant memory. A server's frames are not masked.
 public final class WebSocketMeter {
     private static final int CONTINUATION = 0;
     private static final int TEXT = 1;
@@ -19,6 +19,7 @@ public final class WebSocketMeter {
     private long payloadLeft;
     private boolean data;
     private boolean last;
+    private boolean failed;
 
     /// @param counted called for each message that has a count
     public WebSocketMeter(Consumer<TokenCount> counted) {
@@ -66,8 +67,17 @@ public final class WebSocketMeter {
 
     private void endFrame() {
         headerRead = 0;
-        if (data && last && message instanceof UsageScanner whole && whole.endEvent()) {
-            counted.accept(whole.count(true, 1, 0, 0));
+        if (data && last && message instanceof UsageScanner whole) {
+            boolean hasCount = whole.endEvent();
+            failed = whole.blamesEngine() || failed && !hasCount;
+            if (hasCount) {
+                counted.accept(whole.count(true, 1, 0, 0));
+            }
         }
+    }
+
+    /// {@return whether the engine has reported a failure, and finished no answer since}
+    public boolean hasFailed() {
+        return failed;
     }
 }
