@@ -33,7 +33,8 @@ public enum Capability {
     ENGINE_KEY("route.engineKey", FeatureLevel.SHARED_SERVING, false),
     MOUNTS("mounts", FeatureLevel.RELEASE_0_3, false),
     IMEX("IMEX channels", FeatureLevel.RELEASE_0_3, false),
-    SETUP("setup", FeatureLevel.RELEASE_0_3, false);
+    SETUP("setup", FeatureLevel.RELEASE_0_3, false),
+    BATCH("stoker batch", FeatureLevel.RELEASE_0_3, false);
 
     /// The label of a node that lacks something: `pod`, or `agent-` and the agent's feature level.
     /// Controllers set it from [FeatureLevel#RULES] on.

@@ -70,6 +70,7 @@ public enum JobFeature {
             "setup",
             variables(List.of(SetupCommand.VARIABLE), job -> SetupCommand.of(job).isPresent()),
             Capability.SETUP),
+    BATCH("", field(JobFeature::runsBatch), Capability.BATCH),
     PORTS(
             "ports",
             label(Interactive.PORTS, job -> !Interactive.of(job.labels()).ports().isEmpty()),
@@ -136,6 +137,11 @@ public enum JobFeature {
 
     /// The agent's program that runs a job with `map`.
     public static final String MAP_PROGRAM = "stoker-map";
+
+    /// The script of `stoker batch`. With `-S`, an installed package of another release does not
+    /// replace the agent's.
+    public static final String BATCH_SCRIPT =
+            "exec python3 -S -u -c 'from stoker._inference import main; main()'";
 
     private static final List<JobFeature> ALL = List.of(values());
 
@@ -284,6 +290,11 @@ public enum JobFeature {
     private static boolean mapsInputs(JobSpec job) {
         return job.workload() instanceof Workload.Exec exec
                 && exec.argv().getFirst().equals(MAP_PROGRAM);
+    }
+
+    private static boolean runsBatch(JobSpec job) {
+        return job.workload() instanceof Workload.Script script
+                && script.text().equals(BATCH_SCRIPT);
     }
 
     private static boolean isRightSized(JobSpec job) {

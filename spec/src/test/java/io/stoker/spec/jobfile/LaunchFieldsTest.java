@@ -8,6 +8,7 @@ import io.stoker.model.LaunchRules.Launcher;
 import io.stoker.model.MpiJob;
 import io.stoker.model.OnePerNode;
 import io.stoker.model.feature.Capability;
+import io.stoker.model.feature.JobFeature;
 import io.stoker.spec.document.Format;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,13 @@ class LaunchFieldsTest {
         assertThat(result).isInstanceOf(JobFile.Accepted.class);
         assertThat(((JobFile.Accepted) result).spec().launch())
                 .isEqualTo(new LaunchRules(launcher, ranks));
+    }
+
+    @Test
+    void batchInferenceNeedsAnAgentThatHasItsProgram() {
+        JobSpec job = ((JobFile.Accepted) parse("run: " + JobFeature.BATCH_SCRIPT)).spec();
+
+        assertThat(Capability.in(Capability.neededBy(job))).contains(Capability.BATCH);
     }
 
     @Test

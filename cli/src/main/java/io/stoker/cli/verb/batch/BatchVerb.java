@@ -10,6 +10,7 @@ import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.job.JobRequest;
 import io.stoker.cli.verb.job.RunVerb;
 import io.stoker.client.StokerClient;
+import io.stoker.model.feature.JobFeature;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
@@ -25,9 +26,6 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker batch`: submits a job that runs `python/stoker/_inference.py`.
 public final class BatchVerb extends NamedVerb {
-    /// With `-S`, an installed package of another release does not replace the agent's.
-    private static final String PROGRAM =
-            "exec python3 -S -u -c 'from stoker._inference import main; main()'";
 
     public BatchVerb() {
         super(
@@ -66,7 +64,7 @@ public final class BatchVerb extends NamedVerb {
         job.put("name", Json.of("batch"));
         job.put("gpus", Json.of(0));
         job.put("retries", Json.of(6));
-        job.put("run", Json.of(PROGRAM));
+        job.put("run", Json.of(JobFeature.BATCH_SCRIPT));
         job.put("env", new Json.Obj(variables));
         String id =
                 new JobRequest(JsonWriter.line(new Json.Obj(job)), "", Optional.empty(), false)
