@@ -208,6 +208,21 @@ class ServiceLifeTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSilentGatewayHoldsADrainForAMinuteIfItHadOpenRequests(boolean open) {
+        stage.put(chat("v1", 1));
+        Replica replica = stage.settle().endpoints().getFirst();
+        stage.scale(0);
+        stage.report(
+                "paused", 0, open ? List.of(replica.epoch()) : List.of(), List.of(), List.of());
+
+        stage.theatre.pass(59_000);
+        assertThat(stage.stopped().isEmpty()).isEqualTo(open);
+        stage.theatre.pass(2_000);
+        assertThat(stage.stopped()).containsExactly(replica.jobId());
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"preemption", "cancel", "delete", "drain"})
     void everyPlannedStopWaitsForStreamsButNoLongerThanTheDrainTime(String how) {
         Theatre theatre = stage.theatre;

@@ -83,4 +83,10 @@ public record GatewayReport(
         failing = List.copyOf(failing);
         loads = List.copyOf(loads);
     }
+
+    boolean showsOpenRequests() {
+        return !draining.isEmpty()
+                || loads.stream()
+                        .anyMatch(one -> one.concurrency() > one.queued() || one.background() > 0);
+    }
 }

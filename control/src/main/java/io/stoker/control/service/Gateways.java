@@ -20,6 +20,9 @@ public final class Gateways {
     /// Above the longest period and timeout of a probe that an overloaded replica can wait for.
     private static final long BUSY_KEPT_MILLIS = 1_800_000;
 
+    /// A silent gateway that had open requests may only have paused, so drains wait this long.
+    private static final long MAX_PAUSE_MILLIS = 60_000;
+
     private record Heard(
             long at,
             long index,
@@ -33,6 +36,9 @@ public final class Gateways {
     /// Those of them that name an ejected or failing replica; usually none.
     private final Map<String, Heard> complaints = new LinkedHashMap<>();
 
+    /// The newest reports that showed open requests, also expired ones.
+    private final Map<String, Heard> withRequests = new LinkedHashMap<>();
+
     private final TreeMap<Long, Long> busyAt = new TreeMap<>();
     private long completeAt;
 
@@ -43,6 +49,7 @@ public final class Gateways {
     void lead(long now, boolean known) {
         reports.clear();
         complaints.clear();
+        withRequests.clear();
         busyAt.clear();
         completeAt = known ? now + RECONNECT_MILLIS : 0;
     }
@@ -68,6 +75,11 @@ public final class Gateways {
                         setOf(report.ejected()),
                         setOf(report.failing()));
         reports.put(report.gateway(), after);
+        withRequests.remove(report.gateway());
+        withRequests.values().removeIf(one -> now - one.at() > MAX_PAUSE_MILLIS);
+        if (report.showsOpenRequests()) {
+            withRequests.put(report.gateway(), after);
+        }
         if (after.ejected().isEmpty() && after.failing().isEmpty()) {
             complaints.remove(report.gateway());
         } else {
@@ -83,8 +95,10 @@ public final class Gateways {
     /// {@return whether every gateway has stopped routing to a replica that left the endpoints at
     /// this journal index, and has finished its requests}
     boolean drained(long now, long epoch, long index) {
+        Stream<Heard> paused =
+                withRequests.values().stream().filter(one -> now - one.at() <= MAX_PAUSE_MILLIS);
         return now >= completeAt
-                && live(now).stream()
+                && Stream.concat(live(now).stream(), paused)
                         .allMatch(one -> one.index() >= index && !one.draining().contains(epoch));
     }
 
