@@ -3,10 +3,13 @@ package io.stoker.chaos.check;
 import io.stoker.chaos.Violation;
 import io.stoker.control.Input;
 import io.stoker.control.service.GatewayReport;
+import io.stoker.control.service.ServiceLoop;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
+import io.stoker.control.state.Node;
 import io.stoker.model.Event;
+import io.stoker.model.NodeState;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.ServiceStatus;
@@ -22,7 +25,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// No replica stays in a phase beyond its deadline, names and owners stay, a bad canary stops, no
-/// replica outlives a worker, and a scale-down leaves room for the open requests.
+/// replica outlives a worker, requests leave a lost node, and a scale-down leaves room for the open
+/// requests.
 public final class ServiceCheck implements Check {
     /// The label with the model name that a replica's program accepts.
     public static final String MODEL_LABEL = "model";
@@ -140,6 +144,9 @@ public final class ServiceCheck implements Check {
 
     @Override
     public void event(long now, Event event, ClusterState state) {
+        if (event instanceof Event.NodeEvent) {
+            state.services().values().forEach(service -> requireLiveNodes(service, state));
+        }
         if (event instanceof ServiceEvent changed) {
             Service service = changed.service();
             requireRoom(now, service);
@@ -156,6 +163,26 @@ public final class ServiceCheck implements Check {
                             "name-changes-owner: %s went from %s to %s"
                                     .formatted(name, first, service.owner()));
                 }
+            }
+        }
+    }
+
+    private static void requireLiveNodes(Service service, ClusterState state) {
+        List<Long> running = ServiceLoop.running(service, state::jobImage);
+        for (Replica one : service.status().replicas()) {
+            boolean lost =
+                    running.contains(one.epoch())
+                            && state.jobImage(one.jobId()).stream()
+                                    .flatMap(job -> job.attempts().stream())
+                                    .filter(attempt -> attempt.epoch() == one.epoch())
+                                    .flatMap(attempt -> attempt.workers().stream())
+                                    .anyMatch(worker ->
+                                            worker.startedAt() != 0
+                                                    && state.node(worker.allocation().nodeId())
+                                                            instanceof Node node
+                                                    && node.state() == NodeState.LOST);
+            if (lost) {
+                throw new Violation("requests-stay-at-lost-node: replica " + one.jobId());
             }
         }
     }

@@ -374,6 +374,22 @@ public enum PlantedBug {
             "while a window lies ahead, the search for a large gang's start misses the ends that it needs",
             "starved",
             gives("scheduler.backfill.StartSweep", "nextEnd", "at", Long.MAX_VALUE / 4)),
+    REPLICA_OUTLIVES_WORKER(
+            28,
+            "a replica stays ready after one of its workers has exited",
+            "replica-outlives-worker",
+            gives("control.service.ReplicaObserver", "running", "exited", 0)),
+    BUSY_REPLICA_SCALED_AWAY(
+            6,
+            "an empty queue is taken for spare capacity",
+            "scale-down-without-room",
+            gives("control.scale.ReactiveRule", "shrink", "withRoom", 0)),
+    LOST_REPLICA_KEEPS_REQUESTS(
+            7,
+            "gateways are told that a replica on a lost node still runs",
+            "requests-stay-at-lost-node",
+            gives("control.service.ServiceLoop", "running", "anyMatch", 1),
+            gives("control.service.ServiceLoop", "running", "allMatch", 1)),
     LARGE_JOBS_KEPT(
             60,
             "ended jobs stay whatever their size",

@@ -53,6 +53,7 @@ public final class ScriptDraw {
         if (seed % 4 == 2) {
             script.steps.addAll(new SlurmDraw(script.draw).steps());
         }
+        script.wideReplicas();
         if (seed % BULKY_EVERY == 0) {
             script.steps.add(new Step(SPAN_SECONDS / 2, "bulky big held: true; run: x"));
         }
@@ -218,6 +219,20 @@ public final class ScriptDraw {
             steps.add(new Step(at + 41, "upgrade chat 0 3 u1"));
             steps.add(new Step(at + 130, "eject chat"));
             steps.add(new Step(at + 500, "unready chat"));
+        }
+    }
+
+    /// Also drawn last: replicas of two workers that scale by their queue, and lose workers.
+    private void wideReplicas() {
+        if (draw.uses(Feature.SERVICES, 0.3)) {
+            steps.add(new Step(50 + draw.below(100), "widen chat"));
+            for (int round = 0; round < 2; round++) {
+                add(Feature.SERVICES, 0.7, "exit-worker chat");
+                add(
+                        Feature.SERVICES,
+                        0.7,
+                        "break " + draw.fixedNode() + " " + FaultKind.NODE_SILENT + " 500");
+            }
         }
     }
 

@@ -7,16 +7,20 @@ import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
+import io.stoker.model.AttemptImage;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.JobImage;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.ServiceStatus;
+import io.stoker.model.WorkerImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
 
 /// Plans the next step of each service when something about it changes, one step at a time.
 public final class ServiceLoop implements Loop {
@@ -33,6 +37,23 @@ public final class ServiceLoop implements Loop {
 
     public ServiceLoop(Gateways gateways) {
         this.gateways = gateways;
+    }
+
+    /// {@return the epochs of the replicas that still run, ready or not} Open requests leave all
+    /// others.
+    public static List<Long> running(Service service, LongFunction<Optional<JobImage>> jobs) {
+        return service.status().replicas().stream()
+                .flatMap(replica -> jobs.apply(replica.jobId()).stream())
+                .flatMap(job -> job.attempts().stream())
+                .filter(attempt ->
+                        attempt.workers().stream().anyMatch(WorkerImage::holding)
+                                && attempt.workers().stream()
+                                        .allMatch(one ->
+                                                one.holding()
+                                                        || one.leftAt() != 0
+                                                        || one.startedAt() == 0))
+                .map(AttemptImage::epoch)
+                .toList();
     }
 
     /// {@return the replicas that may get requests} A replica whose attempt has just ended is left

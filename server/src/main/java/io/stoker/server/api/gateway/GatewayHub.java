@@ -9,8 +9,8 @@ import io.stoker.api.service.RoutingOptions;
 import io.stoker.api.service.RoutingTable;
 import io.stoker.control.route.Targets;
 import io.stoker.control.service.GatewayReport;
+import io.stoker.control.service.ServiceLoop;
 import io.stoker.model.AccessToken;
-import io.stoker.model.AttemptImage;
 import io.stoker.model.Event;
 import io.stoker.model.HeldName;
 import io.stoker.model.JobSpec;
@@ -20,7 +20,6 @@ import io.stoker.model.ScalingRules;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.UserEvent;
-import io.stoker.model.WorkerImage;
 import io.stoker.model.Workload;
 import io.stoker.model.key.TokenScope;
 import io.stoker.model.route.Adapters;
@@ -209,7 +208,7 @@ public final class GatewayHub implements AutoCloseable {
                 percent == 0 ? null : new RoutingTable.Traffic(service.status().target(), percent),
                 scaling(service),
                 service.owner(),
-                running(views, service),
+                ServiceLoop.running(service, views::job),
                 loadsAdapters(service.routed()) || loadsAdapters(service.target()));
     }
 
@@ -222,21 +221,6 @@ public final class GatewayHub implements AutoCloseable {
                     default -> "";
                 };
         return Adapters.areEnabled(command, job.environment().keySet());
-    }
-
-    private static List<Long> running(Views views, Service service) {
-        return service.status().replicas().stream()
-                .flatMap(replica -> views.job(replica.jobId()).stream())
-                .flatMap(job -> job.attempts().stream())
-                .filter(attempt ->
-                        attempt.workers().stream().anyMatch(WorkerImage::holding)
-                                && attempt.workers().stream()
-                                        .allMatch(one ->
-                                                one.holding()
-                                                        || one.leftAt() != 0
-                                                        || one.startedAt() == 0))
-                .map(AttemptImage::epoch)
-                .toList();
     }
 
     private static RoutingTable.Scaling scaling(Service service) {
