@@ -9,6 +9,8 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -18,6 +20,13 @@ import picocli.CommandLine.Model.OptionSpec;
 /// under "Common options", or under the first verb that takes it.
 final class CliPage {
     private static final int MIN_VERBS_OF_COMMON_OPTION = 10;
+
+    /// A shorter list of options is easier to read than its difference from another.
+    private static final int MIN_ABBREVIATED_OPTIONS = 10;
+
+    private static final String COMMON = "[Common](#common-options)";
+    private static final String SETTINGS = "[Settings](settings.md)";
+    private static final Set<String> USUAL = Set.of("`--output`", "`--server`", "`--config`");
 
     private static final String HEAD =
             """
@@ -40,10 +49,21 @@ final class CliPage {
     /// For the list item of each option, the commands that take it.
     private final Map<String, List<String>> takenBy = new LinkedHashMap<>();
 
+    /// For each link to an explanation, the names of all options that are explained there.
+    private final Map<String, List<String>> explained = new LinkedHashMap<>();
+
+    /// The other spellings of each command.
+    private final Map<String, List<String>> aliases = new LinkedHashMap<>();
+
+    /// The first command with each help text.
+    private final Map<List<Object>, String> firstWithHelp = new LinkedHashMap<>();
+
     private CliPage() {}
 
     static String text() {
         CliPage page = new CliPage();
+        Alias.ALL.forEach(one -> page.addAlias(one.typed(), one.meaning()));
+        page.explained.put(SETTINGS, Arrays.stream(Setting.values()).map(one -> "`" + one.flag() + "`").toList());
         Map<Verb.Group, List<Command>> groups = new LinkedHashMap<>();
         for (Verb.Group group : Verb.Group.values()) {
             groups.put(
@@ -51,6 +71,7 @@ final class CliPage {
                     Verbs.all().stream()
                             .filter(verb -> verb.group() == group && !verb.hidden())
                             .flatMap(verb -> commands("stoker", verb))
+.filter(page::register)
                             .toList());
         }
         groups.values().forEach(commands -> commands.forEach(page::countOptions));
@@ -73,6 +94,25 @@ final class CliPage {
                 verb.verbs().stream().flatMap(below -> commands(path, below)));
     }
 
+    /// {@return whether the command is new} One with the help of an earlier command is its alias.
+    private boolean register(Command command) {
+        List<Object> help = List.of(command.verb().summary(), command.verb().examples(),
+            command.spec().options().stream().map(CliPage::item).toList());
+        String first = firstWithHelp.putIfAbsent(help, command.path());
+        if (first != null) {
+            addAlias(command.path(), first);
+        }
+        return first == null;
+    }
+
+    private void addAlias(String typed, String meaning) {
+        aliases.computeIfAbsent(code(meaning), _ -> new ArrayList<>()).add(code(typed));
+    }
+
+    private static String code(String path) {
+        return "`" + path.replace("stoker ", "") + "`";
+    }
+
     private void countOptions(Command command) {
         for (OptionSpec option : command.spec().options()) {
             if (!isSetting(option)) {
@@ -83,7 +123,8 @@ final class CliPage {
 
     /// Options that the same verbs take form a set, which a verb names by its first option.
     private void commonOptions() {
-        paragraph("Where a verb names one of these, it also takes those indented below it.\n");
+        paragraph("A verb takes `--output`, `--server` and `--config`, unless its line \"Common\" names the ones that it takes.");
+        lines.add("With each option, it also takes those indented below it.\n");
         takenBy.keySet().stream()
                 .filter(this::isCommon)
                 .forEach(item -> lines.add(isImplied(item) ? "  " + item : item));
@@ -93,8 +134,7 @@ final class CliPage {
         paragraph("## Aliases");
         paragraph("An alias takes the options of the command that it stands for.");
         paragraph("| alias | command |\n| --- | --- |");
-        Alias.ALL.forEach(
-                one -> lines.add("| `%s` | `%s` |".formatted(one.typed(), one.meaning())));
+        aliases.forEach((command, names) -> lines.add("| %s | %s |".formatted(String.join(", ", names), command)));
     }
 
     private boolean isImplied(String item) {
@@ -110,8 +150,7 @@ final class CliPage {
     private void describe(Command command) {
         paragraph("### " + command.path());
         paragraph(command.verb().summary());
-        List<String> examples = new ArrayList<>(command.verb().examples());
-        command.verb().verbs().forEach(below -> examples.removeAll(below.examples()));
+        List<String> examples = examples(command);
         if (!examples.isEmpty()) {
             paragraph("```\n" + String.join("\n", examples) + "\n```");
         }
@@ -124,22 +163,57 @@ final class CliPage {
             String link = explainedAt(option);
             if (link.equals(link(command.path()))) {
                 items.add(item(option));
+                explained.computeIfAbsent(link, _ -> new ArrayList<>()).add(name(option));
             } else if (!isImplied(item(option))) {
                 elsewhere
                         .computeIfAbsent(link, _ -> new ArrayList<>())
-                        .add("`" + String.join(", ", longNames(option)) + "`");
+                        .add(name(option));
             }
         }
         list(items);
-        elsewhere.forEach((link, names) -> paragraph(link + ": " + String.join(", ", names)));
+        if (command.verb().verbs().isEmpty()) {
+            elsewhere.putIfAbsent(COMMON, List.of("none"));
+        }
+        elsewhere.forEach((link, names) -> {
+            if (!link.equals(COMMON) || !USUAL.equals(Set.copyOf(names))) {
+                paragraph(link + ": " + abbreviated(link, names));
+            }
+        });
+    }
+
+    /// {@return the examples that add something to the heading, the common options and each other}
+    private static List<String> examples(Command command) {
+        List<String> all = command.verb().examples().stream()
+            .map(example -> example.replaceFirst(" -o \\w+$", ""))
+            .distinct().toList();
+        List<String> below = command.verb().verbs().stream().map(verb -> command.path() + " " + verb.name()).toList();
+        return all.stream()
+            .filter(one -> !one.equals(command.path()))
+            .filter(one -> below.stream().noneMatch(one::startsWith))
+            .filter(one -> all.stream().noneMatch(other -> other.startsWith(one + " -") || other.matches(Pattern.quote(one) + "( \\d+)+")))
+            .toList();
+    }
+
+    /// {@return the names, or those that are missing where that list is shorter}
+    private String abbreviated(String link, List<String> names) {
+        List<String> missing = new ArrayList<>(explained.getOrDefault(link, List.of()));
+        missing.removeAll(names);
+        if (names.size() < MIN_ABBREVIATED_OPTIONS || missing.size() >= names.size() / 2) {
+            return String.join(", ", names);
+        }
+        return missing.isEmpty() ? "all options" : "all options except " + String.join(", ", missing);
+    }
+
+    private static String name(OptionSpec option) {
+        return "`" + option.longestName() + "`";
     }
 
     private String explainedAt(OptionSpec option) {
         if (isSetting(option)) {
-            return "[Settings](settings.md)";
+            return SETTINGS;
         }
         return isCommon(item(option))
-                ? "[Common](#common-options)"
+                ? COMMON
                 : link(verbsWith(item(option)).getFirst());
     }
 
@@ -149,14 +223,8 @@ final class CliPage {
 
     private static boolean isSetting(OptionSpec option) {
         return Arrays.stream(Setting.values())
-                .filter(setting -> longNames(option).contains(setting.flag()))
+                .filter(setting -> List.of(option.names()).contains(setting.flag()))
                 .anyMatch(setting -> meaning(option).startsWith(setting.meaning()));
-    }
-
-    private static List<String> longNames(OptionSpec option) {
-        return Arrays.stream(option.names())
-                .filter(name -> name.startsWith("--") || name.equals(option.longestName()))
-                .toList();
     }
 
     private static String link(String path) {

@@ -32,15 +32,25 @@ final class HttpApiPage {
     /// A smaller object is shorter than a link to it.
     private static final int MIN_SHARED_FIELDS = 3;
 
-    /// Small schemas can have the same fields by chance.
-    private static final int MIN_INHERITED_FIELDS = 10;
-
     /// A query parameter that this many routes describe alike is explained once.
     private static final int MIN_SHARING_ROUTES = 3;
+
+    /// Tags with fewer routes share one table.
+    private static final int MIN_ROUTES_OF_TABLE = 4;
+
+    /// A shorter explanation is repeated instead of linked to.
+    private static final int MIN_LINKED_CHARS = 50;
+
+    /// Schemas whose keys another page explains.
+    private static final Map<String, String> OTHER_PAGES = Map.of(
+        "JobFile", "job-file.md", "GpuSelection", "job-file.md", "RetryPolicy", "job-file.md", "ServiceFile", "service-file.md");
 
     private final List<String> lines = new ArrayList<>();
 
     private final Map<JsonNode, String> listedObjects = new HashMap<>();
+
+    /// For a field with its explanation, or a route's parameters, where they were first listed.
+    private final Map<String, String> firstListed = new HashMap<>();
 
     private final JsonNode schemas;
 
@@ -95,17 +105,20 @@ final class HttpApiPage {
         }
         section("## Routes", "Query parameters that a route names without an explanation:");
         shared.forEach(parameter -> lines.add("- " + parameter));
+        List<String> others = new ArrayList<>();
         byTag.forEach((tag, rows) -> {
-            table(
-                    "### Routes: " + tag.toLowerCase(Locale.ROOT),
-                    "",
-                    "route",
-                    "role",
-                    "what it does",
-                    "body",
-                    "reply");
-            lines.addAll(rows);
+            if (rows.size() < MIN_ROUTES_OF_TABLE) {
+                others.addAll(rows);
+            } else {
+                routeTable(tag.toLowerCase(Locale.ROOT), rows);
+            }
         });
+        routeTable("others", others);
+    }
+
+    private void routeTable(String title, List<String> rows) {
+        table("### Routes: " + title, "", "route and body", "role", "what it does", "reply");
+        lines.addAll(rows);
     }
 
     private String route(String call, JsonNode operation, List<String> shared) {
@@ -115,17 +128,18 @@ final class HttpApiPage {
                         .asText("open")
                         .replace(", bound to no queue", ", cluster-wide")
                         .replaceAll("Needs the role |\\.$", "");
-        StringBuilder text = new StringBuilder(operation.get("summary").asText());
+        StringBuilder text = new StringBuilder();
         for (String parameter : parameters(operation)) {
             text.append("<br>")
                     .append(shared.contains(parameter) ? parameter.split(":")[0] : parameter);
         }
         String json = "/content/application~1json/schema";
+        String body = type(operation.at("/requestBody" + json));
+        String first = text.length() < 2 * MIN_LINKED_CHARS ? null : firstListed.putIfAbsent(text.toString(), call);
         return row(
-                "`" + call + "`",
+                "`" + call + "`" + (body.isEmpty() ? "" : " " + body),
                 role,
-                text.toString(),
-                type(operation.at("/requestBody" + json)),
+                operation.get("summary").asText() + (first == null ? text : "<br>The parameters are those of `" + first + "`"),
                 type(operation.at("/responses/2XX" + json)));
     }
 
@@ -151,44 +165,32 @@ final class HttpApiPage {
                 "status",
                 "meaning",
                 "what to do");
+        List<String> unknown = new ArrayList<>();
         for (JsonNode one : problems) {
+            String code = one.get("code").asText();
+            if (one.get("status").asInt() == 404 && code.matches("unknown_(?!file|decision).*")) {
+                unknown.add("`" + code + "`");
+                continue;
+            }
             lines.add(
                     row(
-                            "`" + one.get("code").asText() + "`",
+                            "`" + code + "`",
                             one.get("status").asText(),
                             one.get("title").asText(),
                             one.get("help").asText()));
         }
+        lines.add(row(String.join(", ", unknown), "404", "It does not exist", "The reply's `help` says how to list those that do."));
     }
 
     private void schemas() {
-        section("## Schemas", "A `?` marks a type that may be `null`.");
-        lines.add("The fields of an object, or of a list's or map's items, are indented below it.");
+        section("## Schemas", "A `?` marks a type that may be `null`. Fields on a line without a type are strings, or objects if others are indented below them.");
+        lines.add("The fields of a list's or map's items are indented too.");
         schemas.forEachEntry((name, schema) -> {
-            if (!isPage(name)) {
+            if (!isPage(name) && !OTHER_PAGES.containsKey(name)) {
                 section("### " + name, schema.get("description").asText());
-                lines.addAll(fields(name, "", withoutInherited(name, schema)));
+                lines.addAll(fields(name, "", schema));
             }
         });
-    }
-
-    /// Links to an earlier schema whose fields this one has too, and returns the other fields.
-    private JsonNode withoutInherited(String name, JsonNode schema) {
-        for (Map.Entry<String, JsonNode> earlier : schemas.properties()) {
-            if (earlier.getKey().equals(name)) {
-                break;
-            }
-            JsonNode inherited = earlier.getValue().path("properties");
-            if (inherited.size() >= MIN_INHERITED_FIELDS
-                    && earlier.getValue().path("required").equals(schema.path("required"))
-                    && schema.path("properties").properties().containsAll(inherited.properties())) {
-                lines.add("- all fields of " + link(earlier.getKey()));
-                JsonNode rest = schema.deepCopy();
-                inherited.fieldNames().forEachRemaining(rest.withObject("/properties")::remove);
-                return rest;
-            }
-        }
-        return schema;
     }
 
     /// {@return a list item for each field of an object, with nested fields indented}
@@ -200,7 +202,7 @@ final class HttpApiPage {
                         && !object.has("additionalProperties")
                         && object.path("properties").has("apiVersion");
         List<String> items = new ArrayList<>();
-        boolean lastPlain = false;
+        String lastMeaning = null;
         for (Map.Entry<String, JsonNode> entry : object.path("properties").properties()) {
             String name = entry.getKey();
             JsonNode field = entry.getValue();
@@ -209,19 +211,30 @@ final class HttpApiPage {
             }
             String optional = field.has("x-optional") ? ", optional" : "";
             String type = type(field) + (required.contains(name) ? ", required" : optional);
-            String meaning = field.path("description").asText();
+            String meaning = meaning(schema, name, field);
             List<String> nested = nested(schema, prefix + name, field);
-            String shown = type.equals("object") && !nested.isEmpty() ? "" : " (" + type + ")";
-            String end = shown + (meaning.isEmpty() ? "" : ": " + meaning);
-            // Neighbours that need no explanation share an item, and their type if it is the same.
-            boolean plain = meaning.isEmpty() && nested.isEmpty();
-            String before = plain && lastPlain ? items.removeLast() + "; " : "- ";
-            before = before.replaceFirst(Pattern.quote(end) + "; $", ", ");
-            items.add(before + "`" + name + "`" + end);
-            lastPlain = plain;
+            String shown = " (" + type + ")";
+            if (!nested.isEmpty()) {
+                shown = type.equals("object") ? "" : shown.replace(" of object", "");
+            }
+            String explanation = meaning.isEmpty() ? "" : ": " + meaning;
+            // Neighbours with the same explanation, or none, share an item and an equal type.
+            String before = "- ";
+            if (nested.isEmpty() && meaning.equals(lastMeaning) && (meaning.isEmpty() || items.getLast().endsWith(shown + explanation))) {
+                before = (items.removeLast() + "; ").replaceFirst(Pattern.quote(shown + explanation) + "; $", ", ");
+            }
+            items.add(before + "`" + name + "`" + shown + explanation);
+            lastMeaning = nested.isEmpty() ? meaning : null;
             nested.forEach(item -> items.add("  " + item));
         }
+        items.replaceAll(item -> item.replaceFirst("^(- [^(:]+) \\(string\\)(?=:|$)", "$1"));
         return items;
+    }
+
+    private String meaning(String schema, String name, JsonNode field) {
+        String meaning = field.path("description").asText();
+        String first = firstListed.computeIfAbsent(name + ": " + meaning, _ -> schema);
+        return first.equals(schema) || meaning.length() < MIN_LINKED_CHARS ? meaning : "as in " + link(first);
     }
 
     /// {@return the fields inside a field, or a link to where the same ones were listed}
@@ -283,7 +296,7 @@ final class HttpApiPage {
     private String link(String name) {
         return isPage(name)
                 ? "[list](#lists) of " + link(name.replaceAll("List$", ""))
-                : "[%s](#%s)".formatted(name, name.toLowerCase(Locale.ROOT));
+                : "[%s](%s)".formatted(name, OTHER_PAGES.getOrDefault(name, "#" + name.toLowerCase(Locale.ROOT)));
     }
 
     private static String join(JsonNode values, Function<JsonNode, String> text, String between) {

@@ -5,7 +5,10 @@ import io.stoker.spec.sbatch.Fate;
 import io.stoker.spec.sbatch.SbatchOption;
 import io.stoker.spec.sbatch.SbatchOptions;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
 
 /// Pages of `docs/reference` that are made from the code, so that they cannot drift from it.
 final class ReferencePages {
@@ -32,18 +35,16 @@ final class ReferencePages {
         lines.add(
                 "in a file is an error with a suggestion. Each verb takes the flags that concern it; see `stoker VERB --help`.");
         lines.add("");
-        lines.add("| key in a file | flag | environment | built-in | meaning |");
-        lines.add("| --- | --- | --- | --- | --- |");
+        lines.add("Flag and variable follow from the key: `policy.backfillDepth` is `--policy-backfill-depth` and `STOKER_POLICY_BACKFILL_DEPTH`.");
+        lines.add("`--node-name` may be written as `--name`.");
+        lines.add("");
+        lines.add("| key in a file | built-in | meaning |");
+        lines.add("| --- | --- | --- |");
         for (Setting setting : Setting.values()) {
             String builtIn = setting.builtIn().isEmpty() ? "" : "`" + setting.builtIn() + "`";
-            lines.add(
-                    "| `%s` | `%s` | `%s` | %s | %s |"
-                            .formatted(
-                                    setting.key(),
-                                    setting.flag(),
-                                    setting.variable(),
-                                    builtIn,
-                                    cell(setting.meaning())));
+            String usual = "STOKER" + setting.flag().replaceAll("-+", "_").toUpperCase(Locale.ROOT);
+            String variable = setting.variable().equals(usual) ? "" : ". Its variable is `" + setting.variable() + "`";
+            lines.add("| `%s` | %s | %s |".formatted(setting.key(), builtIn, cell(setting.meaning()) + variable));
         }
         return String.join("\n", lines) + "\n";
     }
@@ -64,21 +65,22 @@ final class ReferencePages {
             lines.add("## " + heading(fate));
             lines.add("");
             lines.add(
-                    "| option | variable | "
+                    "| option (variable) | "
                             + (fate == Fate.REFUSED ? "instead" : "meaning")
                             + " |");
-            lines.add("| --- | --- | --- |");
-            for (SbatchOption option : SbatchOptions.all()) {
-                if (option.fate() == fate) {
-                    String variable =
-                            option.variable().isEmpty() ? "" : "`" + option.variable() + "`";
-                    lines.add(
-                            "| `%s` | %s | %s |"
-                                    .formatted(option.usage(), variable, cell(option.becomes())));
-                }
-            }
+            lines.add("| --- | --- |");
+            SbatchOptions.all().stream()
+                .filter(option -> option.fate() == fate)
+                .collect(Collectors.groupingBy(SbatchOption::becomes, LinkedHashMap::new, Collectors.toList()))
+                .forEach((meaning, options) -> lines.add("| %s | %s |".formatted(
+                    options.stream().map(ReferencePages::spellings).collect(Collectors.joining(", ")), cell(meaning))));
         }
         return String.join("\n", lines) + "\n";
+    }
+
+    private static String spellings(SbatchOption option) {
+        String variable = option.variable().isEmpty() ? "" : " (`" + option.variable() + "`)";
+        return "`" + option.usage() + "`" + variable;
     }
 
     private static String heading(Fate fate) {

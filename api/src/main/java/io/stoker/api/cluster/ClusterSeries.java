@@ -6,7 +6,7 @@ import io.stoker.api.schema.Timestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-@Doc("Samples of the cluster's metrics, oldest first, since this controller started.")
+@Doc("Samples of the cluster's metrics, oldest first.")
 public record ClusterSeries(String apiVersion, String kind, List<Sample> items) {
     @SchemaName("ClusterSample")
     public record Sample(

@@ -5,7 +5,7 @@ import io.stoker.api.schema.Timestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-@Doc("The CPU and memory of all of a job's workers, since the leader started.")
+@Doc("The CPU and memory of all of a job's workers over time.")
 public record ResourceUse(long job, @Doc("at most 200") List<Sample> items) {
     public record Sample(
             @Timestamp @Nullable String at,
