@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -24,6 +25,9 @@ final class CliPage {
     /// A shorter list of options is easier to read than its difference from another.
     private static final int MIN_ABBREVIATED_OPTIONS = 10;
 
+    /// A shorter explanation of an argument is repeated instead of linked to.
+    private static final int MIN_LINKED_CHARS = 45;
+
     private static final String COMMON = "[Common](#common-options)";
     private static final String SETTINGS = "[Settings](settings.md)";
     private static final Set<String> USUAL = Set.of("`--output`", "`--server`", "`--config`");
@@ -38,6 +42,7 @@ final class CliPage {
             2 wrong usage or a wrong file, 3 not found, 4 not possible in this state, 5 not allowed, 6 no controller
             answers, 7 accepted but cannot be scheduled, 8 ended without success (under `--wait`). `run` and `--wait`
             pass a job's own code through. After Ctrl-C the code is 130, and the results so far have been written.
+            `stoker VERB --help` has further examples.
 
             ## Common options\
             """;
@@ -58,12 +63,16 @@ final class CliPage {
     /// The first command with each help text.
     private final Map<List<Object>, String> firstWithHelp = new LinkedHashMap<>();
 
+    private final Map<String, String> firstWithArgument = new LinkedHashMap<>();
+
     private CliPage() {}
 
     static String text() {
         CliPage page = new CliPage();
         Alias.ALL.forEach(one -> page.addAlias(one.typed(), one.meaning()));
-        page.explained.put(SETTINGS, Arrays.stream(Setting.values()).map(one -> "`" + one.flag() + "`").toList());
+        page.explained.put(
+                SETTINGS,
+                Arrays.stream(Setting.values()).map(one -> "`" + one.flag() + "`").toList());
         Map<Verb.Group, List<Command>> groups = new LinkedHashMap<>();
         for (Verb.Group group : Verb.Group.values()) {
             groups.put(
@@ -71,7 +80,7 @@ final class CliPage {
                     Verbs.all().stream()
                             .filter(verb -> verb.group() == group && !verb.hidden())
                             .flatMap(verb -> commands("stoker", verb))
-.filter(page::register)
+                            .filter(page::register)
                             .toList());
         }
         groups.values().forEach(commands -> commands.forEach(page::countOptions));
@@ -96,8 +105,11 @@ final class CliPage {
 
     /// {@return whether the command is new} One with the help of an earlier command is its alias.
     private boolean register(Command command) {
-        List<Object> help = List.of(command.verb().summary(), command.verb().examples(),
-            command.spec().options().stream().map(CliPage::item).toList());
+        List<Object> help =
+                List.of(
+                        command.verb().summary(),
+                        command.verb().examples(),
+                        command.spec().options().stream().map(CliPage::item).toList());
         String first = firstWithHelp.putIfAbsent(help, command.path());
         if (first != null) {
             addAlias(command.path(), first);
@@ -123,7 +135,8 @@ final class CliPage {
 
     /// Options that the same verbs take form a set, which a verb names by its first option.
     private void commonOptions() {
-        paragraph("A verb takes `--output`, `--server` and `--config`, unless its line \"Common\" names the ones that it takes.");
+        paragraph(
+                "A verb takes `--output`, `--server` and `--config`, unless its line \"Common\" names the ones that it takes.");
         lines.add("With each option, it also takes those indented below it.\n");
         takenBy.keySet().stream()
                 .filter(this::isCommon)
@@ -134,7 +147,8 @@ final class CliPage {
         paragraph("## Aliases");
         paragraph("An alias takes the options of the command that it stands for.");
         paragraph("| alias | command |\n| --- | --- |");
-        aliases.forEach((command, names) -> lines.add("| %s | %s |".formatted(String.join(", ", names), command)));
+        aliases.forEach((command, names) ->
+                lines.add("| %s | %s |".formatted(String.join(", ", names), command)));
     }
 
     private boolean isImplied(String item) {
@@ -148,15 +162,24 @@ final class CliPage {
     }
 
     private void describe(Command command) {
+        List<String> examples = examples(command);
+        String summary = command.verb().summary().toLowerCase(Locale.ROOT);
+        if (examples.isEmpty()
+                && command.spec().args().isEmpty()
+                && command.verb().verbs().stream().map(Verb::name).anyMatch(summary::contains)) {
+            // Its summary would only repeat the verbs below it.
+            return;
+        }
         paragraph("### " + command.path());
         paragraph(command.verb().summary());
-        List<String> examples = examples(command);
         if (!examples.isEmpty()) {
             paragraph("```\n" + String.join("\n", examples) + "\n```");
         }
         List<String> items = new ArrayList<>();
         for (ArgSpec positional : command.spec().positionalParameters()) {
-            items.add(item(positional.paramLabel(), positional));
+            String item = item(positional.paramLabel(), positional);
+            String first = firstWithArgument.putIfAbsent(item, command.path());
+            items.add(first == null || item.length() < MIN_LINKED_CHARS ? item : "- `%s`: %s.".formatted(positional.paramLabel(), link(first)));
         }
         Map<String, List<String>> elsewhere = new LinkedHashMap<>();
         for (OptionSpec option : command.spec().options()) {
@@ -165,9 +188,7 @@ final class CliPage {
                 items.add(item(option));
                 explained.computeIfAbsent(link, _ -> new ArrayList<>()).add(name(option));
             } else if (!isImplied(item(option))) {
-                elsewhere
-                        .computeIfAbsent(link, _ -> new ArrayList<>())
-                        .add(name(option));
+                elsewhere.computeIfAbsent(link, _ -> new ArrayList<>()).add(name(option));
             }
         }
         list(items);
@@ -181,27 +202,40 @@ final class CliPage {
         });
     }
 
-    /// {@return the examples that add something to the heading, the common options and each other}
+    /// {@return the examples that show more than the heading with a name and listed options, and
+    /// one that combines options}
     private static List<String> examples(Command command) {
-        List<String> all = command.verb().examples().stream()
-            .map(example -> example.replaceFirst(" -o \\w+$", ""))
-            .distinct().toList();
-        List<String> below = command.verb().verbs().stream().map(verb -> command.path() + " " + verb.name()).toList();
-        return all.stream()
-            .filter(one -> !one.equals(command.path()))
-            .filter(one -> below.stream().noneMatch(one::startsWith))
-            .filter(one -> all.stream().noneMatch(other -> other.startsWith(one + " -") || other.matches(Pattern.quote(one) + "( \\d+)+")))
-            .toList();
+        String plain =
+                Pattern.quote(command.path())
+                        + "( \\w[\\w./-]*)?( \\d+)*( --?\\w[\\w-]*( [\\w./:,%=-]+)?)*";
+        List<String> below =
+                command.verb().verbs().stream()
+                        .map(verb -> command.path() + " " + verb.name())
+                        .toList();
+        List<String> own =
+                command.verb().examples().stream()
+                        .filter(one -> below.stream().noneMatch(one::startsWith))
+                        .toList();
+        List<String> combination =
+                own.stream()
+                        .filter(one -> one.matches(plain) && one.matches(".* --.* --.*"))
+                        .limit(1)
+                        .toList();
+        return own.stream()
+                .filter(one -> !one.matches(plain) || combination.contains(one))
+                .toList();
     }
 
     /// {@return the names, or those that are missing where that list is shorter}
     private String abbreviated(String link, List<String> names) {
         List<String> missing = new ArrayList<>(explained.getOrDefault(link, List.of()));
         missing.removeAll(names);
-        if (names.size() < MIN_ABBREVIATED_OPTIONS || missing.size() >= names.size() / 2) {
+        if (names.size() < MIN_ABBREVIATED_OPTIONS || missing.size() >= names.size()) {
             return String.join(", ", names);
         }
-        return missing.isEmpty() ? "all options" : "all options except " + String.join(", ", missing);
+        return missing.isEmpty()
+                ? "all options"
+                : "all options except " + String.join(", ", missing);
     }
 
     private static String name(OptionSpec option) {
@@ -212,9 +246,7 @@ final class CliPage {
         if (isSetting(option)) {
             return SETTINGS;
         }
-        return isCommon(item(option))
-                ? COMMON
-                : link(verbsWith(item(option)).getFirst());
+        return isCommon(item(option)) ? COMMON : link(verbsWith(item(option)).getFirst());
     }
 
     private boolean isCommon(String item) {

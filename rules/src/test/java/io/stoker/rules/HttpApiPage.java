@@ -42,8 +42,16 @@ final class HttpApiPage {
     private static final int MIN_LINKED_CHARS = 50;
 
     /// Schemas whose keys another page explains.
-    private static final Map<String, String> OTHER_PAGES = Map.of(
-        "JobFile", "job-file.md", "GpuSelection", "job-file.md", "RetryPolicy", "job-file.md", "ServiceFile", "service-file.md");
+    private static final Map<String, String> OTHER_PAGES =
+            Map.of(
+                    "JobFile",
+                    "job-file.md",
+                    "GpuSelection",
+                    "job-file.md",
+                    "RetryPolicy",
+                    "job-file.md",
+                    "ServiceFile",
+                    "service-file.md");
 
     private final List<String> lines = new ArrayList<>();
 
@@ -135,11 +143,17 @@ final class HttpApiPage {
         }
         String json = "/content/application~1json/schema";
         String body = type(operation.at("/requestBody" + json));
-        String first = text.length() < 2 * MIN_LINKED_CHARS ? null : firstListed.putIfAbsent(text.toString(), call);
+        String first =
+                text.length() < 2 * MIN_LINKED_CHARS
+                        ? null
+                        : firstListed.putIfAbsent(text.toString(), call);
         return row(
                 "`" + call + "`" + (body.isEmpty() ? "" : " " + body),
                 role,
-                operation.get("summary").asText() + (first == null ? text : "<br>The parameters are those of `" + first + "`"),
+                operation.get("summary").asText()
+                        + (first == null
+                                ? text
+                                : "<br>The parameters are those of `" + first + "`"),
                 type(operation.at("/responses/2XX" + json)));
     }
 
@@ -179,11 +193,18 @@ final class HttpApiPage {
                             one.get("title").asText(),
                             one.get("help").asText()));
         }
-        lines.add(row(String.join(", ", unknown), "404", "It does not exist", "The reply's `help` says how to list those that do."));
+        lines.add(
+                row(
+                        String.join(", ", unknown),
+                        "404",
+                        "It does not exist",
+                        "The reply's `help` says how to list those that do."));
     }
 
     private void schemas() {
-        section("## Schemas", "A `?` marks a type that may be `null`. Fields on a line without a type are strings, or objects if others are indented below them.");
+        section(
+                "## Schemas",
+                "A `?` marks a type that may be `null`. Fields on a line without a type are strings, or objects if others are indented below them.");
         lines.add("The fields of a list's or map's items are indented too.");
         schemas.forEachEntry((name, schema) -> {
             if (!isPage(name) && !OTHER_PAGES.containsKey(name)) {
@@ -193,7 +214,9 @@ final class HttpApiPage {
         });
     }
 
-    /// {@return a list item for each field of an object, with nested fields indented}
+    /// {@return a list item for each field of an object, with nested fields indented} Fields
+    /// without an explanation share the first item, by type, and neighbours with the same one share
+    /// theirs.
     private List<String> fields(String schema, String prefix, JsonNode object) {
         List<String> required =
                 object.path("required").valueStream().map(JsonNode::asText).toList();
@@ -202,39 +225,50 @@ final class HttpApiPage {
                         && !object.has("additionalProperties")
                         && object.path("properties").has("apiVersion");
         List<String> items = new ArrayList<>();
-        String lastMeaning = null;
+        Map<String, List<String>> unexplained = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> entry : object.path("properties").properties()) {
             String name = entry.getKey();
             JsonNode field = entry.getValue();
             if (resource && name.matches("apiVersion|kind")) {
                 continue;
             }
-            String optional = field.has("x-optional") ? ", optional" : "";
-            String type = type(field) + (required.contains(name) ? ", required" : optional);
             String meaning = meaning(schema, name, field);
             List<String> nested = nested(schema, prefix + name, field);
-            String shown = " (" + type + ")";
-            if (!nested.isEmpty()) {
-                shown = type.equals("object") ? "" : shown.replace(" of object", "");
+            String shown = shownType(field, required.contains(name), !nested.isEmpty());
+            String end = shown + (meaning.isEmpty() ? "" : ": " + meaning);
+            if (nested.isEmpty() && meaning.isEmpty()) {
+                unexplained.computeIfAbsent(shown, _ -> new ArrayList<>()).add("`" + name + "`");
+            } else if (nested.isEmpty()
+                    && !items.isEmpty()
+                    && items.getLast().matches("- .*" + Pattern.quote(end))) {
+                items.add(items.removeLast().replace(end, ", `" + name + "`" + end));
+            } else {
+                items.add("- `" + name + "`" + end);
             }
-            String explanation = meaning.isEmpty() ? "" : ": " + meaning;
-            // Neighbours with the same explanation, or none, share an item and an equal type.
-            String before = "- ";
-            if (nested.isEmpty() && meaning.equals(lastMeaning) && (meaning.isEmpty() || items.getLast().endsWith(shown + explanation))) {
-                before = (items.removeLast() + "; ").replaceFirst(Pattern.quote(shown + explanation) + "; $", ", ");
-            }
-            items.add(before + "`" + name + "`" + shown + explanation);
-            lastMeaning = nested.isEmpty() ? meaning : null;
             nested.forEach(item -> items.add("  " + item));
+        }
+        if (!unexplained.isEmpty()) {
+            items.addFirst(
+                    unexplained.entrySet().stream()
+                            .map(one -> String.join(", ", one.getValue()) + one.getKey())
+                            .collect(Collectors.joining("; ", "- ", "")));
         }
         items.replaceAll(item -> item.replaceFirst("^(- [^(:]+) \\(string\\)(?=:|$)", "$1"));
         return items;
     }
 
+    private String shownType(JsonNode field, boolean required, boolean hasFields) {
+        String optional = field.has("x-optional") ? ", optional" : "";
+        String shown = " (" + type(field) + (required ? ", required" : optional) + ")";
+        return hasFields ? shown.replace(" (object)", "").replace(" of object", "") : shown;
+    }
+
     private String meaning(String schema, String name, JsonNode field) {
         String meaning = field.path("description").asText();
         String first = firstListed.computeIfAbsent(name + ": " + meaning, _ -> schema);
-        return first.equals(schema) || meaning.length() < MIN_LINKED_CHARS ? meaning : "as in " + link(first);
+        return first.equals(schema) || meaning.length() < MIN_LINKED_CHARS
+                ? meaning
+                : "as in " + link(first);
     }
 
     /// {@return the fields inside a field, or a link to where the same ones were listed}
@@ -296,7 +330,11 @@ final class HttpApiPage {
     private String link(String name) {
         return isPage(name)
                 ? "[list](#lists) of " + link(name.replaceAll("List$", ""))
-                : "[%s](%s)".formatted(name, OTHER_PAGES.getOrDefault(name, "#" + name.toLowerCase(Locale.ROOT)));
+                : "[%s](%s)"
+                        .formatted(
+                                name,
+                                OTHER_PAGES.getOrDefault(
+                                        name, "#" + name.toLowerCase(Locale.ROOT)));
     }
 
     private static String join(JsonNode values, Function<JsonNode, String> text, String between) {

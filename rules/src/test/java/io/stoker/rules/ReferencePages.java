@@ -35,7 +35,8 @@ final class ReferencePages {
         lines.add(
                 "in a file is an error with a suggestion. Each verb takes the flags that concern it; see `stoker VERB --help`.");
         lines.add("");
-        lines.add("Flag and variable follow from the key: `policy.backfillDepth` is `--policy-backfill-depth` and `STOKER_POLICY_BACKFILL_DEPTH`.");
+        lines.add(
+                "Flag and variable follow from the key: `policy.backfillDepth` is `--policy-backfill-depth` and `STOKER_POLICY_BACKFILL_DEPTH`.");
         lines.add("`--node-name` may be written as `--name`.");
         lines.add("");
         lines.add("| key in a file | built-in | meaning |");
@@ -43,8 +44,13 @@ final class ReferencePages {
         for (Setting setting : Setting.values()) {
             String builtIn = setting.builtIn().isEmpty() ? "" : "`" + setting.builtIn() + "`";
             String usual = "STOKER" + setting.flag().replaceAll("-+", "_").toUpperCase(Locale.ROOT);
-            String variable = setting.variable().equals(usual) ? "" : ". Its variable is `" + setting.variable() + "`";
-            lines.add("| `%s` | %s | %s |".formatted(setting.key(), builtIn, cell(setting.meaning()) + variable));
+            String variable =
+                    setting.variable().equals(usual)
+                            ? ""
+                            : ". Its variable is `" + setting.variable() + "`";
+            lines.add(
+                    "| `%s` | %s | %s |"
+                            .formatted(setting.key(), builtIn, cell(setting.meaning()) + variable));
         }
         return String.join("\n", lines) + "\n";
     }
@@ -57,9 +63,7 @@ final class ReferencePages {
         lines.add(MADE);
         lines.add("");
         lines.add(
-                "What becomes of each option in the `#SBATCH` lines of a script that `stoker submit` gets, or on the command line of");
-        lines.add(
-                "`sbatch`. `stoker submit SCRIPT --explain` tells it for one script. [Come from Slurm](../jobs/from-slurm-and-others.md) shows how.");
+                "These options stand in a [script's](../jobs/from-slurm-and-others.md) `#SBATCH` lines, or on the command line of `sbatch`.");
         for (Fate fate : Fate.values()) {
             lines.add("");
             lines.add("## " + heading(fate));
@@ -70,12 +74,28 @@ final class ReferencePages {
                             + " |");
             lines.add("| --- | --- |");
             SbatchOptions.all().stream()
-                .filter(option -> option.fate() == fate)
-                .collect(Collectors.groupingBy(SbatchOption::becomes, LinkedHashMap::new, Collectors.toList()))
-                .forEach((meaning, options) -> lines.add("| %s | %s |".formatted(
-                    options.stream().map(ReferencePages::spellings).collect(Collectors.joining(", ")), cell(meaning))));
+                    .filter(option -> option.fate() == fate)
+                    .collect(
+                            Collectors.groupingBy(
+                                    ReferencePages::meaning,
+                                    LinkedHashMap::new,
+                                    Collectors.toList()))
+                    .forEach((meaning, options) ->
+                            lines.add(
+                                    "| %s | %s |"
+                                            .formatted(
+                                                    options.stream()
+                                                            .map(ReferencePages::spellings)
+                                                            .collect(Collectors.joining(", ")),
+                                                    cell(meaning))));
         }
         return String.join("\n", lines) + "\n";
+    }
+
+    private static String meaning(SbatchOption option) {
+        return option.fate() == Fate.MAPPED && option.name().contains("container-")
+                ? "the script and its steps [run in a container](../jobs/container-steps.md#options)"
+                : option.becomes();
     }
 
     private static String spellings(SbatchOption option) {

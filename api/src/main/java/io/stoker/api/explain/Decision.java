@@ -6,7 +6,7 @@ import io.stoker.api.schema.Timestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-@Doc("One decision of the scheduler. In lists and plans it ends after `refused`.")
+@Doc("One decision of the scheduler. In lists and plans it has no optional fields.")
 public record Decision(
         String apiVersion,
         String kind,
