@@ -179,7 +179,10 @@ final class CliPage {
         for (ArgSpec positional : command.spec().positionalParameters()) {
             String item = item(positional.paramLabel(), positional);
             String first = firstWithArgument.putIfAbsent(item, command.path());
-            items.add(first == null || item.length() < MIN_LINKED_CHARS ? item : "- `%s`: %s.".formatted(positional.paramLabel(), link(first)));
+            items.add(
+                    first == null || item.length() < MIN_LINKED_CHARS
+                            ? item
+                            : "- `%s`: %s.".formatted(positional.paramLabel(), link(first)));
         }
         Map<String, List<String>> elsewhere = new LinkedHashMap<>();
         for (OptionSpec option : command.spec().options()) {
