@@ -2,6 +2,7 @@ package io.stoker.raft;
 
 import io.stoker.model.StateImage;
 import io.stoker.model.edge.AtomicFile;
+import io.stoker.model.edge.Sha256;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.SnapshotCodec;
 import io.stoker.raft.api.JournalException;
@@ -112,7 +113,7 @@ public final class Backup {
     public static void write(
             StateImage image, BackupFiles files, HistorySource history, OutputStream out)
             throws IOException {
-        DigestOutputStream digested = new DigestOutputStream(out, SnapshotFiles.sha256());
+        DigestOutputStream digested = new DigestOutputStream(out, Sha256.newDigest());
         digested.write(MAGIC);
         SnapshotCodec.write(image, digested);
         files.write(digested);
@@ -139,7 +140,7 @@ public final class Backup {
     public static StateImage read(Path file) throws JournalException {
         try {
             long body = Files.size(file) - DIGEST_BYTES;
-            MessageDigest digest = SnapshotFiles.sha256();
+            MessageDigest digest = Sha256.newDigest();
             try (InputStream in = Files.newInputStream(file);
                     DigestInputStream digested = new DigestInputStream(in, digest)) {
                 byte[] magic = digested.readNBytes(MAGIC.length);

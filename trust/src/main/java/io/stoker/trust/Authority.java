@@ -1,5 +1,6 @@
 package io.stoker.trust;
 
+import io.stoker.model.edge.Sha256;
 import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -280,7 +281,7 @@ public final class Authority {
 
     /// {@return the SHA-256 of a certificate}
     public static byte[] fingerprint(X509Certificate certificate) throws GeneralSecurityException {
-        return MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
+        return Sha256.of(certificate.getEncoded());
     }
 
     /// {@return a new certificate}
@@ -390,14 +391,9 @@ public final class Authority {
     }
 
     /// A name may hold what no file name can, and be longer.
-    private Path member(Holder holder) throws IOException {
-        try {
-            byte[] name = holder.uri().getBytes(StandardCharsets.US_ASCII);
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(name);
-            return directory.resolve(MEMBERS).resolve(HexFormat.of().formatHex(hash) + ".pem");
-        } catch (GeneralSecurityException never) {
-            throw new IOException(never);
-        }
+    private Path member(Holder holder) {
+        byte[] name = holder.uri().getBytes(StandardCharsets.US_ASCII);
+        return directory.resolve(MEMBERS).resolve(Sha256.hex(name) + ".pem");
     }
 
     /// Takes back every certificate that a holder has. The next one it gets counts again.

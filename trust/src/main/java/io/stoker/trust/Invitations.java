@@ -1,19 +1,17 @@
 package io.stoker.trust;
 
+import io.stoker.model.edge.Sha256;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -109,13 +107,8 @@ public final class Invitations {
                         .formatted(why));
     }
 
-    private Path file(byte[] secret) throws IOException {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(secret);
-            return directory.resolve(HexFormat.of().formatHex(hash));
-        } catch (GeneralSecurityException never) {
-            throw new IOException(never);
-        }
+    private Path file(byte[] secret) {
+        return directory.resolve(Sha256.hex(secret));
     }
 
     private static Path used(Path file) {

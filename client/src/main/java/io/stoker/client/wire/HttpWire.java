@@ -1,5 +1,6 @@
 package io.stoker.client.wire;
 
+import io.stoker.model.edge.BulkInputStream;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -184,19 +185,13 @@ public final class HttpWire implements Transport {
     }
 
     /// A body of known length.
-    private static final class Counted extends InputStream {
+    private static final class Counted extends BulkInputStream {
         private final InputStream in;
         private long left;
 
         Counted(InputStream in, long length) {
             this.in = in;
             this.left = length;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
         }
 
         @Override
@@ -215,7 +210,7 @@ public final class HttpWire implements Transport {
     }
 
     /// A body in chunks (RFC 9112, section 7.1).
-    private static final class Chunks extends InputStream {
+    private static final class Chunks extends BulkInputStream {
         private final InputStream in;
         private long left;
         private boolean begun;
@@ -223,12 +218,6 @@ public final class HttpWire implements Transport {
 
         Chunks(InputStream in) {
             this.in = in;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
         }
 
         @Override

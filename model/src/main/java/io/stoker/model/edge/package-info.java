@@ -1,5 +1,5 @@
-/// File operations that every module with I/O shares. Unlike the rest of `model`, this package is
-/// internal, and the deterministic core must not use it.
+/// Helpers that every module with I/O shares. Unlike the rest of `model`, this package is internal,
+/// and the deterministic core must not use it.
 @NullMarked
 package io.stoker.model.edge;
 

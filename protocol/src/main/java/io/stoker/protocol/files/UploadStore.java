@@ -2,6 +2,7 @@ package io.stoker.protocol.files;
 
 import io.stoker.model.edge.ClockSteps;
 import io.stoker.model.edge.Frames;
+import io.stoker.model.edge.Sha256;
 import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,8 +16,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -308,10 +307,6 @@ public final class UploadStore {
 
     /// {@return the SHA-256, in hexadecimal digits}
     public static String hash(byte[] bytes) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (NoSuchAlgorithmException absent) {
-            throw new IllegalStateException("every JDK has SHA-256", absent);
-        }
+        return Sha256.hex(bytes);
     }
 }

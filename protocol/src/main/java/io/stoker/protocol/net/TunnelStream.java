@@ -3,6 +3,7 @@ package io.stoker.protocol.net;
 import com.google.protobuf.ByteString;
 import io.grpc.stub.CallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.stoker.model.edge.BulkInputStream;
 import io.stoker.model.edge.Duplex;
 import io.stoker.protocol.proto.TunnelBytes;
 import java.io.IOException;
@@ -75,15 +76,9 @@ public final class TunnelStream implements StreamObserver<TunnelBytes> {
         }
     }
 
-    private final class In extends InputStream {
+    private final class In extends BulkInputStream {
 
         private InputStream message = InputStream.nullInputStream();
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-        }
 
         @Override
         public int read(byte[] into, int offset, int length) throws IOException {

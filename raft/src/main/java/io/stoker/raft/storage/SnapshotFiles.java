@@ -4,6 +4,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.StateImage;
 import io.stoker.model.edge.AtomicFile;
 import io.stoker.model.edge.FileTree;
+import io.stoker.model.edge.Sha256;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.SnapshotCodec;
 import io.stoker.raft.api.JournalException;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -128,7 +128,7 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
     /// same: what it adds takes no bytes in a state without it.} From feature level 15 on, it
     /// leaves out the wording of messages.
     public static String hash(StateImage image) {
-        MessageDigest digest = sha256();
+        MessageDigest digest = Sha256.newDigest();
         try {
             SnapshotCodec.write(
                     image.featureLevel() < FeatureLevel.RELEASE_0_3
@@ -139,14 +139,6 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
             throw new IllegalStateException(impossible);
         }
         return HexFormat.of().formatHex(digest.digest());
-    }
-
-    public static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException everyJdkHasIt) {
-            throw new IllegalStateException(everyJdkHasIt);
-        }
     }
 
     /// {@return the image in a snapshot file}

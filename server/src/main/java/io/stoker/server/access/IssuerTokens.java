@@ -15,12 +15,12 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import com.nimbusds.jwt.proc.ExpiredJWTException;
+import io.stoker.model.edge.Sha256;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 import java.util.Date;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,9 +80,7 @@ final class IssuerTokens {
     Tokens.Answer identify(String text) {
         long at = now.getAsLong();
         // By its hash: nobody finds tokens in this memory.
-        String key =
-                HexFormat.of()
-                        .formatHex(TokenText.sha256(text.getBytes(StandardCharsets.US_ASCII)));
+        String key = Sha256.hex(text.getBytes(StandardCharsets.US_ASCII));
         Seen known = seen.get(key);
         if (known != null && at < known.until()) {
             return new Tokens.Known(known.identity());

@@ -3,6 +3,7 @@ package io.stoker.server.access;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.IssuerUser;
 import io.stoker.model.IssuerUserCommand;
+import io.stoker.model.edge.Sha256;
 import io.stoker.server.port.Controller;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -71,7 +72,7 @@ record IssuerUsers(Controller controller) {
 
     private static String suffixed(IssuerUser person) {
         byte[] hash =
-                TokenText.sha256(
+                Sha256.of(
                         (person.issuer() + " " + person.subjectId())
                                 .getBytes(StandardCharsets.UTF_8));
         String stem =

@@ -1,8 +1,8 @@
 package io.stoker.server.access;
 
+import io.stoker.model.edge.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 
@@ -88,15 +88,7 @@ public record TokenText(String id, String secret) {
     }
 
     private static byte[] sha256(String text) {
-        return sha256(text.getBytes(StandardCharsets.US_ASCII));
-    }
-
-    public static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JDK has SHA-256", impossible);
-        }
+        return Sha256.of(text.getBytes(StandardCharsets.US_ASCII));
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.stoker.server.audit;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.stoker.server.access.TokenText;
+import io.stoker.model.edge.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
@@ -42,8 +42,7 @@ public record AuditEntry(long at, String who, String token, String what, int out
     }
 
     private static String hash(String before, String open) {
-        return java.util.HexFormat.of()
-                .formatHex(TokenText.sha256((before + open).getBytes(StandardCharsets.UTF_8)));
+        return Sha256.hex((before + open).getBytes(StandardCharsets.UTF_8));
     }
 
     /// {@return the hash that a line carries; empty when it is no line of a log}

@@ -1,10 +1,10 @@
 package io.stoker.server.listener;
 
+import io.stoker.model.edge.BulkInputStream;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -13,7 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /// A request's body as a blocking stream. The socket is read only as fast as the stream is.
-final class RequestBody extends InputStream {
+final class RequestBody extends BulkInputStream {
 
     /// Chunks of at most 8 KiB that the event loop may hand over ahead of the reader. A small body
     /// and its end fit, which saves a round trip between the threads.
@@ -40,12 +40,6 @@ final class RequestBody extends InputStream {
                 .endHandler(_ -> chunks.add(END))
                 .exceptionHandler(_ -> chunks.add(BROKEN))
                 .fetch(WINDOW);
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
     }
 
     @Override

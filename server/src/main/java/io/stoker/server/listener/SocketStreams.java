@@ -1,11 +1,11 @@
 package io.stoker.server.listener;
 
+import io.stoker.model.edge.BulkInputStream;
 import io.stoker.model.edge.Duplex;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.util.Optional;
@@ -47,17 +47,11 @@ final class SocketStreams {
                 });
     }
 
-    private final class In extends InputStream {
+    private final class In extends BulkInputStream {
 
         private Buffer chunk = Buffer.buffer(0);
         private int position;
         private int taken;
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-        }
 
         @Override
         public int read(byte[] into, int offset, int length) throws IOException {

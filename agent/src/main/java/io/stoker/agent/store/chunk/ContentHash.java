@@ -1,8 +1,8 @@
 package io.stoker.agent.store.chunk;
 
+import io.stoker.model.edge.Sha256;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /// Gives bytes their [ContentId]. For one thread.
 ///
@@ -10,15 +10,7 @@ import java.security.NoSuchAlgorithmException;
 /// change it unseen: that needs a cryptographic hash. The JDK's own uses the processor's SHA
 /// instructions.
 public final class ContentHash {
-    private final MessageDigest sha256;
-
-    public ContentHash() {
-        try {
-            sha256 = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException absent) {
-            throw new IllegalStateException("every JDK has SHA-256", absent);
-        }
-    }
+    private final MessageDigest sha256 = Sha256.newDigest();
 
     public ContentId of(byte[] bytes, int from, int length) {
         sha256.update(bytes, from, length);

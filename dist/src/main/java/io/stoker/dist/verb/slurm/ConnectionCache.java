@@ -11,12 +11,11 @@ import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.client.wire.Transport;
+import io.stoker.model.edge.Sha256;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -105,14 +104,9 @@ record ConnectionCache(Arguments arguments, Session session) {
         }
     }
 
-    private static String pin(X509Certificate certificate) throws IOException {
-        try {
-            byte[] key = certificate.getPublicKey().getEncoded();
-            return Base64.getEncoder()
-                    .encodeToString(MessageDigest.getInstance("SHA-256").digest(key));
-        } catch (NoSuchAlgorithmException missing) {
-            throw new IOException(missing);
-        }
+    private static String pin(X509Certificate certificate) {
+        byte[] key = certificate.getPublicKey().getEncoded();
+        return Base64.getEncoder().encodeToString(Sha256.of(key));
     }
 
     /// {@return what `stat -Lc '%i %s %.3Y %n'` prints}

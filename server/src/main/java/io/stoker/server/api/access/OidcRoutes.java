@@ -6,8 +6,8 @@ import io.stoker.api.access.OidcDeviceCode;
 import io.stoker.api.access.OidcGrant;
 import io.stoker.api.access.OidcProvider;
 import io.stoker.api.access.OidcToken;
+import io.stoker.model.edge.Sha256;
 import io.stoker.server.access.IssuerConfig;
-import io.stoker.server.access.TokenText;
 import io.stoker.server.access.Tokens;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.http.Bodies;
@@ -97,8 +97,7 @@ public final class OidcRoutes implements ResourceApi {
         String challenge =
                 Base64.getUrlEncoder()
                         .withoutPadding()
-                        .encodeToString(
-                                TokenText.sha256(verifier.getBytes(StandardCharsets.US_ASCII)));
+                        .encodeToString(Sha256.of(verifier.getBytes(StandardCharsets.US_ASCII)));
         Map<String, Object> answer =
                 client().post(
                                 "device_authorization_endpoint",

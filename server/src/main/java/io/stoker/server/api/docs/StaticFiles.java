@@ -1,5 +1,6 @@
 package io.stoker.server.api.docs;
 
+import io.stoker.model.edge.Sha256;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemCode;
@@ -11,8 +12,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -134,7 +133,7 @@ public final class StaticFiles implements ResourceApi {
                 return Optional.empty();
             }
             byte[] body = in.readAllBytes();
-            String tag = '"' + HexFormat.of().formatHex(sha256(body), 0, 12) + '"';
+            String tag = '"' + HexFormat.of().formatHex(Sha256.of(body), 0, 12) + '"';
             String policy =
                     type.startsWith("text/html")
                             ? policyFor(new String(body, StandardCharsets.UTF_8))
@@ -151,7 +150,7 @@ public final class StaticFiles implements ResourceApi {
         StringBuilder scripts = new StringBuilder("'self'");
         Matcher inline = INLINE_SCRIPT.matcher(html);
         while (inline.find()) {
-            byte[] hash = sha256(inline.group(1).getBytes(StandardCharsets.UTF_8));
+            byte[] hash = Sha256.of(inline.group(1).getBytes(StandardCharsets.UTF_8));
             scripts.append(" 'sha256-")
                     .append(Base64.getEncoder().encodeToString(hash))
                     .append('\'');
@@ -159,13 +158,5 @@ public final class StaticFiles implements ResourceApi {
         return "default-src 'self'; script-src %s; style-src 'self' 'unsafe-inline'; img-src 'self' data:; worker-src 'self' blob:; "
                         .formatted(scripts)
                 + "connect-src 'self'; object-src 'none'; base-uri 'self'; form-action 'self'; frame-ancestors 'none'";
-    }
-
-    private static byte[] sha256(byte[] data) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(data);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JDK has SHA-256", impossible);
-        }
     }
 }

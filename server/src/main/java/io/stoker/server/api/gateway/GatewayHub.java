@@ -21,6 +21,7 @@ import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.UserEvent;
 import io.stoker.model.Workload;
+import io.stoker.model.edge.Sha256;
 import io.stoker.model.key.TokenScope;
 import io.stoker.model.route.Adapters;
 import io.stoker.model.route.EngineKey;
@@ -35,8 +36,6 @@ import io.stoker.server.http.ProblemException;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.SpentTokens;
 import io.stoker.server.view.Views;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -249,13 +248,7 @@ public final class GatewayHub implements AutoCloseable {
     }
 
     private static String digest(Object value) {
-        try {
-            return HexFormat.of()
-                    .formatHex(
-                            MessageDigest.getInstance("SHA-256").digest(Json.bytes(value)), 0, 16);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("the JDK has no SHA-256", impossible);
-        }
+        return HexFormat.of().formatHex(Sha256.of(Json.bytes(value)), 0, 16);
     }
 
     /// Takes a gateway's report.

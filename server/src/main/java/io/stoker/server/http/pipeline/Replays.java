@@ -2,9 +2,8 @@ package io.stoker.server.http.pipeline;
 
 import io.stoker.control.bounds.UserBytes;
 import io.stoker.control.state.KeyTable;
+import io.stoker.model.edge.Sha256;
 import io.stoker.server.http.Reply;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -53,7 +52,7 @@ final class Replays {
 
     /// {@return what to do with a request under this key}
     Claim claim(String key, String target, byte[] body, long now) {
-        byte[] hash = hash(body);
+        byte[] hash = Sha256.of(body);
         lock.lock();
         try {
             Kept known = byKey.get(key);
@@ -69,14 +68,6 @@ final class Replays {
             return new Fresh();
         } finally {
             lock.unlock();
-        }
-    }
-
-    private static byte[] hash(byte[] body) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(body);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every JDK has SHA-256", impossible);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.stoker.simulator.edge.experiment;
 
+import io.stoker.model.edge.Sha256;
 import io.stoker.simulator.repack.RepackEngine;
 import io.stoker.simulator.report.JobRow;
 import io.stoker.simulator.report.Measures;
@@ -7,7 +8,6 @@ import io.stoker.simulator.shell.SimulatedCluster;
 import io.stoker.simulator.workload.Arrivals;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -64,15 +64,11 @@ final class RepackSimulation {
     }
 
     private static String hash(Measures measures) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            for (JobRow job : measures.jobs()) {
-                String line = "%d %s%n".formatted(job.id(), job.finishedSeconds());
-                digest.update(line.getBytes(StandardCharsets.UTF_8));
-            }
-            return HexFormat.of().formatHex(digest.digest());
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java platform has SHA-256", impossible);
+        MessageDigest digest = Sha256.newDigest();
+        for (JobRow job : measures.jobs()) {
+            String line = "%d %s%n".formatted(job.id(), job.finishedSeconds());
+            digest.update(line.getBytes(StandardCharsets.UTF_8));
         }
+        return HexFormat.of().formatHex(digest.digest());
     }
 }
