@@ -3,6 +3,7 @@ package io.stoker.agent.cgroup;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.stoker.agent.os.Libc;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -179,10 +180,9 @@ final class DeviceFilter {
 
     private static long call(String what, long number, long first, long second, long third)
             throws IOException {
-        Linker linker = Linker.nativeLinker();
         MethodHandle syscall =
-                linker.downcallHandle(
-                        linker.defaultLookup().findOrThrow("syscall"),
+                Libc.function(
+                        "syscall",
                         FunctionDescriptor.of(
                                 JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
                         Linker.Option.firstVariadicArg(1),

@@ -1,7 +1,7 @@
 package io.stoker.agent.checkpoints;
 
+import io.stoker.agent.os.Libc;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.util.concurrent.ThreadFactory;
@@ -21,10 +21,9 @@ final class LowPriority implements ThreadFactory {
     /// @param name of the threads, which are numbered
     LowPriority(String name) {
         this.threads = Thread.ofPlatform().daemon().name(name, 0).factory();
-        Linker linker = Linker.nativeLinker();
         this.setPriority =
-                linker.downcallHandle(
-                        linker.defaultLookup().findOrThrow("setpriority"),
+                Libc.function(
+                        "setpriority",
                         FunctionDescriptor.of(
                                 ValueLayout.JAVA_INT,
                                 ValueLayout.JAVA_INT,

@@ -18,13 +18,13 @@ public record Descriptor(int number) implements AutoCloseable {
     private static final int PATH_ONLY = 0x200000;
 
     private static final MethodHandle OPEN =
-            function(
+            Libc.function(
                     "open",
                     FunctionDescriptor.of(
                             ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT),
                     Linker.Option.firstVariadicArg(2));
     private static final MethodHandle WRITE =
-            function(
+            Libc.function(
                     "write",
                     FunctionDescriptor.of(
                             ValueLayout.JAVA_LONG,
@@ -32,13 +32,8 @@ public record Descriptor(int number) implements AutoCloseable {
                             ValueLayout.ADDRESS,
                             ValueLayout.JAVA_LONG));
     private static final MethodHandle CLOSE =
-            function("close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
-
-    private static MethodHandle function(
-            String name, FunctionDescriptor type, Linker.Option... options) {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
-    }
+            Libc.function(
+                    "close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
 
     /// Holds a file without opening it, so that it can be inspected and then opened by [#path].
     public static Descriptor hold(Path file) throws IOException {

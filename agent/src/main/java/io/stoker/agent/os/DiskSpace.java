@@ -6,7 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
@@ -20,12 +19,8 @@ public record DiskSpace(long freeBytes, long totalBytes, long freeInodes, long t
     private static final int RESERVE_PART = 100;
 
     /// Java's `FileStore` knows no inodes.
-    @SuppressWarnings("restricted")
     private static final MethodHandle STATVFS =
-            Linker.nativeLinker()
-                    .downcallHandle(
-                            Linker.nativeLinker().defaultLookup().findOrThrow("statvfs"),
-                            FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
+            Libc.function("statvfs", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
 
     /// {@return the space of the file system that holds `path`}
     public static DiskSpace of(Path path) {

@@ -6,7 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 
 /// The limit of locked memory, which workers inherit from the agent. RDMA locks its buffers.
@@ -31,12 +30,9 @@ public final class LockedMemory {
     }
 
     private static boolean call(String name, MemorySegment limits) {
-        Linker linker = Linker.nativeLinker();
         try {
             return (int)
-                            linker.downcallHandle(
-                                            linker.defaultLookup().findOrThrow(name),
-                                            FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS))
+                            Libc.function(name, FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS))
                                     .invokeExact(RLIMIT_MEMLOCK, limits)
                     == 0;
         } catch (Throwable unexpected) {

@@ -15,10 +15,9 @@ public final class Privileges {
     private final MethodHandle prctl;
 
     public Privileges() {
-        Linker linker = Linker.nativeLinker();
         this.prctl =
-                linker.downcallHandle(
-                        linker.defaultLookup().findOrThrow("prctl"),
+                Libc.function(
+                        "prctl",
                         FunctionDescriptor.of(
                                 ValueLayout.JAVA_INT,
                                 ValueLayout.JAVA_INT,

@@ -2,7 +2,6 @@ package io.stoker.agent.os;
 
 import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -31,12 +30,9 @@ public record ProcessStat(long pid, long parent, char state, long group, long st
     private static final long PAGE_BYTES = pageBytes();
 
     private static int pageBytes() {
-        Linker linker = Linker.nativeLinker();
         try {
             return (int)
-                    linker.downcallHandle(
-                                    linker.defaultLookup().findOrThrow("getpagesize"),
-                                    FunctionDescriptor.of(ValueLayout.JAVA_INT))
+                    Libc.function("getpagesize", FunctionDescriptor.of(ValueLayout.JAVA_INT))
                             .invokeExact();
         } catch (Throwable unexpected) {
             throw new IllegalStateException("getpagesize(2) threw", unexpected);
@@ -85,11 +81,6 @@ public record ProcessStat(long pid, long parent, char state, long group, long st
 
     private boolean ended() {
         return state == 'Z' || state == 'X';
-    }
-
-    /// {@return the living processes of a group}
-    static List<ProcessStat> ofGroup(long group) {
-        return all().stream().filter(process -> process.group == group).toList();
     }
 
     /// {@return all living processes}

@@ -2,7 +2,6 @@ package io.stoker.agent.os;
 
 import io.stoker.spec.sbatch.SignalNames;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.util.Optional;
@@ -17,10 +16,9 @@ public final class Signals {
     private final MethodHandle kill;
 
     public Signals() {
-        Linker linker = Linker.nativeLinker();
         this.kill =
-                linker.downcallHandle(
-                        linker.defaultLookup().findOrThrow("kill"),
+                Libc.function(
+                        "kill",
                         FunctionDescriptor.of(
                                 ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
     }

@@ -64,10 +64,7 @@ public final class Spawn {
     }
 
     private static MethodHandle function(String name, MemoryLayout... parameters) {
-        Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(
-                linker.defaultLookup().findOrThrow(name),
-                FunctionDescriptor.of(JAVA_INT, parameters));
+        return Libc.function(name, FunctionDescriptor.of(JAVA_INT, parameters));
     }
 
     /// Starts a program that reads nothing, and has no file of this process open.
