@@ -2,8 +2,6 @@ package io.stoker.simulator.workload;
 
 import io.stoker.model.ArrayRules;
 import io.stoker.model.JobSpec;
-import io.stoker.scheduler.score.WorkMix;
-import java.util.Optional;
 
 /// A workload each of whose jobs is an array: its tasks are alike and run equally long.
 ///
@@ -16,26 +14,11 @@ public record ArrayArrivals(ArrivalSource inner, ArrayRules rules) implements Ar
         return new Arrayed(inner.arrivals(seed, gpuCapacityMilli), rules);
     }
 
-    private record Arrayed(Arrivals jobs, ArrayRules rules) implements Arrivals {
-
-        @Override
-        public int count() {
-            return jobs.count();
-        }
-
-        @Override
-        public long atMillis(int index) {
-            return jobs.atMillis(index);
-        }
+    private record Arrayed(Arrivals jobs, ArrayRules rules) implements SimulatedJobs.Rewritten {
 
         @Override
         public JobSpec spec(int index, long startAt) {
             return jobs.spec(index, startAt).withArray(rules);
-        }
-
-        @Override
-        public Optional<WorkMix> foreseen() {
-            return jobs.foreseen();
         }
     }
 }

@@ -2,8 +2,6 @@ package io.stoker.simulator.workload;
 
 import io.stoker.model.CheckpointRules;
 import io.stoker.model.JobSpec;
-import io.stoker.scheduler.score.WorkMix;
-import java.util.Optional;
 
 /// Jobs of another source, all of which save their work in one way.
 ///
@@ -17,26 +15,11 @@ public record CheckpointedArrivals(ArrivalSource source, CheckpointRules rules)
         return new Saving(source.arrivals(seed, gpuCapacityMilli), rules);
     }
 
-    private record Saving(Arrivals jobs, CheckpointRules rules) implements Arrivals {
-
-        @Override
-        public int count() {
-            return jobs.count();
-        }
-
-        @Override
-        public long atMillis(int index) {
-            return jobs.atMillis(index);
-        }
+    private record Saving(Arrivals jobs, CheckpointRules rules) implements SimulatedJobs.Rewritten {
 
         @Override
         public JobSpec spec(int index, long startAt) {
             return jobs.spec(index, startAt).withCheckpoint(rules);
-        }
-
-        @Override
-        public Optional<WorkMix> foreseen() {
-            return jobs.foreseen();
         }
     }
 }

@@ -3,7 +3,6 @@ package io.stoker.simulator.workload;
 import io.stoker.model.Draws;
 import io.stoker.model.JobSpec;
 import java.util.List;
-import java.util.Optional;
 
 /// A workload whose jobs go to queues that the seed draws.
 ///
@@ -30,16 +29,7 @@ public record QueuedArrivals(ArrivalSource inner, List<String> lots, boolean kee
     }
 
     private record Spread(Arrivals jobs, List<String> lots, boolean keepsNamed, long seed)
-            implements Arrivals {
-        @Override
-        public int count() {
-            return jobs.count();
-        }
-
-        @Override
-        public long atMillis(int index) {
-            return jobs.atMillis(index);
-        }
+            implements SimulatedJobs.Rewritten {
 
         @Override
         public JobSpec spec(int index, long startAt) {
@@ -48,11 +38,6 @@ public record QueuedArrivals(ArrivalSource inner, List<String> lots, boolean kee
             return keepsNamed && !job.queue().equals(UNNAMED)
                     ? job
                     : job.withQueue(lots.get(draws.below(lots.size())));
-        }
-
-        @Override
-        public Optional<io.stoker.scheduler.score.WorkMix> foreseen() {
-            return jobs.foreseen();
         }
     }
 }

@@ -3,8 +3,6 @@ package io.stoker.simulator.workload;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.WorkerRetries;
-import io.stoker.scheduler.score.WorkMix;
-import java.util.Optional;
 
 /// Jobs of another source, of which some have `retries.scope: worker`. A job that the rules do not
 /// suit stays as it is.
@@ -43,25 +41,12 @@ public record ReplacingArrivals(
         return rules.problem(grouped).isEmpty() ? rules.applyTo(grouped) : job;
     }
 
-    private record Replacing(Arrivals jobs, ReplacingArrivals plan) implements Arrivals {
-        @Override
-        public int count() {
-            return jobs.count();
-        }
-
-        @Override
-        public long atMillis(int index) {
-            return jobs.atMillis(index);
-        }
+    private record Replacing(Arrivals jobs, ReplacingArrivals plan)
+            implements SimulatedJobs.Rewritten {
 
         @Override
         public JobSpec spec(int index, long startAt) {
             return plan.apply(jobs.spec(index, startAt), index);
-        }
-
-        @Override
-        public Optional<WorkMix> foreseen() {
-            return jobs.foreseen();
         }
     }
 }

@@ -5,8 +5,6 @@ import io.stoker.model.CheckpointRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Reliability;
 import io.stoker.model.StopRules;
-import io.stoker.scheduler.score.WorkMix;
-import java.util.Optional;
 
 /// Jobs of another source that save when the cluster says so.
 ///
@@ -21,16 +19,8 @@ public record SavingArrivals(ArrivalSource source, boolean onRequest, boolean ad
         return new Saving(source.arrivals(seed, gpuCapacityMilli), onRequest, advised);
     }
 
-    private record Saving(Arrivals jobs, boolean onRequest, boolean advised) implements Arrivals {
-        @Override
-        public int count() {
-            return jobs.count();
-        }
-
-        @Override
-        public long atMillis(int index) {
-            return jobs.atMillis(index);
-        }
+    private record Saving(Arrivals jobs, boolean onRequest, boolean advised)
+            implements SimulatedJobs.Rewritten {
 
         @Override
         public JobSpec spec(int index, long startAt) {
@@ -52,11 +42,6 @@ public record SavingArrivals(ArrivalSource source, boolean onRequest, boolean ad
                                     spec.stop().graceMillis(),
                                     spec.stop().leadMillis()))
                     : spec;
-        }
-
-        @Override
-        public Optional<WorkMix> foreseen() {
-            return jobs.foreseen();
         }
     }
 }

@@ -3,9 +3,7 @@ package io.stoker.simulator.workload;
 import io.stoker.model.Draws;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
-import io.stoker.scheduler.score.WorkMix;
 import java.util.List;
-import java.util.Optional;
 
 /// Jobs of another source, each with a node selector that the seed draws, unless it has one.
 ///
@@ -21,7 +19,8 @@ public record SelectorArrivals(ArrivalSource source, List<String> selectors)
         return new Selecting(source.arrivals(seed, gpuCapacityMilli), selectors, seed);
     }
 
-    private record Selecting(Arrivals jobs, List<String> selectors, long seed) implements Arrivals {
+    private record Selecting(Arrivals jobs, List<String> selectors, long seed)
+            implements SimulatedJobs.Rewritten {
         @Override
         public JobSpec spec(int index, long startAt) {
             Draws draws = Draws.stream(seed + index * 0x9E3779B97F4A7C15L, "workload/selector");
@@ -30,21 +29,6 @@ public record SelectorArrivals(ArrivalSource source, List<String> selectors)
             return selector.isEmpty() || !NodeSelector.of(job).isEmpty()
                     ? job
                     : NodeSelector.with(job, "", selector);
-        }
-
-        @Override
-        public int count() {
-            return jobs.count();
-        }
-
-        @Override
-        public long atMillis(int index) {
-            return jobs.atMillis(index);
-        }
-
-        @Override
-        public Optional<WorkMix> foreseen() {
-            return jobs.foreseen();
         }
     }
 }

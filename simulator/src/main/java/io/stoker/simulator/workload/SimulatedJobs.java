@@ -7,6 +7,8 @@ import io.stoker.model.Realm;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workload;
+import io.stoker.scheduler.score.WorkMix;
+import java.util.Optional;
 
 /// Job specifications for simulated nodes.
 final class SimulatedJobs {
@@ -49,5 +51,25 @@ final class SimulatedJobs {
     static WorkerRequest withHostShare(GpuRequest gpus) {
         int milli = Math.max(gpus.totalMilli(), 250);
         return new WorkerRequest(gpus, milli * 4, milli * 16L * 1_024 / 1_000);
+    }
+
+    /// The jobs of another source at the same times, with changed specifications.
+    interface Rewritten extends Arrivals {
+        Arrivals jobs();
+
+        @Override
+        default int count() {
+            return jobs().count();
+        }
+
+        @Override
+        default long atMillis(int index) {
+            return jobs().atMillis(index);
+        }
+
+        @Override
+        default Optional<WorkMix> foreseen() {
+            return jobs().foreseen();
+        }
     }
 }

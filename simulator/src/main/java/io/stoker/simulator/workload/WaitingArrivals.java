@@ -2,8 +2,6 @@ package io.stoker.simulator.workload;
 
 import io.stoker.model.JobSpec;
 import io.stoker.model.cost.WaitFor;
-import io.stoker.scheduler.score.WorkMix;
-import java.util.Optional;
 
 /// A workload whose jobs wait for cheap or clean hours. A job without an expected run time or a
 /// limit does not wait.
@@ -17,16 +15,8 @@ public record WaitingArrivals(ArrivalSource inner, WaitFor waitFor, long slackMi
         return new Waiting(inner.arrivals(seed, gpuCapacityMilli), waitFor, slackMillis);
     }
 
-    private record Waiting(Arrivals jobs, WaitFor waitFor, long slackMillis) implements Arrivals {
-        @Override
-        public int count() {
-            return jobs.count();
-        }
-
-        @Override
-        public long atMillis(int index) {
-            return jobs.atMillis(index);
-        }
+    private record Waiting(Arrivals jobs, WaitFor waitFor, long slackMillis)
+            implements SimulatedJobs.Rewritten {
 
         @Override
         public JobSpec spec(int index, long startAt) {
@@ -40,11 +30,6 @@ public record WaitingArrivals(ArrivalSource inner, WaitFor waitFor, long slackMi
                             ? job
                             : SimulatedJobs.due(job, startAt + atMillis(index) + run + slackMillis);
             return due.withTime(due.time().withWaitFor(waitFor));
-        }
-
-        @Override
-        public Optional<WorkMix> foreseen() {
-            return jobs.foreseen();
         }
     }
 }

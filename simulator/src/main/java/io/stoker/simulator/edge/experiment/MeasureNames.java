@@ -14,6 +14,10 @@ import java.util.stream.IntStream;
 
 /// Tells a measure from a typing error.
 public final class MeasureNames {
+    /// Measures of the machine that simulates, which differ between equal runs.
+    public static final List<String> WALL_CLOCK =
+            List.of("wallSeconds", "eventsPerSecond", "decisionsPerSecond", "peakHeapMiB");
+
     static final String REASONS = "waitReasonRatio.";
 
     /// Measures that only some runs have.

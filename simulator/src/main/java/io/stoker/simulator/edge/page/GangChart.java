@@ -1,5 +1,6 @@
 package io.stoker.simulator.edge.page;
 
+import io.stoker.simulator.plan.Plain;
 import io.stoker.simulator.report.GangLine;
 import java.util.List;
 
@@ -23,7 +24,7 @@ final class GangChart {
             GangLine gang = gangs.get(row);
             int top = row * TALL;
             out.raw("<text class=\"up\" x=\"" + (LEFT - 6) + "\" y=\"" + (top + 10) + "\">");
-            out.text("%s, %s GPUs".formatted(label(gang), Markup.number(gang.gpus())))
+            out.text("%s, %s GPUs".formatted(label(gang), Plain.number(gang.gpus())))
                     .raw("</text>");
             double waitsFrom = gang.submittedSeconds();
             for (GangLine.Run run : gang.attempts()) {
@@ -43,7 +44,7 @@ final class GangChart {
         }
         for (double tick : time.ticks(true)) {
             out.raw("<text class=\"across\" x=\"").at(x(time, tick));
-            out.raw("\" y=\"" + (height - 5) + "\">").text(Markup.span(tick)).raw("</text>");
+            out.raw("\" y=\"" + (height - 5) + "\">").text(Plain.span(tick)).raw("</text>");
         }
         out.raw("</svg><p class=\"legend\"><span><i class=\"waits\"></i>waits</span>");
         out.raw("<span><i class=\"starts\"></i>starts</span><span><i class=\"a\"></i>runs</span>");
@@ -64,7 +65,7 @@ final class GangChart {
         }
         out.raw("<rect class=\"" + kind + "\" x=\"").at(left).raw("\" y=\"" + (top + 1));
         out.raw("\" width=\"").at(Math.max(0.5, wide)).raw("\" height=\"" + (TALL - 4));
-        out.raw("\"><title>").text(words + ", " + Markup.span(to - from)).raw("</title></rect>");
+        out.raw("\"><title>").text(words + ", " + Plain.span(to - from)).raw("</title></rect>");
     }
 
     private static double x(Scale time, double seconds) {

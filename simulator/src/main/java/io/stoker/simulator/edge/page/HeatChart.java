@@ -1,5 +1,6 @@
 package io.stoker.simulator.edge.page;
 
+import io.stoker.simulator.plan.Plain;
 import io.stoker.simulator.report.HeatMap;
 import java.util.List;
 
@@ -61,7 +62,7 @@ final class HeatChart {
         Scale time = Scale.upTo(columns * heat.columnSeconds());
         for (double tick : time.ticks(true)) {
             out.raw("<text class=\"across\" x=\"").at(LEFT + time.place(tick) * (WIDTH - LEFT));
-            out.raw("\" y=\"" + (height - 5) + "\">").text(Markup.span(tick)).raw("</text>");
+            out.raw("\" y=\"" + (height - 5) + "\">").text(Plain.span(tick)).raw("</text>");
         }
         out.raw("</svg>");
     }

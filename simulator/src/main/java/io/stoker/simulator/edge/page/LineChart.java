@@ -1,5 +1,6 @@
 package io.stoker.simulator.edge.page;
 
+import io.stoker.simulator.plan.Plain;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.function.DoubleFunction;
@@ -91,7 +92,7 @@ final class LineChart {
             double x = x(tick);
             out.raw("<path class=\"grid\" d=\"M").at(x).raw(" " + (HEIGHT - BOTTOM) + "v4\"/>");
             out.raw("<text class=\"across\" x=\"").at(x).raw("\" y=\"" + (HEIGHT - 8) + "\">");
-            out.text(time ? Markup.span(tick) : Markup.number(tick)).raw("</text>");
+            out.text(time ? Plain.span(tick) : Plain.number(tick)).raw("</text>");
         }
     }
 

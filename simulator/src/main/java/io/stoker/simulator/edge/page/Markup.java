@@ -1,6 +1,5 @@
 package io.stoker.simulator.edge.page;
 
-import io.stoker.simulator.plan.Plain;
 import java.util.List;
 
 /// Writes HTML and SVG. Text is always escaped; only this package's own words are markup.
@@ -65,14 +64,6 @@ final class Markup {
             out.append('.').append(Math.abs(tenths % 10));
         }
         return this;
-    }
-
-    static String number(double value) {
-        return Plain.number(value);
-    }
-
-    static String span(double seconds) {
-        return Plain.span(seconds);
     }
 
     @Override

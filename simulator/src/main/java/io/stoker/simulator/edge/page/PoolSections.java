@@ -1,5 +1,6 @@
 package io.stoker.simulator.edge.page;
 
+import io.stoker.simulator.plan.Plain;
 import io.stoker.simulator.pool.PoolResult;
 import java.util.List;
 
@@ -25,7 +26,7 @@ final class PoolSections {
         COLUMNS.forEach(column -> out.element("th", "", column));
         for (PoolResult pool : pools) {
             out.raw("</tr><tr>").element("td", "", pool.name());
-            pool.numbers().values().forEach(value -> out.element("td", "", Markup.number(value)));
+            pool.numbers().values().forEach(value -> out.element("td", "", Plain.number(value)));
         }
         out.raw("</tr></table></section>");
         pools.forEach(pool -> chart(out, pool));
@@ -40,7 +41,7 @@ final class PoolSections {
                         Scale.upTo(Math.max(1, at[at.length - 1])),
                         Scale.upTo(pool.max()),
                         true,
-                        Markup::number)
+                        Plain::number)
                 .draw(
                         out,
                         title,

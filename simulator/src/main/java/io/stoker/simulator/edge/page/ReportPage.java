@@ -1,5 +1,6 @@
 package io.stoker.simulator.edge.page;
 
+import io.stoker.simulator.plan.Plain;
 import io.stoker.simulator.pool.PoolResult;
 import io.stoker.simulator.report.Detail;
 import io.stoker.simulator.report.Distribution;
@@ -111,26 +112,26 @@ public final class ReportPage {
         time("99 % wait at most", measures.waitSeconds().map(Distribution::p99));
         time("mean completion time", measures.jctSeconds().map(Distribution::mean));
         percent("deadlines missed", measures.deadlineMissRatio());
-        measures.jainIndex().ifPresent(it -> figure("Jain's index of users", Markup.number(it)));
-        figure("back into the queue", Markup.number(measures.restarts()));
-        figure("nodes lost", Markup.number(measures.nodeLosses()));
+        measures.jainIndex().ifPresent(it -> figure("Jain's index of users", Plain.number(it)));
+        figure("back into the queue", Plain.number(measures.restarts()));
+        figure("nodes lost", Plain.number(measures.nodeLosses()));
         percent("node time lost", measures.nodeDownRatio());
         measures.energyKwh()
-                .ifPresent(it -> figure("energy of the GPUs", Markup.number(it) + " kWh"));
+                .ifPresent(it -> figure("energy of the GPUs", Plain.number(it) + " kWh"));
         measures.costDollars()
-                .ifPresent(it -> figure("held GPU time costs", "$" + Markup.number(it)));
-        measures.carbonKg().ifPresent(it -> figure("carbon dioxide", Markup.number(it) + " kg"));
+                .ifPresent(it -> figure("held GPU time costs", "$" + Plain.number(it)));
+        measures.carbonKg().ifPresent(it -> figure("carbon dioxide", Plain.number(it) + " kg"));
         measures.wearHours()
-                .ifPresent(it -> figure("GPU-hours aged, as at 60 °C", Markup.number(it)));
+                .ifPresent(it -> figure("GPU-hours aged, as at 60 °C", Plain.number(it)));
         out.raw("</div>");
     }
 
     private void percent(String what, OptionalDouble ratio) {
-        ratio.ifPresent(value -> figure(what, Markup.number(100 * value) + " %"));
+        ratio.ifPresent(value -> figure(what, Plain.number(100 * value) + " %"));
     }
 
     private void time(String what, Optional<Double> seconds) {
-        seconds.ifPresent(value -> figure(what, Markup.span(value)));
+        seconds.ifPresent(value -> figure(what, Plain.span(value)));
     }
 
     private void figure(String what, String value) {
@@ -203,7 +204,7 @@ public final class ReportPage {
 
     private void chart(String title, double most, List<LineChart.Curve> curves) {
         section(title);
-        new LineChart(Scale.upTo(endSeconds), Scale.upTo(most), true, Markup::number)
+        new LineChart(Scale.upTo(endSeconds), Scale.upTo(most), true, Plain::number)
                 .draw(out, title, curves);
         out.raw("</section>");
     }
@@ -263,8 +264,8 @@ public final class ReportPage {
         for (HeldShare share : detail.heldTime()) {
             double percent = 100 * share.gpuHours() / whole;
             out.raw("<tr>").element("td", "", share.use());
-            out.element("td", "", Markup.number(share.gpuHours()));
-            out.element("td", "", Markup.number(percent) + " %");
+            out.element("td", "", Plain.number(share.gpuHours()));
+            out.element("td", "", Plain.number(percent) + " %");
             out.raw("<td class=\"bar\"><i style=\"width:").at(percent).raw("%\"></i></td></tr>");
         }
         out.raw("</table></section>");
@@ -287,7 +288,7 @@ public final class ReportPage {
                         "td",
                         "",
                         each.backSeconds()
-                                .map(found -> Markup.span(of.applyAsDouble(found)))
+                                .map(found -> Plain.span(of.applyAsDouble(found)))
                                 .orElse("never"));
             }
             out.raw("</tr>");
@@ -306,9 +307,9 @@ public final class ReportPage {
         for (UserLine user : users.subList(0, Math.min(20, users.size()))) {
             out.raw("<tr>").element("td", "", user.name());
             out.element("td", "", Integer.toString(user.jobs()));
-            out.element("td", "", Markup.number(user.gpuHours()));
-            out.element("td", "", Markup.span(user.meanWaitSeconds()));
-            out.element("td", "", Markup.number(100 * user.runShare()) + " %").raw("</tr>");
+            out.element("td", "", Plain.number(user.gpuHours()));
+            out.element("td", "", Plain.span(user.meanWaitSeconds()));
+            out.element("td", "", Plain.number(100 * user.runShare()) + " %").raw("</tr>");
         }
         out.raw("</table>");
         if (users.size() > 20) {

@@ -1,5 +1,6 @@
 package io.stoker.simulator.edge.page;
 
+import io.stoker.simulator.plan.Plain;
 import io.stoker.simulator.serve.ServiceResult;
 import java.util.List;
 import java.util.stream.DoubleStream;
@@ -38,19 +39,18 @@ final class ServiceSections {
                             one.predictiveScaleUps(),
                             Math.rint(one.requests()),
                             Math.rint(one.refused()))
-                    .forEach(value -> out.element("td", "", Markup.number(value)));
+                    .forEach(value -> out.element("td", "", Plain.number(value)));
             Stream.of(
                             one.latencySeconds().map(ServiceResult.Latency::p50),
                             one.latencySeconds().map(ServiceResult.Latency::p99),
                             one.firstTokenSeconds().map(ServiceResult.Latency::p99))
-                    .forEach(
-                            seconds -> out.element("td", "", seconds.map(Markup::span).orElse("")));
+                    .forEach(seconds -> out.element("td", "", seconds.map(Plain::span).orElse("")));
             out.element(
                     "td",
                     "",
                     one.cacheHitRatio().isEmpty()
                             ? ""
-                            : Markup.number(100 * one.cacheHitRatio().getAsDouble()) + " %");
+                            : Plain.number(100 * one.cacheHitRatio().getAsDouble()) + " %");
         }
         out.raw("</tr></table></section>");
         services.stream().filter(one -> !one.timeline().isEmpty()).forEach(one -> chart(out, one));
@@ -71,7 +71,7 @@ final class ServiceSections {
                         Scale.upTo(at[at.length - 1]),
                         Scale.upTo(Math.max(1, highest)),
                         true,
-                        Markup::number)
+                        Plain::number)
                 .draw(
                         out,
                         title,

@@ -2,6 +2,7 @@ package io.stoker.simulator.edge.page;
 
 import io.stoker.simulator.edge.trace.BrokenRow;
 import io.stoker.simulator.edge.trace.RequestTrace;
+import io.stoker.simulator.plan.Plain;
 import io.stoker.simulator.profile.TraceProfile;
 import io.stoker.simulator.report.Distribution;
 import io.stoker.simulator.workload.PlainRow;
@@ -72,13 +73,13 @@ public final class TracePage {
 
     private void figures(TraceProfile profile) {
         out.raw("<div class=\"figures\">");
-        figure(Markup.number(profile.jobs()), "jobs");
-        figure(Markup.span(profile.spanSeconds()), "from the first submission to the last");
-        figure(Markup.number(profile.gpuHours()), "GPU-hours");
-        figure(Markup.number(profile.offeredGpus()), "GPUs wanted on average");
-        figure(Markup.number(profile.demand().peakGpus()), "GPUs wanted at once at most");
-        figure(Markup.span(profile.runSeconds().p50()), "half of the jobs run at most");
-        figure(Markup.span(profile.runSeconds().p99()), "99 % of the jobs run at most");
+        figure(Plain.number(profile.jobs()), "jobs");
+        figure(Plain.span(profile.spanSeconds()), "from the first submission to the last");
+        figure(Plain.number(profile.gpuHours()), "GPU-hours");
+        figure(Plain.number(profile.offeredGpus()), "GPUs wanted on average");
+        figure(Plain.number(profile.demand().peakGpus()), "GPUs wanted at once at most");
+        figure(Plain.span(profile.runSeconds().p50()), "half of the jobs run at most");
+        figure(Plain.span(profile.runSeconds().p99()), "99 % of the jobs run at most");
         out.raw("</div>");
     }
 
@@ -127,7 +128,7 @@ public final class TracePage {
     private void chart(String title, Scale across, boolean time, LineChart.Curve curve) {
         out.raw("<section>").element("h2", "", title);
         double most = Arrays.stream(curve.ys()).max().orElse(1);
-        new LineChart(across, Scale.upTo(most), time, Markup::number)
+        new LineChart(across, Scale.upTo(most), time, Plain::number)
                 .draw(out, title, List.of(curve));
         out.raw("</section>");
     }
@@ -165,12 +166,12 @@ public final class TracePage {
             out.raw("<tr>");
             out.element("td", "", group.name().isEmpty() ? "unknown" : group.name());
             out.element("td", "", Integer.toString(group.jobs()));
-            out.element("td", "", Markup.number(group.gpuHours()));
+            out.element("td", "", Plain.number(group.gpuHours()));
             out.element(
                     "td",
                     "",
-                    hours == 0 ? "" : Markup.number(100 * group.gpuHours() / hours) + " %");
-            out.element("td", "", Markup.span(run.p50())).element("td", "", Markup.span(run.p99()));
+                    hours == 0 ? "" : Plain.number(100 * group.gpuHours() / hours) + " %");
+            out.element("td", "", Plain.span(run.p50())).element("td", "", Plain.span(run.p99()));
             out.raw("</tr>");
         }
         out.raw("</table>");

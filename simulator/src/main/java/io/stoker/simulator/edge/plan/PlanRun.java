@@ -38,8 +38,6 @@ import java.util.stream.Collectors;
 
 public final class PlanRun {
     private static final long MONTH_MILLIS = 730 * 3_600_000L;
-    private static final List<String> WALL_CLOCK =
-            List.of("wallSeconds", "eventsPerSecond", "decisionsPerSecond", "peakHeapMiB");
 
     private final Question question;
     private final Axis axis;
@@ -234,7 +232,7 @@ public final class PlanRun {
         if (!drawn
                 && row.cells().entrySet().stream()
                         .allMatch(cell ->
-                                WALL_CLOCK.contains(cell.getKey())
+                                MeasureNames.WALL_CLOCK.contains(cell.getKey())
                                         || cell.getValue().halfWidth()
                                                 <= 1e-9 * cell.getValue().mean())) {
             needed = seeds.subList(0, 1);

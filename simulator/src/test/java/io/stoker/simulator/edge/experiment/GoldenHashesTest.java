@@ -26,8 +26,6 @@ class GoldenHashesTest {
     private static final Path GOLDEN = Path.of("src/test/resources/golden/hashes.txt");
     private static final Path ACTUAL = Path.of("target/hashes.txt");
     private static final int HASH_DIGITS = 16;
-    private static final List<String> WALL_CLOCK =
-            List.of("wallSeconds", "eventsPerSecond", "decisionsPerSecond", "peakHeapMiB");
 
     private static final String EXPERIMENT =
             """
@@ -85,7 +83,7 @@ class GoldenHashesTest {
 
     private static String measures(Result result) throws IOException {
         ObjectNode json = (ObjectNode) new ObjectMapper().readTree(ResultFiles.json(result));
-        json.remove(WALL_CLOCK);
+        json.remove(MeasureNames.WALL_CLOCK);
         json.remove("stateHash");
         return json.toString();
     }

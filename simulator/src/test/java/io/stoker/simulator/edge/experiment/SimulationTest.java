@@ -29,8 +29,6 @@ class SimulationTest {
     private static final Path EXAMPLES = Path.of("..", "examples", "experiments");
     private static final TraceFolder TRACES =
             new TraceFolder(Optional.ofNullable(System.getenv(TraceFolder.VARIABLE)), Path.of("."));
-    private static final List<String> WALL_CLOCK =
-            List.of("wallSeconds", "eventsPerSecond", "decisionsPerSecond", "peakHeapMiB");
 
     @TempDir Path folder;
 
@@ -41,7 +39,7 @@ class SimulationTest {
 
     private static JsonNode withoutWallClock(Result result) throws IOException {
         ObjectNode json = (ObjectNode) new ObjectMapper().readTree(ResultFiles.json(result));
-        json.remove(WALL_CLOCK);
+        json.remove(MeasureNames.WALL_CLOCK);
         return json;
     }
 
