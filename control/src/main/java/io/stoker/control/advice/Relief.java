@@ -7,6 +7,7 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.cost.QueueLimits;
+import io.stoker.model.reason.ReasonText;
 import io.stoker.scheduler.cost.LimitReached;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -97,7 +98,7 @@ record Relief(String change, Runnable make, Runnable undo) {
                 yield queue(
                         fork,
                         no.queue(),
-                        "a quota of %s GPUs".formatted(gpus(quota)),
+                        "a quota of %s GPUs".formatted(ReasonText.decimal(quota)),
                         spec -> spec.withQuota(quota));
             }
             case PendingReason.PowerBudget no -> Optional.of(power(fork, no));
@@ -112,7 +113,8 @@ record Relief(String change, Runnable make, Runnable undo) {
     // Names the options of `stoker queue set` that are too low. A limit of 0 is none.
     private static String limits(
             String suffix, long gpuMilli, long maxGpuMilli, int jobs, int maxJobs) {
-        String moreGpus = "--max-gpus%s raised to %s".formatted(suffix, gpus(gpuMilli));
+        String moreGpus =
+                "--max-gpus%s raised to %s".formatted(suffix, ReasonText.decimal(gpuMilli));
         String moreJobs = "--max-jobs%s raised to %d".formatted(suffix, jobs);
         if (maxJobs == 0 || jobs <= maxJobs) {
             return moreGpus;
@@ -120,10 +122,6 @@ record Relief(String change, Runnable make, Runnable undo) {
         return maxGpuMilli == 0 || gpuMilli <= maxGpuMilli
                 ? moreJobs
                 : moreGpus + " and " + moreJobs;
-    }
-
-    private static String gpus(long milli) {
-        return java.math.BigDecimal.valueOf(milli, 3).stripTrailingZeros().toPlainString();
     }
 
     private static Optional<Relief> queue(

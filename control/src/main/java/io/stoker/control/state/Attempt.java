@@ -266,10 +266,6 @@ public final class Attempt {
         return startedAt;
     }
 
-    public int started() {
-        return started;
-    }
-
     public int number() {
         return number;
     }

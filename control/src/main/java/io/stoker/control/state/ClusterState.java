@@ -14,7 +14,6 @@ import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeImage;
-import io.stoker.model.NodeLease;
 import io.stoker.model.NodeLocations;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
@@ -255,11 +254,6 @@ public final class ClusterState {
     /// {@return what all controllers understand, see [FeatureLevel]}
     public int featureLevel() {
         return featureLevel;
-    }
-
-    /// {@return a node's witnesses and planned stop; empty when it has accepted no witnesses}
-    public Optional<NodeLease> lease(int nodeId) {
-        return Optional.ofNullable(leases.get(nodeId));
     }
 
     /// {@return who may use the cluster}

@@ -28,10 +28,6 @@ final class MovingJobs {
         }
     }
 
-    void clear() {
-        moving.clear();
-    }
-
     /// {@return whether it was stopped to move, and has not started at its new place}
     private static boolean moves(JobImage job) {
         return job.state() == JobState.PENDING

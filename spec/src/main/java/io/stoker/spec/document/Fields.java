@@ -1,5 +1,6 @@
 package io.stoker.spec.document;
 
+import io.stoker.model.reason.ReasonText;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
@@ -139,7 +140,7 @@ public final class Fields {
     public OptionalLong thousandths(String name, long least, long most) {
         return quantity(
                 name,
-                "a number from " + plain(least) + " to " + plain(most),
+                "a number from " + ReasonText.decimal(least) + " to " + ReasonText.decimal(most),
                 text ->
                         Quantities.number(text).stream()
                                 .map(number -> number.movePointRight(3))
@@ -148,10 +149,6 @@ public final class Fields {
                                 .mapToLong(milli ->
                                         milli.setScale(0, RoundingMode.HALF_UP).longValue())
                                 .findFirst());
-    }
-
-    private static String plain(long milli) {
-        return BigDecimal.valueOf(milli, 3).stripTrailingZeros().toPlainString();
     }
 
     /// {@return what `parser` makes of the text or number under the name}

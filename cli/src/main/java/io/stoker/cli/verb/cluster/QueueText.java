@@ -8,6 +8,7 @@ import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.output.Spans;
 import io.stoker.model.reason.Plural;
+import io.stoker.model.reason.ReasonText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -78,7 +79,9 @@ final class QueueText {
                                 status.pendingGpuMilli() == 0
                                         ? ""
                                         : " ("
-                                                + Plural.of(gpus(status.pendingGpuMilli()), "GPU")
+                                                + Plural.of(
+                                                        ReasonText.gpus(status.pendingGpuMilli()),
+                                                        "GPU")
                                                 + " requested)"));
         return lines;
     }
@@ -88,7 +91,7 @@ final class QueueText {
                 ? "none"
                 : "%s, borrowing %s, lending %s"
                         .formatted(
-                                Plural.of(gpus(spec.quotaGpuMilli()), "GPU"),
+                                Plural.of(ReasonText.gpus(spec.quotaGpuMilli()), "GPU"),
                                 atMost(spec.borrowGpuMilli()),
                                 atMost(spec.lendGpuMilli()));
     }
@@ -97,14 +100,14 @@ final class QueueText {
         String held =
                 "%s, recent average %s"
                         .formatted(
-                                Plural.of(gpus(status.heldGpuMilli()), "GPU"),
-                                gpus(status.recentGpuMilli()));
+                                Plural.of(ReasonText.gpus(status.heldGpuMilli()), "GPU"),
+                                ReasonText.gpus(status.recentGpuMilli()));
         long borrowed = status.borrowedGpuMilli();
         return spec.quotaGpuMilli() == 0 || borrowed == 0
                 ? held
                 : held
                         + "; %s borrowed beyond the quota (including child queues), which other queues can reclaim"
-                                .formatted(gpus(status.borrowedGpuMilli()));
+                                .formatted(ReasonText.gpus(status.borrowedGpuMilli()));
     }
 
     private static String own(String name) {
@@ -121,26 +124,19 @@ final class QueueText {
     }
 
     private static String atMost(long milli) {
-        return milli < 0 ? "unlimited" : "up to " + gpus(milli);
+        return milli < 0 ? "unlimited" : "up to " + ReasonText.gpus(milli);
     }
 
     /// Zero means no limit.
     private static String limits(long gpuMilli, int jobs) {
         List<String> set = new ArrayList<>();
         if (gpuMilli > 0) {
-            set.add(Plural.of(gpus(gpuMilli), "GPU"));
+            set.add(Plural.of(ReasonText.gpus(gpuMilli), "GPU"));
         }
         if (jobs > 0) {
             set.add(Plural.of(jobs, "job"));
         }
         return set.isEmpty() ? "none" : String.join(", ", set);
-    }
-
-    static String gpus(long milli) {
-
-        return milli % 1_000 == 0
-                ? Long.toString(milli / 1_000)
-                : String.format(Locale.ROOT, "%.3f", milli / 1_000.0);
     }
 
     static Listing<Queue> listing() {
@@ -164,7 +160,9 @@ final class QueueText {
     private static String quotaCell(Queue queue) {
         long quota = queue.spec().quotaGpuMilli();
         long borrowed = queue.status().borrowedGpuMilli();
-        return quota == 0 ? "-" : gpus(quota) + (borrowed == 0 ? "" : "+" + gpus(borrowed));
+        return quota == 0
+                ? "-"
+                : ReasonText.gpus(quota) + (borrowed == 0 ? "" : "+" + ReasonText.gpus(borrowed));
     }
 
     private static String oldest(Queue queue) {

@@ -35,6 +35,7 @@ import io.stoker.model.feature.SetupCommand;
 import io.stoker.model.files.JobFiles;
 import io.stoker.model.interactive.Interactive;
 import io.stoker.model.interactive.Notification;
+import io.stoker.model.reason.ReasonText;
 import io.stoker.server.http.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -287,19 +288,15 @@ public final class JobSpecShape {
     private static String request(int workers, WorkerRequest worker) {
         GpuRequest gpus = worker.gpus();
         if (gpus.count() == 0) {
-            return "%dx%s cpu".formatted(workers, decimal(worker.cpuMilli()));
+            return "%dx%s cpu".formatted(workers, ReasonText.decimal(worker.cpuMilli()));
         }
         String each =
                 gpus.wantsMig()
                         ? gpus.mig()
                         : gpus.fractional()
-                                ? decimal(gpus.milliEach())
+                                ? ReasonText.decimal(gpus.milliEach())
                                 : Integer.toString(gpus.count());
         String types = gpus.types().isEmpty() ? "" : " " + String.join("|", gpus.types());
         return workers + "x" + each + types;
-    }
-
-    private static String decimal(long milli) {
-        return java.math.BigDecimal.valueOf(milli, 3).stripTrailingZeros().toPlainString();
     }
 }
