@@ -88,9 +88,11 @@ public final class Arguments {
     /// @param missing the message when there is none
     public List<String> names(String kind, String missing) {
         if (positionals().isEmpty()) {
-            throw CliFailure.usage(missing);
-        }
-        return positionals().stream()
+            throw CliFailure.usage(missing); }
+return names(kind); }
+
+/// {@return the same, which may be empty}
+public List<String> names(String kind) { return positionals().stream()
                 .map(word -> word.startsWith(kind + "/") ? word.substring(kind.length() + 1) : word)
                 .toList();
     }

@@ -183,7 +183,7 @@ class RestoreIT {
         await("fault ls -o json", QUARANTINED);
         Json token = JsonReader.read(run(admin(), "token create eve -o json"));
         revokedToken = token.at("secret").text();
-        run(admin(), "token revoke " + token.at("id").text());
+        run(admin(), "token revoke token/" + token.at("id").text());
     }
 
     private AgentProcess agent(String name) {

@@ -150,7 +150,7 @@ public final class KeyVerb {
         Reply<ModelKey> reply =
                 Servers.client(arguments, session)
                         .keys()
-                        .update(arguments.positionals().getFirst(), change);
+                        .update(arguments.names("key").getFirst(), change);
         listing().printOne(session, format, reply.json(), reply.value());
         return ExitCode.OK;
     }
@@ -160,7 +160,7 @@ public final class KeyVerb {
             throw CliFailure.usage("expected the id of a key; `stoker key list` lists them");
         }
         StokerClient client = Servers.client(arguments, session);
-        for (String id : arguments.positionals()) {
+        for (String id : arguments.names("key")) {
             client.keys().revoke(id);
             session.out().println("key " + id + " is revoked");
         }

@@ -202,7 +202,7 @@ public final class TokenVerb {
             throw CliFailure.usage("expected the id of a token; `stoker token list` lists them");
         }
         StokerClient client = Servers.client(arguments, session);
-        for (String id : arguments.positionals()) {
+        for (String id : arguments.names("token")) {
             client.tokens().revoke(id);
             session.out().println("token " + id + " is revoked");
         }

@@ -40,7 +40,7 @@ public final class ControllersVerb extends NamedVerb {
 
     @Override
     public int run(Arguments arguments, Session session) {
-        List<String> words = arguments.positionals();
+        List<String> words = arguments.names("controller");
         StokerClient client = Servers.client(arguments, session);
         if (words.isEmpty()) {
             listing()
