@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 FORK = multiprocessing.get_context("fork")
+RELEASED = Path(__file__).resolve().with_name("checkpoints-0.3.0")
 KILL, FREEZE = signal.SIGKILL, signal.SIGSTOP
 
 

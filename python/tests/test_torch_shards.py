@@ -10,7 +10,7 @@ import unittest
 from functools import partial
 from typing import Any
 
-from gangs import FREEZE, KILL
+from gangs import FREEZE, KILL, RELEASED
 from loops import SAMPLES, LoopTest, mean_loss, network, say, share, torch, weights
 from stoker.torch import Training, init_group
 
@@ -81,6 +81,13 @@ class ShardsTest(LoopTest):
         self.assertEqual(self.said("loss")[0][0], 5)
         self.fields["group"] = 1
         self.refuses(partial(self.loop, "fsdp"), "expected 1 shards, found 2", workers=1)
+
+    def test_a_checkpoint_of_0_3_0_resumes(self) -> None:
+        expected = self.train(partial(self.loop, ""), 1)
+        self.fields["group"], self.variables["WORLD_SIZE"] = 2, "1"
+        self.variables["STOKER_RESUME_FROM"] = str(RELEASED / "step-5.shard-0-of-2.pt")
+        self.close_to(self.train(partial(self.loop, "fsdp"), 2), expected)
+        self.assertEqual(self.said("loss")[0][0], 5)
 
     def test_tensor_parallelism_inside_elastic_workers(self) -> None:
         self.check("tp", 1, 2, 3, {2: (1, KILL), 7: (4, FREEZE)}, least=1)

@@ -5,7 +5,7 @@ import random
 import signal
 import time
 
-from gangs import KILL
+from gangs import KILL, RELEASED
 from stoker import worker
 from stoker._rpc import Interrupted, call
 from stoker.warm._meeting import attempt_key
@@ -148,6 +148,14 @@ class WarmTest(WarmGangTest):
         self.assertEqual(self.result(), expected)
         self.launch("ddp", workers=1)
         self.exits(6, 1, "expected format 1 and 1 ranks, found 1 and 2")
+
+    def test_a_checkpoint_of_0_3_0_resumes(self):
+        samples, expected = self.undisturbed("ddp")
+        self.launch("ddp", STOKER_RESUME_FROM=RELEASED / "warm-step-5")
+        later, results = self.result()
+        self.assertEqual(later, [one for one in samples if one[0] >= 5])
+        for key in ("scale", "batches"):  # The weights' last bits depend on the processor.
+            self.assertEqual(results[0][key], expected[0][key])
 
     def test_an_error_that_repeats_ends_the_attempt_after_a_save(self):
         self.fault(3, 1, "always")
