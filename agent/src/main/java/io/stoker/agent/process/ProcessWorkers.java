@@ -172,7 +172,8 @@ public final class ProcessWorkers implements AutoCloseable {
                         engine,
                         containers,
                         attachments,
-                        new WorkerOutputs(directories, enclosure));
+                        new WorkerOutputs(directories, enclosure),
+                        stops);
         this.listener = listener;
         this.launchers = pool("stoker-launch-");
         this.finishers = pool("stoker-finish-");

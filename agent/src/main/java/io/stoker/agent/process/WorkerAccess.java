@@ -1,6 +1,7 @@
 package io.stoker.agent.process;
 
 import io.stoker.agent.container.Engine;
+import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.files.WorkerOutputs;
 import io.stoker.agent.os.ProcessStat;
@@ -11,6 +12,7 @@ import io.stoker.agent.sandbox.ContainerLaunch;
 import io.stoker.agent.sandbox.Enclosure;
 import io.stoker.agent.sandbox.Handover;
 import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.Cause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +51,7 @@ public final class WorkerAccess {
     private final BatchContainers containers;
     private final Attachments attachments;
     private final WorkerOutputs outputs;
+    private final StopSignals stops;
 
     WorkerAccess(
             Function<WorkerKey, Optional<LiveWorker>> workers,
@@ -56,7 +59,9 @@ public final class WorkerAccess {
             Engine engine,
             BatchContainers containers,
             Attachments attachments,
-            WorkerOutputs outputs) {
+            WorkerOutputs outputs,
+            StopSignals stops) {
+        this.stops = stops;
         this.outputs = outputs;
         this.workers = workers;
         this.enclosure = enclosure;
@@ -94,6 +99,14 @@ public final class WorkerAccess {
     /// Adds a line to a worker's log.
     public void explain(WorkerKey key, String line) {
         workers.apply(key).ifPresent(worker -> worker.directory().explain(line));
+    }
+
+    /// Kills a worker before it returns. One that is stopping keeps its grace period.
+    public void kill(WorkerKey key, String why) {
+        if (runs(key)) {
+            explain(key, why);
+            workers.apply(key).ifPresent(one -> stops.tell(one, Stage.KILL, Cause.USER_ERROR, 0));
+        }
     }
 
     /// Starts a command with pipes; no words start a shell.

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -89,19 +90,28 @@ public final class TunnelDesk implements AutoCloseable {
     }
 
     private void input(WorkerKey key, Frames frames, Runnable used) throws IOException {
-        try (OutputStream input =
+        OutputStream input =
                 workers.attachments()
                         .claimInput(key)
-                        .orElseThrow(() -> new IOException("the job waits for no input"))) {
-            // A write blocks for as long as the program does not read.
-            frames.onClose(new Duplex(InputStream.nullInputStream(), input, input)::close);
-            for (Frames.Frame frame = frames.read();
-                    frame.type() == Frames.Type.DATA;
-                    frame = frames.read()) {
-                used.run();
-                input.write(frame.bytes());
+                        .orElseThrow(() -> new IOException("the job waits for no input"));
+        AtomicBoolean partial = new AtomicBoolean();
+        // On close, because a write blocks for as long as the program does not read.
+        frames.onClose(() -> {
+            // First: the program would take the end of the pipe for the end of its input.
+            if (partial.get()) {
+                workers.kill(key, "killed: the connection was lost in the middle of its input");
             }
+            new Duplex(InputStream.nullInputStream(), input, input).close();
+        });
+        for (Frames.Frame frame = frames.read();
+                frame.type() == Frames.Type.DATA;
+                frame = frames.read()) {
+            used.run();
+            partial.set(true);
+            input.write(frame.bytes());
         }
+        partial.set(false);
+        input.close();
         frames.write(Frames.Type.EXIT, "0");
     }
 

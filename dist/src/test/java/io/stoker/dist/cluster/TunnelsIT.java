@@ -185,6 +185,17 @@ class TunnelsIT {
     }
 
     @Test
+    void aProgramNeverSeesTheEndOfPartialInput() throws IOException, InterruptedException {
+        Path copy = folder.resolve("partial");
+        String job = running("{retries: 0, labels: {stoker/stdin: client}, run: 'cat > " + copy + "'}");
+        try (Frames frames = client.jobs().tunnel(job, "stdin", Query.NONE)) {
+            frames.write(Type.DATA, "half");
+            TestWaits.await().untilAsserted(() -> assertThat(copy).hasContent("half"));
+        }
+        assertThat(ended(job).status().exitCode()).isEqualTo(137);
+    }
+
+    @Test
     void aPortOfAnotherProcessIsNotForwarded() throws IOException {
         String job = running("{ports: [web], run: sleep 100}");
         try (Frames frames =

@@ -19,12 +19,14 @@ public final class JobInput {
     private final String id;
     private final Session session;
     private final boolean terminal;
+    private final boolean detaches;
     private volatile boolean sent;
     private volatile boolean delivered;
 
-    private JobInput(StokerClient client, String id, Session session) {
+    private JobInput(StokerClient client, String id, boolean detaches, Session session) {
         this.client = client;
         this.id = id;
+        this.detaches = detaches;
         this.session = session;
         this.terminal = LocalTerminal.isInput(session);
     }
@@ -35,8 +37,10 @@ public final class JobInput {
     }
 
     /// @param client for this alone, because a client belongs to one thread
-    public static JobInput start(StokerClient client, String id, Session session) {
-        JobInput input = new JobInput(client, id, session);
+    /// @param detaches whether Ctrl-C leaves the job running
+    public static JobInput start(
+            StokerClient client, String id, boolean detaches, Session session) {
+        JobInput input = new JobInput(client, id, detaches, session);
         Thread.ofPlatform().daemon().start(input::run);
         return input;
     }
@@ -79,8 +83,22 @@ public final class JobInput {
         return awaitStart(quiet, id, _ -> {}).status().state().equals("RUNNING");
     }
 
+    /// What was typed before Ctrl-C is the whole input, so a detached job is not killed.
+    private static void endTyping(Frames frames) {
+        frames.closeAfter(Duration.ofSeconds(2));
+        try {
+            frames.write(Frames.Type.END);
+            frames.read();
+        } catch (IOException closed) {
+            // The input has ended already.
+        }
+    }
+
     private boolean deliver() {
         try (Frames frames = client.jobs().tunnel(id, "stdin", Query.NONE)) {
+            if (terminal && detaches) {
+                Runtime.getRuntime().addShutdownHook(new Thread(() -> endTyping(frames), "input"));
+            }
             frames.copy(LocalTerminal.stream(session), Frames.Type.DATA, () -> sent = true);
             frames.write(Frames.Type.END);
             delivered = frames.read().type() == Frames.Type.EXIT;

@@ -96,7 +96,8 @@ public final class RunVerb extends NamedVerb {
         if (!input) {
             return watch(new Reconnect(client, session), id, cancels, false, session);
         }
-        JobInput stdin = JobInput.start(new StokerClient(client.connection().copy()), id, session);
+        JobInput stdin =
+                JobInput.start(new StokerClient(client.connection().copy()), id, !cancels, session);
         try {
             return watch(
                     new Reconnect(client, session::say, stdin::reconnectTimeout),
