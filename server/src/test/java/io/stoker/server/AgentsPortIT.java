@@ -23,6 +23,7 @@ import io.stoker.protocol.net.FreePorts;
 import io.stoker.protocol.proto.AgentsGrpc;
 import io.stoker.protocol.proto.Bundle;
 import io.stoker.protocol.proto.CheckpointsKept;
+import io.stoker.protocol.proto.FaultSeen;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.HeartbeatSeen;
@@ -119,6 +120,32 @@ class AgentsPortIT {
         assertThat(views.wantedDrains(id)).containsExactly("no /data");
         line.beat(Heartbeat.newBuilder().setVerdict(NodeVerdict.newBuilder().setChecked(true)));
         assertThat(views.wantedDrains(id)).isEmpty();
+    }
+
+    @Test
+    void aRefusedDrainIsRetriedOnceTheLimitAllowsIt() throws Exception {
+        var shell = controller.shell();
+        List<Line> lines = List.of(new Line(node("n0")), new Line(node("n1")));
+        var fault =
+                FaultSeen.newBuilder()
+                        .setKind("GPU_ERROR")
+                        .setGpu(-1)
+                        .setReport(1)
+                        .setSource("KERNEL_LOG")
+                        .setMessage("kernel log: SXid 24007");
+        for (Line line : lines) {
+            line.ask(FromAgent.newBuilder().setFault(fault), ToAgent::hasReportSeen);
+        }
+        assertThat(shell.views().node(1).orElseThrow().drained()).isFalse();
+
+        shell.propose(at -> new Command.UndrainNode(at, 0, "ada")).get();
+        shell.upToDate().get();
+        for (Line line : lines) {
+            line.beat(Heartbeat.newBuilder().setVerdict(NodeVerdict.newBuilder().setChecked(true)));
+        }
+
+        TestWaits.await().until(() -> shell.views().node(1).orElseThrow().drained());
+        assertThat(shell.views().node(0).orElseThrow().drained()).isFalse();
     }
 
     @Test

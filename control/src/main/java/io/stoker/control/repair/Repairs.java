@@ -96,6 +96,14 @@ public final class Repairs {
                 && faults.stream().allMatch(fault -> fault.openedAt() < now - gpu.resetMillisAgo());
     }
 
+    /// {@return whether a node is in service, and the limit allows automation to drain it}
+    public static boolean mayDrain(ClusterState state, int nodeId) {
+        return state.featureLevel() >= FeatureLevel.SERVICES
+                && state.node(nodeId) instanceof Node node
+                && !node.outOfService()
+                && Quarantine.mayDrain(state);
+    }
+
     /// {@return the command by which automation drains a node}
     public static Command drain(long at, int nodeId, DrainSource source, String problem) {
         return new Command.DrainNode(at, nodeId, Quarantine.ACTOR, "automatic: " + problem, source);

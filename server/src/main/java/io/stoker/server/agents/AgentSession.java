@@ -426,6 +426,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                     NodeCheckCodec.decode(message.getVerdict(), node.get().spec().gpus().size());
             shell.viewStore().drains().checked(id, check);
             protocol.checked(shell.now(), check);
+            shell.viewStore().drains().retry(id, new ShellController(shell));
         }
         HeartbeatSeen.Builder seen = HeartbeatSeen.newBuilder().setSequence(message.getSequence());
         tests.describe(node.get(), seen);
