@@ -112,6 +112,18 @@ class NodeTestsIT {
     }
 
     @Test
+    void undrainEndsAScheduledDrainAfterAnyOther() {
+        startAgent("n1");
+        awaitOutput("n1 +passed +join", "node", "test");
+        stoker("drain", "n1", "--at", "+3d");
+        stoker("drain", "n1");
+        assertThat(stoker("undrain", "n1").out()).contains("undrain it again");
+        assertThat(stoker("reservation", "list").out()).contains("drain-n1");
+        assertThat(stoker("undrain", "n1").out()).contains("accepts jobs again");
+        assertThat(stoker("reservation", "list").out()).doesNotContain("drain-n1");
+    }
+
+    @Test
     void anOverrideEndsTheCommand() throws IOException {
         write("test.sh", "echo $$ > pid; sleep 600");
         startAgent("n1");

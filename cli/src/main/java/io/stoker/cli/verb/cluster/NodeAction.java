@@ -11,6 +11,7 @@ import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.Servers;
 import io.stoker.cli.verb.job.JobRequest;
 import io.stoker.client.StokerClient;
+import io.stoker.client.wire.ClientException;
 import io.stoker.model.reason.Plural;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
@@ -78,12 +79,7 @@ public record NodeAction(boolean draining) implements Verb {
             return drainAt(client, node, arguments.text("--at").get(), arguments);
         }
         if (!draining) {
-            Node returned = client.nodes().undrain(node).value();
-            return "node "
-                    + returned.metadata().name()
-                    + ("NODE_TEST".equals(returned.status().drainSource())
-                            ? " accepts jobs once its node test has passed; undrain it again to skip the test"
-                            : " accepts jobs again");
+            return undrain(client, node);
         }
         Node changed = client.nodes().drain(node, arguments.textOrNull("--reason")).value();
         String name = changed.metadata().name();
@@ -94,6 +90,38 @@ public record NodeAction(boolean draining) implements Verb {
                         jobs == 0
                                 ? "drained"
                                 : "draining: " + Plural.of(jobs, "job") + " still there");
+    }
+
+    /// Ends one drain. That of `--at` comes last, because it may be for other work.
+    private static String undrain(StokerClient client, String node) {
+        Node found = client.nodes().get(node).value();
+        String name = found.metadata().name();
+        boolean scheduled = hasScheduledDrain(client, name);
+        if (scheduled && !found.status().drained()) {
+            client.reservations().delete("drain-" + name);
+        } else if ("NODE_TEST"
+                .equals(client.nodes().undrain(node).value().status().drainSource())) {
+            return "node %s accepts jobs once its node test has passed; undrain it again to skip the test"
+                    .formatted(name);
+        } else if (scheduled) {
+            return "node %s still has the drain of `drain --at`; undrain it again to end that too"
+                    .formatted(name);
+        }
+        return "node %s accepts jobs again".formatted(name);
+    }
+
+    private static boolean hasScheduledDrain(StokerClient client, String name) {
+        try {
+            Reservation.Spec window = client.reservations().get("drain-" + name).value().spec();
+            return window.kind().equals("maintenance")
+                    && window.durationSeconds() == null
+                    && window.nodes().equals(List.of(name));
+        } catch (ClientException failure) {
+            if (failure.kind() != ClientException.Kind.NOT_FOUND) {
+                throw failure;
+            }
+            return false;
+        }
     }
 
     /// A drain to come is maintenance without an end: it ends when it is deleted.
