@@ -61,6 +61,9 @@ final class PortCheck {
                             "%s %d ms".formatted(Probe.TIMED_OUT, probe.timeoutMillis()), true));
         } catch (IOException failed) {
             return failed("the connection failed: " + failed.getMessage());
+        } catch (RuntimeException unexpected) {
+            // It would end the probe's thread, and its last result would stay for ever.
+            return failed("the probe failed: " + unexpected);
         }
     }
 

@@ -75,6 +75,12 @@ class PortCheckTest {
     }
 
     @Test
+    void anUnexpectedExceptionFailsOnlyThatTry() {
+        assertThat(PortCheck.failure("127.0.0.1", -1, HEALTH, "").orElseThrow().message())
+                .contains("IllegalArgumentException");
+    }
+
+    @Test
     void theNextAgentReadsTheNote(@TempDir Path directory) throws IOException {
         var note =
                 new ReplicaNote(
