@@ -91,6 +91,9 @@ public final class Node {
     /// {@return whether its workers outlive a registration with this description: labels and its
     /// place in the topology may change, and a Kubernetes node may grow}
     public boolean keepsWorkersAs(NodeSpec next, int featureLevel) {
+        if (featureLevel >= FeatureLevel.RELEASE_0_3 && changesOnlyFreeResources(next)) {
+            return keepsWorkersAs(next.toBuilder().named(spec.named()).build(), featureLevel);
+        }
         return spec.equals(next)
                 || featureLevel >= FeatureLevel.RELEASE_0_3
                         && (movedTo(next).equals(next) || changesOnlyFreeGpus(next))
@@ -99,6 +102,17 @@ public final class Node {
                         && KubeNodes.is(spec)
                         && spec.islands().isEmpty()
                         && grownTowards(next, featureLevel).equals(next);
+    }
+
+    private boolean changesOnlyFreeResources(NodeSpec next) {
+        if (holderCount == 0 || KubeNodes.is(spec) || spec.named().equals(next.named())) {
+            return false;
+        }
+        NamedResources held = NamedResources.NONE;
+        for (Worker worker : holders()) {
+            held = held.plus(worker.allocation().named(), 1);
+        }
+        return next.named().covers(held);
     }
 
     /// New MIG slices and a late driver need no idle node.

@@ -13,8 +13,10 @@ import io.stoker.model.Isolation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.MigDevice;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
+import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.feature.NodeHardware;
 import io.stoker.model.reason.NotReady;
@@ -59,6 +61,29 @@ class RealGpusTest {
         assertThat(accepted(upgraded)).isEqualTo(old);
         assertThat(HardwareChanges.accepted(upgraded, t.state(), _ -> false)).isEqualTo(upgraded);
         assertThat(accepted(replaced)).isEqualTo(replaced);
+    }
+
+    @Test
+    void newNamedResourcesEndWorkersOnlyIfTheyNoLongerFit() {
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.NEWEST));
+        NodeSpec.Builder node = NodeSpec.simulated("n", 4, "H100").toBuilder();
+        t.join(node.named(NamedResources.parse("efa=3")).build());
+        JobSpec job = job(GpuRequest.whole(1));
+        job = job.withWorker(job.worker().withNamed(NamedResources.parse("efa=2")));
+        long id = t.submit(job);
+        t.pass(2_000);
+        long epoch = t.job(id).liveAttempt().orElseThrow().epoch();
+        var running = List.of(new RunningWorker(id, epoch, 0));
+
+        for (String named : List.of("efa=4,fpga=1", "efa=2", "efa=1")) {
+            NodeSpec next = node.named(NamedResources.parse(named)).build();
+            t.ask(new Command.RegisterNode(t.now, next, "first", running));
+
+            assertThat(t.state().nodeImage(0).orElseThrow().spec()).isEqualTo(next);
+            assertThat(t.job(id).liveAttempt().filter(one -> one.epoch() == epoch).isPresent())
+                    .as(named)
+                    .isEqualTo(!named.equals("efa=1"));
+        }
     }
 
     @Test
