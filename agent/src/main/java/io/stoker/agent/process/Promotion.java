@@ -13,6 +13,7 @@ import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.CheckpointInterval;
 import io.stoker.model.Order;
 import io.stoker.model.edge.AtomicFile;
+import io.stoker.model.edge.SmallFile;
 import io.stoker.model.feature.ImexChannel;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /// Makes the program of a spare a worker. Its directory gets the worker's name, and the old name
 /// stays as a link, because its processes know that one.
@@ -30,8 +32,24 @@ record Promotion(WorkerLaunch launch, Order.StartWorker spare, LiveWorker progra
     /// Names the file for which the program waits.
     static final String VARIABLE = "STOKER_SPARE_FILE";
 
+    private static final int MAX_BYTES = 4 << 20;
+
     static Path file(WorkerDirectory directory) {
         return directory.path().resolve("promoted");
+    }
+
+    /// {@return the variables that a takeover changed for all ranks; none without one}
+    static Map<String, String> changes(WorkerDirectory directory) throws IOException {
+        Map<String, String> variables = new TreeMap<>();
+        if (Files.exists(file(directory))) {
+            for (String entry : SmallFile.regularText(file(directory), MAX_BYTES).split("\0")) {
+                int equals = entry.indexOf('=');
+                if (entry.startsWith(":") && equals > 1) {
+                    variables.put(entry.substring(1, equals), entry.substring(equals + 1));
+                }
+            }
+        }
+        return variables;
     }
 
     LiveWorker to(WorkerKey key, Order.StartWorker order) throws IOException {

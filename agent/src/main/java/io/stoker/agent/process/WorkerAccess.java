@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Function;
 
 /// Looks into running workers, and starts commands with their user, limits, environment and
@@ -166,7 +167,7 @@ public final class WorkerAccess {
                                 tty,
                                 Integer.toString(joins.size())));
         joins.forEach(join -> words.add(join.toString()));
-        Map<String, String> environment = ProcessStat.environment(worker.shim().pid());
+        SortedMap<String, String> environment = ProcessStat.environment(worker.shim().pid());
         if (Files.isDirectory(directory.container())) {
             words.addAll(
                     ContainerLaunch.of(directory)
@@ -187,7 +188,8 @@ public final class WorkerAccess {
         // user.
         words.addAll(
                 enclosure.confine(directory, Handover.command(workingDirectory(worker), inside)));
-        return new Command(words, environment, Path.of("/"));
+        return new Command(
+                words, Handover.adding(environment, Promotion.changes(directory)), Path.of("/"));
     }
 
     private static Optional<ProcessStat> childOf(long pid, List<ProcessStat> all) {

@@ -63,6 +63,17 @@ public final class Handover {
         return variables;
     }
 
+    /// {@return the environment with these variables too, carried if its own are}
+    public static SortedMap<String, String> adding(
+            SortedMap<String, String> environment, Map<String, String> variables) {
+        if (variables.isEmpty()) {
+            return environment;
+        }
+        SortedMap<String, String> all = new TreeMap<>(unpacked(environment));
+        all.putAll(variables);
+        return environment.containsKey(COUNT) ? carrying(all) : all;
+    }
+
     /// {@return the command that enters `work`, sets what was carried, and becomes `argv`}
     public static List<String> command(Path work, List<String> argv) {
         List<String> command =

@@ -18,6 +18,7 @@ import io.stoker.model.edge.Frames.Type;
 import io.stoker.model.interactive.Interactive;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -116,6 +117,18 @@ class TunnelsIT {
     }
 
     @Test
+    void aCommandHasTheVariablesThatASpareGotAtItsTakeover() throws IOException {
+        String job = running("{env: {OWN: kept}, run: sleep 100}");
+        try (Frames frames = exec(job, "0", "", "", "echo $STOKER_NOTIFY")) {
+            Path file = Path.of(until(frames, "\n").strip()).resolveSibling("promoted");
+            Files.writeString(file, String.join("\0", ":STOKER_RANK=3", "1:STOKER_RANK=4", ""));
+        }
+        try (Frames frames = exec(job, "0", "", "", "echo $STOKER_RANK $OWN")) {
+            assertThat(until(frames, "\n")).isEqualTo("3 kept\n");
+        }
+    }
+
+    @Test
     void aTerminalHasItsSizeAndPassesCtrlCAndTheExitCodeToTheJob()
             throws IOException, InterruptedException {
         String job =
@@ -187,7 +200,8 @@ class TunnelsIT {
     @Test
     void aProgramNeverSeesTheEndOfPartialInput() throws IOException, InterruptedException {
         Path copy = folder.resolve("partial");
-        String job = running("{retries: 0, labels: {stoker/stdin: client}, run: 'cat > " + copy + "'}");
+        String job =
+                running("{retries: 0, labels: {stoker/stdin: client}, run: 'cat > " + copy + "'}");
         try (Frames frames = client.jobs().tunnel(job, "stdin", Query.NONE)) {
             frames.write(Type.DATA, "half");
             TestWaits.await().untilAsserted(() -> assertThat(copy).hasContent("half"));
