@@ -4,6 +4,7 @@ import io.stoker.model.AccessRole;
 import io.stoker.server.access.Identity;
 import io.stoker.server.http.Json;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -64,17 +65,24 @@ final class StreamClient {
     }
 
     /// A message, ready to be written.
-    record Message(String topic, byte[] bytes) {
+    record Message(String topic, String id, byte[] body) {
+        /// The body is shared between clients, and not copied.
+        Message withId(String value) {
+            return new Message(topic, value, body);
+        }
+
+        byte[] bytes() {
+            byte[] line = (id.isEmpty() ? "" : "id: " + id + "\n").getBytes(StandardCharsets.UTF_8);
+            return ByteBuffer.allocate(line.length + body.length).put(line).put(body).array();
+        }
 
         static Message of(String event, String id, String before, Record data) {
             ByteArrayOutputStream out = new ByteArrayOutputStream(256);
-            String idLine = id.isEmpty() ? "" : "id: " + id + "\n";
             out.writeBytes(
-                    (before + idLine + "event: " + event + "\ndata: ")
-                            .getBytes(StandardCharsets.UTF_8));
+                    (before + "event: " + event + "\ndata: ").getBytes(StandardCharsets.UTF_8));
             out.writeBytes(Json.bytes(data));
             out.writeBytes(new byte[] {'\n', '\n'});
-            return new Message(event, out.toByteArray());
+            return new Message(event, id, out.toByteArray());
         }
     }
 
@@ -142,13 +150,13 @@ final class StreamClient {
     /// {@return the next message, empty when none came in time}
     Optional<Message> next(long millis) throws InterruptedException {
         Message message = queue.poll(millis, TimeUnit.MILLISECONDS);
-        return message == null || message.bytes().length == 0
+        return message == null || message.body().length == 0
                 ? Optional.empty()
                 : Optional.of(message);
     }
 
     /// Makes a waiting writer look around.
     void wake() {
-        offer(new Message("", new byte[0]));
+        offer(new Message("", "", new byte[0]));
     }
 }

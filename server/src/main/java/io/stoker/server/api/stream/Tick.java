@@ -8,6 +8,7 @@ import io.stoker.server.view.Views;
 import io.stoker.server.view.Views.Recorded;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,9 @@ import java.util.Optional;
 /// Looks at what changed since the last tick and tells the clients. Owned by the ticker's thread.
 final class Tick {
     static final String HEATMAP = "heatmap";
+
+    /// The id until a new client has its first state. It is of no lead, so it resumes with a reset.
+    private static final String NO_STATE = "0-0";
 
     private final Caller caller;
     private final Views views;
@@ -54,6 +58,7 @@ final class Tick {
     private record Span(List<Recorded> events, long lost, long last) {}
 
     void once(Collection<StreamClient> clients, String boot) {
+        String before = boot + "-" + seen;
         Span span = between(seen, Long.MAX_VALUE);
         seen = span.last();
         String id = boot + "-" + seen;
@@ -61,9 +66,12 @@ final class Tick {
         Map<String, Optional<StreamClient.Message>> shared = new LinkedHashMap<>();
         for (StreamClient client : clients) {
             if (client.takeFresh()) {
-                welcome(client, id);
+                welcome(
+                        client,
+                        client.resumes() ? boot + "-" + client.joinedAfter() : NO_STATE,
+                        id);
             } else {
-                tell(client, changes, id, shared);
+                offer(client, messages(client, changes, shared), before, id);
             }
             if (client.wants(HEATMAP)) {
                 heatmap.tell(client, id);
@@ -93,24 +101,35 @@ final class Tick {
         return new Span(events, lost, last);
     }
 
-    private void welcome(StreamClient client, String id) {
+    private void welcome(StreamClient client, String before, String id) {
+        List<StreamClient.Message> messages = new ArrayList<>();
         client.takeReset()
-                .ifPresent(reason ->
-                        client.offer(
-                                StreamClient.Message.of("reset", id, "", new StreamReset(reason))));
+                .map(reason -> StreamClient.Message.of("reset", "", "", new StreamReset(reason)))
+                .ifPresent(messages::add);
         // What has happened since this tick began is the next one's to tell.
         Span missed = between(client.joinedAfter(), seen);
         Topic.Changes changes =
                 new Topic.Changes(missed.events(), missed.lost(), true, client.resumes());
-        tell(client, changes, id, new LinkedHashMap<>());
+        messages.addAll(messages(client, changes, new LinkedHashMap<>()));
+        offer(client, messages, before, id);
+    }
+
+    /// Only the last message has the new id, so a client that leaves earlier gets the tick again.
+    /// Events go last: the other messages are states, which may be repeated.
+    private static void offer(
+            StreamClient client, List<StreamClient.Message> messages, String before, String id) {
+        messages.sort(Comparator.comparing(one -> one.topic().equals("events")));
+        for (int i = 0; i < messages.size(); i++) {
+            client.offer(messages.get(i).withId(i == messages.size() - 1 ? id : before));
+        }
     }
 
     /// @param shared the messages that were made of these changes already, by topic
-    private void tell(
+    private List<StreamClient.Message> messages(
             StreamClient client,
             Topic.Changes changes,
-            String id,
             Map<String, Optional<StreamClient.Message>> shared) {
+        List<StreamClient.Message> messages = new ArrayList<>();
         for (String subscription : client.topics()) {
             String[] parts = subscription.split(":");
             Topic topic = topics.get(parts[0]);
@@ -122,17 +141,17 @@ final class Tick {
                     topic.hasId()
                             ? caller.as(
                                     client.who(),
-                                    () -> message(topic, changes, Long.parseLong(parts[1]), id))
-                            : shared.computeIfAbsent(
-                                    subscription, _ -> message(topic, changes, 0, id));
-            message.ifPresent(client::offer);
+                                    () -> message(topic, changes, Long.parseLong(parts[1])))
+                            : shared.computeIfAbsent(subscription, _ -> message(topic, changes, 0));
+            message.ifPresent(messages::add);
         }
+        return messages;
     }
 
     private static Optional<StreamClient.Message> message(
-            Topic topic, Topic.Changes changes, long resource, String id) {
+            Topic topic, Topic.Changes changes, long resource) {
         return topic.message()
                 .apply(changes, resource)
-                .map(data -> StreamClient.Message.of(topic.name(), id, "", data));
+                .map(data -> StreamClient.Message.of(topic.name(), "", "", data));
     }
 }

@@ -189,6 +189,30 @@ class StreamTest {
     }
 
     @Test
+    void sendsTheRestOfATickToAClientThatLeftInItsMiddle() throws IOException {
+        String lastId;
+        try (Reader reader = new Reader(server.url("/api/v1/stream?topics=cluster"), "")) {
+            lastId = reader.until(message -> message.event().equals("cluster")).id();
+        }
+        server.submit("{\"run\":\"x\",\"held\":true}");
+        String url = server.url("/api/v1/stream?topics=jobs,events");
+        Message first;
+        Message second;
+        try (Reader reader = new Reader(url, lastId)) {
+            first = reader.until(message -> message.event().equals("jobs"));
+            second = reader.next();
+        }
+        assertThat(second.id()).isNotEqualTo(first.id());
+        try (Reader reader = new Reader(url, first.id())) {
+            assertThat(
+                            reader.until(message -> message.event().equals("events"))
+                                    .data()
+                                    .at("/items/0"))
+                    .isEqualTo(second.data().at("/items/0"));
+        }
+    }
+
+    @Test
     void resetsAClientOfAnEarlierProcess() throws IOException {
         try (Reader reader = new Reader(server.url("/api/v1/stream?topics=cluster"), "other-17")) {
             Message reset = reader.until(message -> message.event().equals("reset"));
