@@ -28,7 +28,8 @@ agent() {
   await "agent $1" grep -q "registered as" "$1.out"
 }
 start_controller
-agent n1 --gpus 4 --node-resources fpga=2 --node-labels zone=a
+agent n1 --gpus 4 --node-resources fpga=2 --node-labels zone=a --node-test /bin/true
+cli node test n1
 
 echo "-- users, secrets and queues"
 cli token create ada --expires never >ada.token
@@ -102,14 +103,32 @@ kube create poddisruptionbudget pods --selector stoker.io/gang=pods --min-availa
 kube patch pod pod-1 --subresource status -p '{"status": {"phase": "Succeeded"}}'
 await "free GPUs" prints 2/6/0/8 cli nodes
 
-echo "-- a backup, and a second timeline from its snapshot, with job 1008"
+echo "-- a topology, a hard budget, a changed key and a deleted user"
+echo 'SwitchName=leaf7 Nodes=n[1-2]' >topology.conf
+cli topology set topology.conf
+cli queue create short --nodes n1 --max-grace 20s --budget 100/24h
+as_ada key update "$(as_ada key list -o name)" --max-open 8
+cli token create eve >/dev/null
+cli user delete eve
+
+echo "-- job 8: a script in a partition, requeued after its end and renamed; job 9: forced to end; job 10: a sweep with setup"
+as_ada compat slurm -- sbatch --wait -p short -A nlp -t 5 -o /dev/null --wrap true
+as_ada compat slurm -- scontrol requeuehold 8
+as_ada compat slurm -- scontrol update JobId=8 JobName=renamed
+submit '{name: forced, queue: default, gpus: 0, run: "stoker-notify progress --step 3 --loss 1.25; sleep 600"}'
+await "the loss" prints 1.25 curl -fsS -H "Authorization: Bearer $(<ada.token)" "http://127.0.0.1:$http/api/v1/jobs/9/series"
+cli cancel --force 9
+# shellcheck disable=SC2016 # The job's shell expands it.
+submit '{name: sweep, queue: default, held: true, gpus: 0, matrix: {LR: [0.1, 0.01]}, setup: "true", run: "echo rate $LR"}'
+
+echo "-- a backup, and a second timeline from its snapshot, with one more job"
 cli backup cluster.backup --authority
 stop controller
 mv controller first
 cli restore cluster.backup --data-dir controller
 start_controller
-submit '{name: later, run: [echo, after the restore]}'
-as_ada wait 1008
+later=$(submit '{name: later, queue: nlp, run: [echo, after the restore]}')
+as_ada wait "$later"
 stop n1
 stop controller
 rm -f "$2"

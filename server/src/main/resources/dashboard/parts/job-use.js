@@ -18,7 +18,7 @@ class JobUse extends JobPanel {
     return html`<section class="panel"><header><h2>CPU and memory</h2><span class="grow"></span><span>sum of all workers</span></header>
       <div class="body">${problemMark(this.use.problem)}${samples.length > 1
         ? html`<div class="curves">${chart('cores', 'CPU cores', 'curve-a', 1)}${chart('memoryMib', `Memory in ${unit}`, 'curve-d', mibEach)}</div>`
-        : html`<p class="muted">No samples. They begin after a few seconds of running, and are lost when the controller restarts.</p>`}</div></section>`;
+        : html`<p class="muted">No samples. They begin after a few seconds of running.</p>`}</div></section>`;
   }
 }
 customElements.define('job-use', JobUse);

@@ -75,7 +75,7 @@ public final class FeatureLevel {
     /// that stands for pods keeps its queue while it holds GPUs.
     public static final int ACCOUNTS = 14;
 
-    /// Everything that release 0.3.0 adds. A release has one level.
+    /// Everything that release 0.3.0 added. It is closed: the next release takes one new level.
     public static final int RELEASE_0_3 = 15;
 
     /// The newest level that this version understands.

@@ -36,12 +36,19 @@ class LevelFourteenDataIT {
     /// The data must outlast every retention, whatever today's date is.
     private static final String CENTURY = "36500d";
 
-    @TempDir private Path folder;
+    /// What differs between two recordings.
+record Recording(String version, int firstEvents, String firstState, int snapshotIndex, String lastState, String restored, String laterJob, String replacementSeconds, String maxOpen, String usage) {}
+
+@TempDir private Path folder;
     private Settings settings;
 
-    @BeforeEach
+    Recording recording() {
+return new Recording("0.2.0", 109, "671614d02e6c", 77, "252381565e58", "7 jobs, 3 nodes and 2 queues", "1008", "1.7 +3.5", "-", ",0.005902,50.9,0.001771,");
+}
+
+@BeforeEach
     void unpack() throws IOException {
-        ReleasedDataIT.unpack("/data-0.2.0.zip", folder);
+        ReleasedDataIT.unpack("/data-" + recording().version() + ".zip", folder);
         settings =
                 SettingsLoader.builtIn(TwoNodes.session(folder))
                         .with(Setting.HTTP, FreePorts.nextAddress(), "test")
@@ -56,9 +63,9 @@ class LevelFourteenDataIT {
     @Test
     void bothJournalsReplayToTheRecordedStates() {
         assertThat(output(new Shell(folder), "replay", "first"))
-                .contains("from the start; 109 events", "same state 671614d02e6c");
+                .contains("from the start; " + recording().firstEvents() + " events", "same state " + recording().firstState());
         assertThat(output(new Shell(folder), "replay", "controller"))
-                .contains("from the snapshot after command 77", "same state 252381565e58");
+                .contains("from the snapshot after command " + recording().snapshotIndex(), "same state " + recording().lastState());
     }
 
     @Test
@@ -86,7 +93,7 @@ class LevelFourteenDataIT {
                                 "rank 0 generation 0",
                                 "rank 0 generation 2",
                                 "rank 1 generation 0");
-                assertThat(output(admin, "logs", "1008")).contains("after the restore");
+                assertThat(output(admin, "logs", recording().laterJob())).contains("after the restore");
                 output(admin, "cp", "1:model", "model");
             }
         }
@@ -97,14 +104,14 @@ class LevelFourteenDataIT {
     @Test
     void theBackupRestores() throws Exception {
         assertThat(output(new Shell(folder), "restore", "cluster.backup", "--data-dir", "restored"))
-                .contains("Restored 7 jobs, 3 nodes and 2 queues", "uploads    2");
+                .contains("Restored " + recording().restored(), "uploads    2");
         try (ClusterProcess controller = controller("restored")) {
             assertRecordedState(controller);
         }
     }
 
-    /// Asks with the tokens and the key that version 0.2.0 issued.
-    private void assertRecordedState(ClusterProcess controller) throws Exception {
+    /// Asks with the tokens and the key that the release issued.
+void assertRecordedState(ClusterProcess controller) throws Exception {
         Shell ada = shell(controller, "ada.token");
         Shell admin = shell(controller, "controller/token");
         assertThat(output(ada, "jobs", "--all"))
@@ -112,7 +119,7 @@ class LevelFourteenDataIT {
                 .containsPattern("2 +train +nlp +ada +real +PD +\\S+/3:00:00 .*JobHeldUser")
                 .containsPattern("7 +pods +default +k8s:default .*1x2 \\+ 1x4");
         assertThat(output(ada, "job", "1"))
-                .containsPattern("m0 on n1 +m2 on n1 +replaced +1.7 +3.5 +exit code 3");
+                .containsPattern("m0 on n1 +m2 on n1 +replaced +" + recording().replacementSeconds() + " +exit code 3");
         assertThat(output(ada, "job", "2", "-o", "json")).contains("zone=a", "fpga", "step-7");
         assertThat(output(ada, "job", "3", "-o", "json")).contains("launcher\": \"mpi");
         assertThat(output(ada, "job", "4", "-o", "json")).contains("refused-by\": \"1 until");
@@ -126,20 +133,18 @@ class LevelFourteenDataIT {
         assertThat(output(ada, "service", "show", "chat"))
                 .contains("revision 2 gets 25%", "Revisions  2, 1 (stable)");
         assertThat(output(ada, "key", "list"))
-                .containsPattern("ada +chat +100/minute +- +5000000/day");
-        assertThat(models(controller)).contains("\"id\":\"chat\"");
+                .containsPattern("ada +chat +100/minute +" + recording().maxOpen() + " +5000000/day");
+        assertThat(get(controller.gatewayUrl().orElseThrow() + "/v1/models", "ada.key")).contains("\"id\":\"chat\"");
         assertThat(output(ada, "usage --tokens --by user,model --since 2026-12".split(" ")))
                 .containsPattern("ada +chat +1 +1 +18 +22");
 
         // Only the history knows that job 2 ran before it moved to this queue.
         assertThat(output(admin, "usage -q nlp --since 2026-12 -o csv".split(" ")))
-                .contains(",0.005902,50.9,0.001771,");
+                .contains(recording().usage());
     }
 
-    private String models(ClusterProcess controller) throws Exception {
-        URI models = URI.create(controller.gatewayUrl().orElseThrow() + "/v1/models");
-        var request =
-                HttpRequest.newBuilder(models).header("Authorization", "Bearer " + read("ada.key"));
+    String get(String url, String tokenFile) throws Exception {
+var request = HttpRequest.newBuilder(URI.create(url)).header("Authorization", "Bearer " + read(tokenFile));
         try (HttpClient http = HttpClient.newHttpClient()) {
             return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
         }
@@ -161,7 +166,7 @@ class LevelFourteenDataIT {
                 Optional.empty());
     }
 
-    private Shell shell(ClusterProcess controller, String tokenFile) throws IOException {
+    Shell shell(ClusterProcess controller, String tokenFile) throws IOException {
         return new Shell(folder)
                 .set("STOKER_SERVER", controller.url())
                 .set("STOKER_TOKEN", read(tokenFile));
