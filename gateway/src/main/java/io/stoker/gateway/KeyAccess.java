@@ -89,6 +89,14 @@ final class KeyAccess {
         for (String named : body.models().isEmpty() ? List.of(model) : body.models()) {
             requireModel(who, service, named);
         }
+        body.adapters().forEach(adapter -> requireModel(who, service, adapter));
+        if (!body.unnamedAdapterField().isEmpty()) {
+            throw new GatewayError(
+                    403,
+                    "adapter_not_allowed",
+                    "%s: a key for single models chooses adapters only by name; leave it out, or use a key for the whole service: stoker key create --model %s"
+                            .formatted(body.unnamedAdapterField(), service.name()));
+        }
     }
 
     private static void requireModel(Identity who, Upstream service, String model) {

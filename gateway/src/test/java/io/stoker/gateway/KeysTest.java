@@ -16,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 final class KeysTest {
@@ -86,6 +88,33 @@ final class KeysTest {
         assertThat(replica.seen).isEmpty();
         assertThat(call("/s/chat" + CHAT, BODY).statusCode()).isEqualTo(200);
         assertThat(call("/v1/models", "").body()).contains("\"a\"").doesNotContain("\"b\"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "chat"})
+    void aKeyOpensOnlyItsAdaptersInAnEnginesOwnFields(String model) throws Exception {
+        Map<String, Integer> statuses =
+                Map.of(
+                        "'lora_path':'a','parameters':{'stop':['b'],'adapter_id':'a'}", 200,
+                        "'lora_path':null,'lora':[],'parameters':{'grammar':{'adapter_id':'b'}}",
+                                200,
+                        "'lora_path':['a',null],'lora':null,'parameters':null", 200,
+                        "'lora_path':'b'", 404,
+                        "'lora_path':'b','lora_path':'a'", 404,
+                        "'lora_path':['a','b']", 404,
+                        "'parameters':{'stop':[],'adapter_id':'b'}", 404,
+                        "'lora':[{'id':1,'scale':1}]", 403,
+                        "'lora_id':'a'", 403);
+        key(model, "", 0, 0, 0);
+        statuses.forEach((fields, status) -> {
+            String body = ("{" + fields + ",'model':'a'}").replace('\'', '"');
+            assertThat(
+                            Stream.of(CHAT, "/s/chat/generate")
+                                    .map(path -> call(path, body).statusCode()))
+                    .as(fields)
+                    .containsOnly(model.equals("a") ? status : 200);
+        });
+        assertThat(call(CHAT, "{\"lora_path\":[null").body()).contains("malformed_json");
     }
 
     @Test

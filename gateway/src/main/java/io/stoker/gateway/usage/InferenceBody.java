@@ -7,7 +7,9 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /// The top-level fields of a JSON request that matter for keys, counting and balancing. It does not
 /// keep the body.
@@ -17,6 +19,9 @@ public final class InferenceBody {
 
     /// A longer run of Base64 is an image or audio, whose size says little about its tokens.
     private static final int MAX_RUN_BYTES = 4_096;
+
+    /// More than a key can name.
+    private static final int MAX_ADAPTERS = 256;
 
     /// Python writes and reads `-Infinity`, as in a `logit_bias`.
     private static final JsonFactory JSON =
@@ -38,6 +43,8 @@ public final class InferenceBody {
     private final int length;
     private final long estimatedTokens;
     private final List<String> models = new ArrayList<>(1);
+    private final Set<String> adapters = new LinkedHashSet<>();
+    private String unnamedAdapterField = "";
     private boolean json;
     private boolean stream;
     private boolean background;
@@ -86,7 +93,13 @@ public final class InferenceBody {
                         background =
                                 value != JsonToken.VALUE_FALSE && value != JsonToken.VALUE_NULL;
                 case "n" -> choices = Math.max(1, (int) parser.getValueAsDouble());
-                case "lora_path" -> hasLoraPath = value != JsonToken.VALUE_NULL;
+                case "lora_path" -> {
+                    hasLoraPath = value != JsonToken.VALUE_NULL;
+                    readAdapters(parser, name, true);
+                }
+                // llama.cpp's numbers and SGLang's internal ids.
+                case "lora", "lora_id" -> readAdapters(parser, name, false);
+                case "parameters" -> readParameters(parser);
                 // The prompt in the APIs of OpenAI, TGI and SGLang.
                 case "messages", "prompt", "input", "inputs", "text" ->
                         promptFrom = promptFrom > 0 ? promptFrom : offset(parser);
@@ -99,6 +112,44 @@ public final class InferenceBody {
         if (stream && from < 0) {
             patchesEnd = true;
             replace(parser, 0, ",\"stream_options\":{" + INCLUDE + "}");
+        }
+    }
+
+    private void readParameters(JsonParser parser) throws IOException {
+        if (parser.hasToken(JsonToken.START_ARRAY)) {
+            // An engine may read a list as the parameters in their order.
+            readAdapters(parser, "parameters", false);
+        } else if (parser.hasToken(JsonToken.START_OBJECT)) {
+            for (String name = parser.nextFieldName();
+                    name != null;
+                    name = parser.nextFieldName()) {
+                parser.nextToken();
+                if (name.equals("adapter_id")) {
+                    readAdapters(parser, "parameters.adapter_id", true);
+                }
+                parser.skipChildren();
+            }
+        }
+    }
+
+    private void readAdapters(JsonParser parser, String field, boolean byName) throws IOException {
+        if (parser.hasToken(JsonToken.START_ARRAY)) {
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                readAdapter(parser, field, byName);
+            }
+        } else {
+            readAdapter(parser, field, byName);
+        }
+    }
+
+    private void readAdapter(JsonParser parser, String field, boolean byName) throws IOException {
+        if (byName && parser.hasToken(JsonToken.VALUE_STRING) && adapters.size() < MAX_ADAPTERS) {
+            if (parser.getTextLength() > 0) {
+                adapters.add(parser.getText());
+            }
+        } else if (!parser.hasToken(JsonToken.VALUE_NULL)) {
+            unnamedAdapterField = field;
+            parser.skipChildren();
         }
     }
 
@@ -150,6 +201,16 @@ public final class InferenceBody {
     /// {@return each value of `model`} Engines differ in which of several they take.
     public List<String> models() {
         return models;
+    }
+
+    /// {@return the names in SGLang's `lora_path` and TGI's `parameters.adapter_id`}
+    public Set<String> adapters() {
+        return adapters;
+    }
+
+    /// {@return a field that may choose an adapter outside [#adapters]; empty for none}
+    public String unnamedAdapterField() {
+        return unnamedAdapterField;
     }
 
     public boolean background() {
