@@ -14,6 +14,8 @@ import java.util.stream.Collectors;
 
 /// A queue to be made, as the options of `stoker queue create`.
 final class SiteQueue {
+    private static final String BUDGET_NOTE =
+            "only GPUs count, and the budget begins anew every 30 days";
     private static final Map<String, String> EXPERIMENT_KEYS =
             Map.of(
                     "--nodes",
@@ -120,12 +122,21 @@ final class SiteQueue {
         gpus(line, "GrpTRESMins")
                 .ifPresent(minutes -> {
                     set("--budget", Math.max(1, minutes / 60) + "/30d");
-                    line.note(
-                            "only GPUs count, and the budget begins anew every 30 days",
-                            "GrpTRESMins");
+                    line.note(BUDGET_NOTE, "GrpTRESMins");
                 });
         if (parent) {
-            line.note("it does not cover the accounts below", "GrpJobs");
+            noteAccountsBelow(line);
+        }
+    }
+
+    private static void noteAccountsBelow(SiteLine line) {
+        String leftOut = "left out for the accounts below, which need limits of their own";
+        line.note(leftOut, "GrpJobs");
+        line.note(leftOut + "; for its own jobs " + BUDGET_NOTE, "GrpTRESMins");
+        if (line.take("GrpTRES").filter(text -> !text.matches("gres/gpu=[1-9]\\d*")).isPresent()) {
+            line.note(
+                    "left out in part: only gres/gpu without a type and above 0 binds for the accounts below; mem and gres/gpu=0 bind for its own jobs",
+                    "GrpTRES");
         }
     }
 

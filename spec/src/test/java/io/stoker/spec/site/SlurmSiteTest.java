@@ -83,6 +83,28 @@ class SlurmSiteTest {
     }
 
     @Test
+    void eachLimitThatMissesTheAccountsBelowIsListed() throws IOException {
+        Files.writeString(
+                folder.resolve("hill.cfg"),
+                """
+                Account - 'lab':GrpJobs=5:GrpTRES=gres/gpu=12,mem=9G:GrpTRESMins=gres/gpu=600
+                Account - 'closed':GrpTRES=gres/gpu=0
+                Parent - 'lab'
+                Account - 'vision':GrpJobs=2:GrpTRES=mem=1G:GrpTRESMins=gres/gpu=60
+                Parent - 'closed'
+                Account - 'old'
+                """);
+        assertThat(SlurmSite.read(folder).leftOut())
+                .filteredOn(line -> line.contains("accounts below"))
+                .map(line -> line.substring(0, line.indexOf('=')))
+                .containsExactly(
+                        "hill.cfg:1: GrpJobs",
+                        "hill.cfg:1: GrpTRES",
+                        "hill.cfg:1: GrpTRESMins",
+                        "hill.cfg:2: GrpTRES");
+    }
+
+    @Test
     void filesSavedOnWindowsReadTheSame() throws IOException {
         SlurmSite clean = SlurmSite.read(folder);
         for (String name :
