@@ -1,6 +1,5 @@
 package io.stoker.server.shell;
 
-import io.stoker.control.bounds.JobBytes;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
@@ -118,7 +117,7 @@ final class HeapRoom {
     }
 
     private boolean admitOnCredit(List<JobSpec> jobs, ClusterState state, boolean dryRun) {
-        long bytes = jobs.stream().mapToLong(JobBytes::of).sum();
+        long bytes = jobs.stream().mapToLong(HeapShares::bytes).sum();
         boolean fits = bytes <= creditBytes && (freedBefore || hasSurplus(state));
         if (fits && !dryRun) {
             creditBytes -= bytes;

@@ -48,6 +48,11 @@ final class HeapShares {
         };
     }
 
+    /// {@return what a job takes once it runs}
+    static long bytes(JobSpec job) {
+        return JobBytes.of(job) + (long) JobBytes.WORKER * job.workers();
+    }
+
     private static int moreReplicas(ClusterState state, String name, int max) {
         return Math.max(
                 0,
@@ -63,7 +68,7 @@ final class HeapShares {
         state.jobs()
                 .forEach(job -> {
                     if (!job.state().terminal()) {
-                        add(job.spec().user(), JobBytes.of(job.spec()));
+                        add(job.spec().user(), bytes(job.spec()));
                     }
                 });
         Stream.concat(
@@ -82,7 +87,7 @@ final class HeapShares {
     /// @param dryRun whether they are not counted
     boolean admit(List<JobSpec> jobs, boolean dryRun) {
         String user = jobs.getFirst().user();
-        long bytes = jobs.stream().mapToLong(JobBytes::of).sum();
+        long bytes = jobs.stream().mapToLong(HeapShares::bytes).sum();
         boolean fits =
                 heldBytes.getOrDefault(User.hostOf(user), 0L) + bytes <= shareBytes
                         && totalBytes + bytes <= maxTotalBytes;

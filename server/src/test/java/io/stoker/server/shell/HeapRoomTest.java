@@ -100,10 +100,18 @@ class HeapRoomTest {
     }
 
     @Test
+    void workersCountInTheirUsersShare() {
+        JobSpec gang = JobSpec.named("x").withUser("bo").withWorkers(10_000);
+        var submit = new Command.SubmitJob(2_000, gang, Optional.empty());
+        ask(2_000, submit);
+        assertThatThrownBy(() -> ask(2_000, submit)).hasMessageContaining("bo has no share");
+    }
+
+    @Test
     void manyUsersCannotExceedTheReserve() {
         assertThatThrownBy(() ->
                         IntStream.range(0, 1_000).forEach(number -> submit(2_000, "u" + number)))
-                .hasMessageContaining("u664 ");
+                .hasMessageContaining("u662 ");
     }
 
     @Test
