@@ -34,7 +34,10 @@ import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tokens of an identity provider at the door of the API.
 class IssuerAccessTest {
@@ -158,8 +161,10 @@ class IssuerAccessTest {
         }
     }
 
-    @Test
-    void aSignInTakesTheIdTokenWhereTheAccessTokenIsOpaque() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"POST /api/v1/users/ada/disable", "DELETE /api/v1/users/ada"})
+    void aSignInTakesTheIdTokenWhereTheAccessTokenIsOpaqueAndEndsWithItsUser(String removal)
+            throws Exception {
         ECKey own = key();
         HttpServer issuer =
                 HttpServer.create(
@@ -184,6 +189,7 @@ class IssuerAccessTest {
         try (Door door = new Door(AccessConfig.TOKENS.withIssuer(Optional.of(config)))) {
             door.server.cluster.ask(
                     at -> new Command.SetSigningKey(at, new SigningKey("ab".repeat(32))));
+            door.server.cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
             var expiry = new Date(door.server.cluster.controller().now() + 60_000);
             String id =
                     signed(
@@ -214,9 +220,25 @@ class IssuerAccessTest {
                     .isEqualTo(401);
             assertThat(door.post("", "/api/v1/oidc/device-codes", "").body())
                     .contains("issuer_unavailable", "device_authorization_endpoint");
+            assertEndsSignIn(door, renewed.path("token").asText(), removal.split(" "));
         } finally {
             issuer.stop(0);
         }
+    }
+
+    private static void assertEndsSignIn(Door door, String token, String[] removal) {
+        String session =
+                door.post("", "/api/v1/sessions", "{\"token\":\"%s\"}".formatted(token))
+                        .header("Set-Cookie")
+                        .split("[=;]")[1];
+        Supplier<List<Integer>> statuses =
+                () ->
+                        List.of(
+                                door.get(token, "/api/v1/jobs").status(),
+                                door.get(session, "/api/v1/jobs").status());
+        assertThat(statuses.get()).containsOnly(200);
+        door.send(door.let("boss", AccessRole.ADMIN), removal[0], removal[1], "");
+        assertThat(statuses.get()).containsOnly(401);
     }
 
     private static ECKey key() throws JOSEException {
