@@ -72,6 +72,8 @@ public final class ClusterProcess implements AutoCloseable {
         PortGuard guard =
                 parts.keep(PortGuard.open(settings, plan.data(), LocalNode.name(settings)));
         FirstPolicy.markIfNew(plan);
+        // Notifications include the controller's last events, and do not delay the next leader.
+        Parts closedAfterController = parts.keep(new Parts());
         ControllerProcess controller =
                 parts.keep(controller(guard, member(raft, wanted, agents), agents));
         controller.endpoint().advertise(guard::apiForNodes);
@@ -100,7 +102,7 @@ public final class ClusterProcess implements AutoCloseable {
                         settings.text(Setting.NOTIFY_COMMAND));
         shell.notifyRules(notify);
         if (!notify.equals(NotifyRules.NONE)) {
-            parts.keep(Notifier.start(shell));
+            closedAfterController.keep(Notifier.start(shell));
         }
         Metrics metrics = parts.keep(Metrics.of(shell, Version.NUMBER));
         metrics.watchDisk(plan.data());

@@ -38,6 +38,7 @@ public final class Notifier implements AutoCloseable {
     private static final int MAX_WAITING_OF_USER = 1_000;
     private static final int ATTEMPTS = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final Views views;
     private final NotifyRules rules;
@@ -79,17 +80,39 @@ public final class Notifier implements AutoCloseable {
     private void dispatch() {
         try {
             while (true) {
-                Views.Recorded one = events.take();
-                long id = ((Event.JobEvent) one.event()).jobId();
-                try {
-                    views.anyJob(id).ifPresent(job -> send(one, job));
-                } catch (HistoryUnavailableException away) {
-                    LOG.warn("no notification for job {}: {}", id, away.getMessage());
+                send(events.take());
+            }
+        } catch (InterruptedException closed) {
+            events.forEach(this::send);
+        } finally {
+            finishDeliveries();
+        }
+    }
+
+    private void finishDeliveries() {
+        users.values().forEach(ExecutorService::shutdown);
+        long until = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        try {
+            for (var user : users.entrySet()) {
+                if (!user.getValue()
+                        .awaitTermination(until - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                    LOG.warn(
+                            "notifications of {} are dropped: the controller stops", user.getKey());
                 }
             }
         } catch (InterruptedException closed) {
-            users.values().forEach(ExecutorService::shutdownNow);
-            http.shutdownNow();
+            Thread.currentThread().interrupt();
+        }
+        users.values().forEach(ExecutorService::shutdownNow);
+        http.shutdownNow();
+    }
+
+    private void send(Views.Recorded one) {
+        long id = ((Event.JobEvent) one.event()).jobId();
+        try {
+            views.anyJob(id).ifPresent(job -> send(one, job));
+        } catch (HistoryUnavailableException away) {
+            LOG.warn("no notification for job {}: {}", id, away.getMessage());
         }
     }
 
@@ -240,6 +263,7 @@ public final class Notifier implements AutoCloseable {
         }
     }
 
+    /// Waits up to [#STOP_TIMEOUT] for the notifications that are not yet sent.
     @Override
     public void close() {
         try {
@@ -248,5 +272,10 @@ public final class Notifier implements AutoCloseable {
             throw new IllegalStateException("ending a subscription cannot fail", never);
         }
         thread.interrupt();
+        try {
+            thread.join(STOP_TIMEOUT.plusSeconds(1));
+        } catch (InterruptedException again) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

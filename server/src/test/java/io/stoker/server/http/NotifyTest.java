@@ -100,7 +100,18 @@ class NotifyTest {
             assertThat(List.of(calls.take(), calls.take()))
                     .allMatch(call -> call.startsWith("/ada {\"event\":\"started\",\"job\":4"));
             assertThat(calls.take()).contains("\"event\":\"failed\"", "\"exitCode\":3");
+            end.countDown();
         }
+    }
+
+    @Test
+    void anOrderlyStopSendsWhatWaits() throws InterruptedException {
+        try (Notifier _ = notifier("")) {
+            run("ada", "{'on':['started','failed'],'webhook':'http://%s/ada'}".formatted(host), 3);
+            // The first call is refused, so its retry and the second notification wait.
+            calls.take();
+        }
+        assertThat(calls).hasSize(2).last().asString().contains("\"event\":\"failed\"");
     }
 
     @Test
