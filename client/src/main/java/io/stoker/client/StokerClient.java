@@ -263,7 +263,7 @@ public record StokerClient(ServerClient connection) {
 
     /// Downloads the state that planning sees, in the format of a snapshot.
     public <T> T state(ServerClient.BodyReader<T> reader) {
-        return connection.get(api("state").path(), reader);
+        return connection.get(api("state").path() + "?prices=true", reader);
     }
 
     private Endpoint api(String collection) {

@@ -244,7 +244,14 @@ public record StateImage(
                 powerBudgets,
                 forgotten,
                 reservations,
-                reliability);
+                reliability,
+                AccessImage.NONE,
+                FeatureLevel.FIRST,
+                List.copyOf(resources(RateImage.class)));
+    }
+
+    public StateImage withoutResources() {
+        return movedOn(0, 0, List.of());
     }
 
     /// {@return the same with other jobs}

@@ -4,9 +4,15 @@ import static io.stoker.dist.cluster.TlsLab.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.dist.Shell;
+import io.stoker.trust.ServerTrust;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,6 +80,46 @@ class RemoteUsersIT {
         assertThat(refusal(ada, "jobs")).contains("token");
         assertThat(run(ben, "queue show team")).contains("members  ben\n");
         assertThat(run(admin, "job 1")).contains("CANCELLED", "ada");
+    }
+
+    @Test
+    void aPlanOfTheLiveClusterHasItsPricesAndNothingPrivateOfOthers() throws IOException {
+        lab.agent("n1", lab.token("c1"));
+        Shell ada = login("ada");
+        Shell ben = login("ben");
+        run(admin, "price set * 777");
+        run(ada.typing("hidden-secret"), "secret set hf");
+        run(ada, "submit --gpus 1 --cpus 0.1 --env A=hidden-variable -- echo hidden-argument");
+        run(ben, "submit --gpus 1 --cpus 0.1 -- sleep 1");
+        run(ben, "wait 1 2");
+
+        Shell.Ran plan =
+                ben.run(
+                        "plan --goal waitSeconds.mean<1h --vary nodes=1..2 --seeds 1..2 --out plan.html -o json"
+                                .split(" "));
+
+        assertThat(plan.code()).as(plan.err()).isZero();
+        assertThat(plan.out()).contains(Integer.toString(730 * 777));
+        assertThat(
+                        List.of(
+                                plan.out() + plan.err(),
+                                Files.readString(folder.resolve("ben/plan.html"))))
+                .allSatisfy(text ->
+                        assertThat(text)
+                                .contains("the live cluster", "virtual $777")
+                                .doesNotContain("hidden-"));
+        var state =
+                HttpRequest.newBuilder(URI.create(lab.url("c1") + "/api/v1/state?prices=true"))
+                        .header("Authorization", "Bearer " + run(admin, "token create ben").strip())
+                        .build();
+        try (HttpClient http =
+                HttpClient.newBuilder()
+                        .sslContext(ServerTrust.context(folder.resolve("ben/ca.pem")))
+                        .build()) {
+            assertThat(http.sendAsync(state, HttpResponse.BodyHandlers.ofString()).join().body())
+                    .contains("ada")
+                    .doesNotContain("hidden-");
+        }
     }
 
     @Test

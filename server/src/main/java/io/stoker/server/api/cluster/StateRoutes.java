@@ -49,7 +49,8 @@ public final class StateRoutes implements ResourceApi {
                                 "/api/v1/state",
                                 "cluster",
                                 "The scheduler's whole state as a journal snapshot, without programs, environments or keys; one at a time, at most 500,000 jobs",
-                                _ -> oneAtATime(this::forPlanning))
+                                request -> oneAtATime(() -> forPlanning(request)))
+                        .query("prices", "boolean", "true adds the prices")
                         .needsClusterWide(AccessRole.VIEWER),
                 Route.get(
                                 "/api/v1/backup",
@@ -94,14 +95,17 @@ public final class StateRoutes implements ResourceApi {
                 });
     }
 
-    private Reply forPlanning() {
+    /// The command line of 0.1.0 cannot read a state with prices.
+    private Reply forPlanning(Request request) {
         StateImage image = Asking.await(controller.image());
         StateImage shown =
-                image.withJobs(image.jobs().stream().map(controller.views()::shown).toList());
+                image.withJobs(image.jobs().stream().map(controller.views()::shown).toList())
+                        .forPlanning();
         return new Reply.Full(
                 200,
                 "application/octet-stream",
-                SnapshotCodec.encode(shown.forPlanning()),
+                SnapshotCodec.encode(
+                        request.query().flag("prices") ? shown : shown.withoutResources()),
                 Map.of());
     }
 

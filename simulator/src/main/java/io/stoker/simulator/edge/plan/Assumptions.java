@@ -6,6 +6,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.reason.Plural;
 import io.stoker.simulator.edge.experiment.Experiment;
 import io.stoker.simulator.plan.Plain;
+import io.stoker.simulator.shell.SimulatedCluster;
 import io.stoker.simulator.shell.World;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +94,10 @@ final class Assumptions {
                                 .formatted(
                                         type,
                                         Plain.number(
-                                                world.tariff().microDollarsPerGpuHour(type) / 1e6)))
+                                                PlanRun.meanPrice(
+                                                        world.tariff(),
+                                                        type,
+                                                        SimulatedCluster.START_AT))))
                 .collect(Collectors.joining(", "));
     }
 }

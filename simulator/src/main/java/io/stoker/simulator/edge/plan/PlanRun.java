@@ -12,6 +12,7 @@ import io.stoker.simulator.edge.experiment.ProgressListener;
 import io.stoker.simulator.edge.experiment.Resizing;
 import io.stoker.simulator.edge.experiment.Result;
 import io.stoker.simulator.edge.experiment.Simulation;
+import io.stoker.simulator.physics.Tariff;
 import io.stoker.simulator.plan.Axis;
 import io.stoker.simulator.plan.BackTest;
 import io.stoker.simulator.plan.Goal;
@@ -289,5 +290,10 @@ public final class PlanRun {
                 .workload()
                 .arrivals(experiment.world().seed(), 1_000 * gpus(experiment))
                 .count();
+    }
+
+    /// {@return the mean dollars for a GPU-hour in the month that begins at `from`}
+    static double meanPrice(Tariff tariff, String type, long from) {
+        return tariff.dollars(type, 1_000, from, from + MONTH_MILLIS) * 3_600_000 / MONTH_MILLIS;
     }
 }

@@ -3,6 +3,7 @@ package io.stoker.simulator.edge.plan;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.stoker.control.forecast.RunTimeDraws;
 import io.stoker.control.forecast.RunTimeHistory;
+import io.stoker.model.GpuSpec;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
@@ -22,6 +23,7 @@ import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.edge.trace.TraceFormat;
 import io.stoker.simulator.edge.trace.TraceRead;
 import io.stoker.simulator.edge.trace.TraceSource;
+import io.stoker.simulator.physics.Tariff;
 import io.stoker.simulator.recorded.Stall;
 import io.stoker.simulator.workload.PlainRow;
 import io.stoker.spec.document.GpuNames;
@@ -129,12 +131,6 @@ public record PlanSource(
                         new ArrayThrottles()
                                 .applyTo(ran).stream().map(row -> row.earlier(firstAt)).toList(),
                         List.of());
-        var prices =
-                new Prices(
-                        state.allResources()
-                                .filter(RateImage.class::isInstance)
-                                .map(one -> ((RateImage) one).rate())
-                                .toList());
         Map<String, Object> keys = policy(state.policy());
         keys.put("workload", Map.of());
         keys.put(
@@ -147,7 +143,8 @@ public record PlanSource(
                                         (first, _) -> first,
                                         TreeMap::new)));
         return made(
-                new Experiments(traces).with(new Experiments.Given(nodes, jobs, prices)),
+                new Experiments(traces)
+                        .with(new Experiments.Given(nodes, jobs, meanPrices(state, nodes, now))),
                 "the live cluster",
                 keys,
                 List.of(
@@ -160,6 +157,28 @@ public record PlanSource(
                                                 .mapToLong(JobImage::waitingCount)
                                                 .sum()),
                         "All known nodes are up, under today's queues and policies, without reservations, pools, learned weights, and limits on power, dollars, memory, network and storage."));
+    }
+
+    /// A simulation has its own calendar, so each GPU type gets its mean price of the coming month.
+    private static Prices meanPrices(StateImage state, List<NodeSpec> nodes, long now) {
+        Tariff live =
+                Tariff.USUAL.over(
+                        new Prices(
+                                state.resources(RateImage.class).stream()
+                                        .map(RateImage::rate)
+                                        .toList()));
+        return new Prices(
+                nodes.stream()
+                        .flatMap(node -> node.gpus().stream())
+                        .map(GpuSpec::type)
+                        .distinct()
+                        .map(type ->
+                                live.with(
+                                                type,
+                                                Math.round(
+                                                        1e6 * PlanRun.meanPrice(live, type, now)))
+                                        .rate(type))
+                        .toList());
     }
 
     private static Map<String, Object> policy(PolicySpec policy) {
