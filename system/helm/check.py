@@ -126,8 +126,8 @@ def upgrade_keeps_the_binding() -> None:
     run("helm", "uninstall", "old")
     assert 'kube-scheduler:v1.33.4"' in run("helm", "template", CHART, "--kube-version", "v1.33.4-gke.1200")
     old = "helm", "template", CHART, "--kube-version", "v1.31.2"
-    assert "kube-scheduler:v" not in run(*old)
-    assert "needs Kubernetes 1.32" in run(*old, "--set", "scheduler.binding=extender", check=False)
+    assert "kube-scheduler:v1.31.2" in run(*old)
+    assert run(*old) == run(*old, "--set", "scheduler.binding=extender")
 
 
 def one_controller_binds_a_pod() -> None:

@@ -42,7 +42,7 @@ controllers:
 
 scheduler:
   # extender: an unchanged kube-scheduler filters the nodes for each pod. direct: Stoker binds without it.
-  # Empty: extender for a new release on Kubernetes 1.32 or later; an upgrade keeps what the release has.
+  # Empty: extender for a new release; an upgrade keeps what the release has.
   binding: ""
   # The values of schedulerName that Stoker serves.
   names: [stoker]

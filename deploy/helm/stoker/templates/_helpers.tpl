@@ -130,7 +130,7 @@ podAnnotations: {}
 {{- define "stoker.scheduler" -}}
 {{- $values := mergeOverwrite (include "stoker.schedulerDefaults" . | fromYaml) (.Values.scheduler | default dict) }}
 {{- if not $values.binding }}
-{{- $extender := or (and .Release.IsInstall (semverCompare ">=1.32.0-0" .Capabilities.KubeVersion.Version)) (lookup "v1" "ConfigMap" .Release.Namespace (print .Release.Name "-scheduler")) }}
+{{- $extender := or .Release.IsInstall (lookup "v1" "ConfigMap" .Release.Namespace (print .Release.Name "-scheduler")) }}
 {{- $_ := set $values "binding" (empty $extender | ternary "direct" "extender") }}
 {{- end }}
 {{- toJson $values }}

@@ -20,9 +20,6 @@
 {{- fail (printf "controllers.env: expected no %s, which kube-scheduler would not follow; set scheduler.%s" $variable $value) }}
 {{- end }}
 {{- end }}
-{{- if and .Release.IsInstall (eq (include "stoker.scheduler" . | fromJson).binding "extender") (semverCompare "<1.32.0-0" .Capabilities.KubeVersion.Version) }}
-{{- fail (printf "scheduler.binding: extender needs Kubernetes 1.32, found %s, where a placed pod can wait five minutes; set it to direct" .Capabilities.KubeVersion.Version) }}
-{{- end }}
 {{- if has "default-scheduler" (include "stoker.scheduler" . | fromJson).names }}
 {{- fail "scheduler.names: expected names that no other scheduler serves, found default-scheduler; remove it" }}
 {{- end }}

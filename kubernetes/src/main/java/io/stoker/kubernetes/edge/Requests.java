@@ -113,15 +113,7 @@ final class Requests implements AutoCloseable {
                 return explain(pod, path, nodesHelp ? "Unschedulable" : "Queued", message);
             }
             case Call.Wake _ -> {
-                return request(
-                        "PATCH",
-                        path + "/status",
-                        patch(
-                                pod,
-                                "stoker.io/Planned",
-                                "True",
-                                "PlanChanged",
-                                "at " + Instant.now()));
+                return wake(pod, path);
             }
             case Call.Suspend _ -> {
                 body.putObject("metadata").put("uid", pod.traits().owner().uid());
@@ -133,6 +125,16 @@ final class Requests implements AutoCloseable {
                         body);
             }
         }
+    }
+
+    /// Before 1.32, kube-scheduler ignores a change of the status alone.
+    private Call.Reply wake(Pod pod, String path) {
+        String time = Instant.now().toString();
+        ObjectNode patch = patch(pod, "stoker.io/Planned", "True", "PlanChanged", "at " + time);
+        patch.withObjectProperty("metadata")
+                .putObject("annotations")
+                .put("stoker.io/planned-at", time);
+        return request("PATCH", path + "/status", patch);
     }
 
     private Call.Reply delete(Pod pod, String path, ObjectNode options) {

@@ -35,7 +35,7 @@ public sealed interface Call {
     /// @param nodesHelp whether an autoscaler should add nodes for it
     record Explain(Pod pod, String message, boolean nodesHelp) implements Call {}
 
-    /// Changes a pod's status, so that kube-scheduler tries the pod again.
+    /// Changes a pod, so that kube-scheduler tries the pod again.
     record Wake(Pod pod) implements Call {}
 
     /// Suspends the Job that owns a pod, so that it makes no new pods.
