@@ -199,6 +199,15 @@ def check_own_jobs_fail_and_are_cancelled() -> None:
     assert "exit code 3" in k.stoker("job", failing)
 
 
+def check_forced_cancel() -> None:
+    k.make("stubborn", 1, script="trap '' TERM; sleep 600", terminationGracePeriodSeconds=600)
+    k.bound("stubborn")
+    job = k.job_of("stubborn")
+    k.wait("the job runs", lambda: state(job) == "running")
+    k.stoker("cancel", "--force", job)
+    k.wait("its pod is gone", lambda: not k.pods("stubborn"))
+
+
 def check_templates() -> None:
     k.kubectl("create", "namespace", "team")
     k.kubectl("label", "namespace", "team", "pod-security.kubernetes.io/enforce=restricted")

@@ -178,6 +178,11 @@ def check_volcano_group() -> None:
     k.wait("the group is admitted", lambda: k.api("GET", groups + "/torch")["status"]["phase"] == "Inqueue")
     k.make("torch", 0, {}, {"scheduling.k8s.io/group-name": "torch"}, schedulerName="volcano")
     k.bound("torch")
+    k.set_phase("Running", "torch")
+    running = {"phase": "Running", "running": 1, "succeeded": 0, "failed": 0}
+    k.wait("the group runs", lambda: k.api("GET", groups + "/torch")["status"] == running)
+    k.set_phase("Succeeded", "torch")
+    k.wait("the group completes", lambda: k.api("GET", groups + "/torch")["status"]["phase"] == "Completed")
 
 
 def check_new_volume() -> None:
@@ -261,8 +266,9 @@ def check_leader_dies_during_a_bind() -> None:
 def check_parked_pods_start_under_a_new_leader() -> None:
     k.stoker("queue", "create", "long", "--max-gpus", "1")
     names = [f"long-{i}" for i in range(230)]
-    for name in names:
-        k.make(name, 1, {"stoker.io/queue": "long"}, tolerations=TOLERATE)
+    pod = {"apiVersion": "v1", "kind": "Pod", "spec": k.pod_spec(1, tolerations=TOLERATE)}
+    pods = [{**pod, "metadata": {"name": name, "labels": {"stoker.io/queue": "long"}}} for name in names]
+    k.kubectl("create", "--validate=false", "-f-", stdin="\n".join(map(json.dumps, pods)))
     k.bound(names[0])
     holds(len(names) - 1)
     k.waits(names[-1], "QueueLimit")
@@ -273,7 +279,7 @@ def check_parked_pods_start_under_a_new_leader() -> None:
     k.remove(names[0])
     k.bound(names[1])
     assert sum("nodeName" in pod["spec"] for pod in k.pods("long-")) == 1
-    k.remove(*names[1:])
+    k.api("DELETE", k.path(), {"gracePeriodSeconds": 0})
     holds(0)
 
 

@@ -71,7 +71,7 @@ final class Binder {
             requeueChanged(state, gang, job);
         } else if (nodes.misfit(state, gang, chosen).orElse(null)
                 instanceof Map.Entry<Slot, String> misfit) {
-            cache.usage.roundUpIfShort(gang, chosen, misfit.getKey().node());
+            cache.usage.roundUpIfShort(state, gang, chosen, misfit.getKey().node());
             // The attempt ends at no cost to its retries.
             cache.exit(misfit.getKey().as(), new WorkerExit(126, Cause.NODE, misfit.getValue()));
             explanations.backoff(

@@ -38,6 +38,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// The Kubernetes objects with their indexes, and what must be looked at again. Each change marks
 /// only the nodes, jobs and gangs that it can affect.
@@ -156,8 +157,12 @@ final class Cache {
             before.waiting.remove(tracked);
             tracked.gang = null;
         }
+        boolean ungrouped = tracked.pod.traits().annotations().containsKey(Traits.AWAITS_GROUP);
         change.run();
         Pod pod = tracked.pod;
+        if (ungrouped) {
+            dropIfGrouped(before, pod);
+        }
         if (pod.waits() && !tracked.gone) {
             String alone = Gang.ALONE + pod.uid();
             Needs.Member member = tracked.needs().member();
@@ -174,15 +179,28 @@ final class Cache {
         if (tracked.gang != before) {
             tracked.place = null;
         }
+        answerBind(tracked);
+        if (parked.changed(pod, tracked.gone)) {
+            tracked.unparkedAt = now;
+        }
+        index(tracked, true);
+    }
+
+    private static void answerBind(Tracked tracked) {
         if (!tracked.seen.node().isEmpty()) {
             tracked.release(new Extender.Answer(Extender.Kind.NODE, tracked.seen.node()));
         } else if (tracked.gone || tracked.place == null && tracked.unconfirmed == null) {
             tracked.release(Extender.Answer.error("the pod has lost its place"));
         }
-        if (parked.changed(pod, tracked.gone)) {
-            tracked.unparkedAt = now;
+    }
+
+    private void dropIfGrouped(@Nullable Gang alone, Pod pod) {
+        if (alone != null
+                && alone.jobId == 0
+                && !proposing.containsKey(alone)
+                && !pod.traits().member().gang().isEmpty()) {
+            drop(alone);
         }
-        index(tracked, true);
     }
 
     private void index(Tracked tracked, boolean in) {

@@ -90,6 +90,19 @@ final class Cancellations {
                 .forEach(calls::cancel);
     }
 
+    /// `cancel --force` also holds for those pods of the gang that have jobs of their own.
+    void force(Job job) {
+        if (job.spec().stop().graceMillis() == 0 && followed.contains(job.id())) {
+            Workload.Builtin work = GangJobs.pods(job.spec()).orElseThrow();
+            var gang =
+                    new Gang(GangJobs.namespace(work), work.parameters().getOrDefault("gang", ""));
+            cache.group(gang).stream()
+                    .filter(one ->
+                            job.holds() && one.usesNode() && one.pod.deleting() && !one.foreign)
+                    .forEach(calls::kill);
+        }
+    }
+
     /// Ends the job of a pod that joined its gang later.
     void stopAlone(ClusterState state, Tracked one) {
         if (cache.gangs.get(one.pod.namespace() + "/" + Gang.ALONE + one.pod.uid())

@@ -1,6 +1,9 @@
 package io.stoker.kubernetes;
 
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Node;
 import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.Slot;
 import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.DeviceAttributes;
@@ -10,18 +13,23 @@ import io.stoker.kubernetes.object.DeviceInventory;
 import io.stoker.kubernetes.object.DeviceSlice;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Needs;
+import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.ResourceNames;
+import io.stoker.model.Allocation;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 /// letting a pod through. The setters take null for an object that was deleted.
 public final class Devices {
     private static final int MAX_REMEMBERED = 1_000;
+
+    /// Grows with each change of a class or slice.
+    long version;
 
     private final Cache cache;
     private final Map<String, DeviceClass> classes = new LinkedHashMap<>();
@@ -38,6 +49,9 @@ public final class Devices {
     /// For each claim, the one waiting pod of each gang whose request includes it.
     private final Map<String, Map<Gang, Tracked>> charged = new LinkedHashMap<>();
 
+    /// The claims in use that the worker of an ended pod is charged for.
+    private final Set<String> inherited = new LinkedHashSet<>();
+
     private final Map<List<Object>, Long> fewest = new LinkedHashMap<>();
 
     Devices(Cache cache) {
@@ -45,6 +59,7 @@ public final class Devices {
     }
 
     public void deviceClass(String name, @Nullable DeviceClass found) {
+        version++;
         if (!Objects.equals(
                 found, found == null ? classes.remove(name) : classes.put(name, found))) {
             cache.dirtyNodes.addAll(cache.nodes.keySet());
@@ -53,6 +68,7 @@ public final class Devices {
     }
 
     public void slice(String name, @Nullable DeviceSlice found) {
+        version++;
         if (inventory.put(name, found, cache.dirtyNodes::add) || !fewest.isEmpty()) {
             fewest.clear();
             cache.dirtyGangs.addAll(cache.gangs.values());
@@ -60,6 +76,9 @@ public final class Devices {
     }
 
     public void claim(String key, @Nullable DeviceClaim found) {
+        if (found == null || found.users().isEmpty()) {
+            inherited.remove(key);
+        }
 
         if (found == null) {
             claims.remove(key);
@@ -159,7 +178,8 @@ public final class Devices {
                                 && cache.on(node).stream()
                                         .flatMap(other -> known(other.pod.requests()))
                                         .noneMatch(claim ->
-                                                claim.users().size() > 1
+                                                (claim.users().size() > 1
+                                                                || inherited.contains(claim.key()))
                                                         && allocated(node, claim).get(driver) > 0));
     }
 
@@ -235,8 +255,9 @@ public final class Devices {
 
     /// {@return a waiting pod's requests with the devices that no other pod counts}
     ///
+    /// @param sizedAs the node whose GPUs a request for all of them counts; else the smallest
     /// @throws IllegalArgumentException while a claim is missing
-    Amounts requested(Pod pod) {
+    Amounts requested(Pod pod, Optional<String> sizedAs) {
         Amounts all = pod.requests();
         for (String key : counted(pod.requests())) {
             if (cache.pods.get(pod.key()) instanceof Tracked tracked
@@ -249,7 +270,14 @@ public final class Devices {
                         key + " does not exist yet, or Stoker may not read it");
             }
             if (charge(claim, pod)) {
-                all = all.plus(wanted(claim, pod.needs()));
+                all =
+                        all.plus(
+                                wanted(
+                                        claim,
+                                        one ->
+                                                sizedAs.filter(_ -> isForAllGpus(one))
+                                                        .map(node -> countOn(node, one))
+                                                        .orElseGet(() -> count(one, pod.needs()))));
             }
         }
         return all;
@@ -280,6 +308,10 @@ public final class Devices {
 
     /// {@return what a claim takes whichever alternatives it gets}
     private Amounts wanted(DeviceClaim claim, Optional<Needs> needs) {
+        return wanted(claim, one -> count(one, needs));
+    }
+
+    private Amounts wanted(DeviceClaim claim, ToLongFunction<DeviceClaim.Request> count) {
         var counts = new TreeMap<String, Long>();
         for (List<DeviceClaim.Request> any : claim.requests()) {
             for (String name : resources(any.getFirst())) {
@@ -287,7 +319,7 @@ public final class Devices {
                         name,
                         any.stream()
                                 .mapToLong(one ->
-                                        resources(one).contains(name) ? count(one, needs) : 0)
+                                        resources(one).contains(name) ? count.applyAsLong(one) : 0)
                                 .min()
                                 .orElseThrow(),
                         Long::sum);
@@ -296,12 +328,76 @@ public final class Devices {
         return new Amounts(counts);
     }
 
+    private boolean isForAllGpus(DeviceClaim.Request request) {
+        return request.all()
+                && request.count() > 0
+                && resources(request).stream().limit(1).anyMatch(ResourceNames::isGpu);
+    }
+
+    /// {@return a pod's requests for all GPUs of a node that is still to be chosen}
+    List<DeviceClaim.Request> forAllGpus(Pod pod) {
+        return known(pod.requests())
+                .filter(claim -> boundUsers(claim).findAny().isEmpty())
+                .flatMap(claim -> claim.requests().stream())
+                .filter(any -> any.size() == 1)
+                .map(List::getFirst)
+                .filter(this::isForAllGpus)
+                .toList();
+    }
+
+    long countOn(String node, DeviceClaim.Request request) {
+        DeviceAttributes required = required(request);
+        return inventory.devices(node).filter(one -> one.satisfies(required)).count();
+    }
+
+    /// {@return whether other pods still use the claimed GPUs that an ended pod's worker holds} The
+    /// worker then stays, because no other is charged for them.
+    boolean keepsClaim(ClusterState state, Gang gang, Slot slot) {
+        Allocation allocation = slot.worker().allocation();
+        if (inventory.isEmpty()
+                || allocation.gpuMask() == 0
+                || slot.occupied()
+                || slot.unplaced()
+                || !(state.node(allocation.nodeId()) instanceof Node node)) {
+            return false;
+        }
+        // A new leader does not know the claims of a deleted pod.
+        List<String> shared =
+                cache.on(slot.node()).stream()
+                        .map(one -> one.pod)
+                        .filter(pod -> pod.namespace().equals(gang.namespace))
+                        .flatMap(pod ->
+                                pod.requests().claims().stream()
+                                        .filter(key ->
+                                                slot.tracked() instanceof Tracked ended
+                                                        ? ended.pod
+                                                                .requests()
+                                                                .claims()
+                                                                .contains(key)
+                                                        : holdsNoGpu(node, pod)))
+                        .distinct()
+                        .toList();
+        String resource =
+                Usage.held(node.spec(), allocation).gpus().stream().findFirst().orElse("");
+        if (held(slot.node(), new Amounts(new TreeMap<>(), shared)).get(resource)
+                < allocation.gpuCount()) {
+            return false;
+        }
+        inherited.addAll(shared);
+        cache.review(gang);
+        return true;
+    }
+
+    private static boolean holdsNoGpu(Node node, Pod pod) {
+        return node.holders().stream()
+                .anyMatch(one ->
+                        one.allocation().gpuMask() == 0
+                                && pod.placement().equals(Optional.of(Placement.of(one))));
+    }
+
     /// Limits must see the GPUs of a request for all of them before its node is chosen.
     private long count(DeviceClaim.Request request, Optional<Needs> needs) {
-        if (!request.all()
-                || request.count() == 0
-                || needs.isEmpty()
-                || !ResourceNames.isGpu(resources(request).getFirst())) {
+        if (needs.isEmpty() || !isForAllGpus(request)) {
             return request.count();
         }
         if (fewest.size() >= MAX_REMEMBERED) {

@@ -120,8 +120,9 @@ final class GangJobs {
         }
         cache.mode.requireCheckable(gang, one);
         try {
-            return new Shape(
-                    cache.usage.request(state, one.pod), nodes.allowed(state, gang, one, reach));
+            Set<String> conditions = new TreeSet<>(nodes.allowed(state, gang, one, reach));
+            Optional<String> sizedAs = nodes.limitSize(state, gang, one, conditions);
+            return new Shape(cache.usage.request(state, one.pod, sizedAs), conditions);
         } catch (IllegalArgumentException uncountable) {
             throw new Waits("pod %s: %s".formatted(one.pod.name(), uncountable.getMessage()));
         }
@@ -129,6 +130,7 @@ final class GangJobs {
 
     /// {@return the pods that start together}
     List<Tracked> members(ClusterState state, Gang gang) throws Waits {
+        Group.awaitVolcano(cache, gang);
         Group group = Group.of(cache, state, gang);
         for (Tracked one : gang.waiting) {
             Needs.Member first = gang.waiting.iterator().next().needs().member();

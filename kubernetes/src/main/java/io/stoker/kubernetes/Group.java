@@ -165,6 +165,18 @@ record Group(int size, int running, int succeeded, Needs.OnFailure onFailure) {
         return rules;
     }
 
+    /// Volcano's controller names the group of a Deployment's pod only after the pod was made.
+    static void awaitVolcano(Cache cache, Gang gang) throws Waits {
+        if (gang.jobId == 0
+                && gang.traits != null
+                && gang.traits.annotations().containsKey(Traits.AWAITS_GROUP)
+                && !cache.checkTimeout(
+                        gang, new GangPhase.Timeout(gang.planning.joinedAt, GATHER_MILLIS))) {
+            throw new Waits(
+                    Waits.INCOMPLETE, "Volcano has not given the pod a PodGroup yet", false);
+        }
+    }
+
     /// {@return how many waiting pods must start together} Under Kueue's fast admission the owner
     /// may make the next pod only when the earlier ones run.
     int needed(Cache cache, Gang gang) {

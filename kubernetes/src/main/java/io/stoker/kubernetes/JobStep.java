@@ -63,12 +63,14 @@ final class JobStep {
         }
         if (cache.gangOfJob.get(jobId) instanceof Gang gang) {
             cache.dirtyGangs.add(gang);
+            gang.keepsClaims = false;
         }
         List<Tracked> pods = List.copyOf(cache.of(jobId));
         if (state.jobs().get(jobId) instanceof Job job) {
             step(state, job, pods);
         }
-        if (!cache.proposing.containsKey(jobId)) {
+        if (!cache.proposing.containsKey(jobId)
+                && !(cache.gangOfJob.get(jobId) instanceof Gang gang && gang.keepsClaims)) {
             pods.stream().filter(one -> one.gone).forEach(one -> cache.forget(jobId, one));
         }
     }
@@ -78,6 +80,7 @@ final class JobStep {
         boolean own = namespace.isEmpty();
         if (!own) {
             cancellations.follow(job);
+            cancellations.force(job);
         }
         // Anybody can write annotations, but only on pods of their own namespace.
         Set<Tracked> strays =

@@ -10,6 +10,7 @@ import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.ResourceNames;
 import io.stoker.model.Allocation;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NamedResources;
@@ -42,11 +43,16 @@ final class NodeCapacity {
                         milliEach.put(name, GpuLabels.milliEach(name, real.spec().labels(), has)));
     }
 
-    NodeSpec spec() {
+    NodeSpec spec(int featureLevel) {
+        NamedResources named =
+                has.named(name -> Usage.isSliced(name, milliEach.getOrDefault(name, 0)));
         return real.spec().toBuilder()
                 .gpus(gpus())
                 .scratchMib(has.get(Amounts.DISK))
-                .named(has.named(name -> Usage.isSliced(name, milliEach.getOrDefault(name, 0))))
+                .named(
+                        featureLevel < FeatureLevel.RELEASE_0_3
+                                ? named
+                                : real.allocatable().addBytesTo(named))
                 .build();
     }
 
@@ -85,6 +91,7 @@ final class NodeCapacity {
         ToLongFunction<String> free =
                 name -> Math.floorDiv(offered.get(name) - used.get(name), ResourceNames.unit(name));
         long cpuMilli = spec.cpuMilli() - free.applyAsLong(Amounts.CPU);
+        ToLongFunction<String> forWorkers = forWorkers(node, used);
         long memoryMib = spec.memoryMib() - free.applyAsLong(Amounts.MEMORY);
         long scratchMib = spec.scratchMib() - free.applyAsLong(Amounts.DISK);
         var named = new TreeMap<>(spec.named().counts());
@@ -106,6 +113,11 @@ final class NodeCapacity {
                         unheld - free.applyAsLong(ResourceNames.original(name)),
                         0,
                         Amounts.MAX_AMOUNT));
+        withholdBytes(spec, forWorkers, named);
+        if (cache.usage.countsBytes(node)) {
+            memoryMib = spec.memoryMib() - (forWorkers.applyAsLong(Amounts.MEMORY) >> 20);
+            scratchMib = spec.scratchMib() - (forWorkers.applyAsLong(Amounts.DISK) >> 20);
+        }
         // For workers that request no pod slot, a node without one looks full.
         if (free.applyAsLong(Amounts.PODS) > 0) {
             cache.usage.withoutSlots.remove(spec.name());
@@ -129,6 +141,28 @@ final class NodeCapacity {
                         all.memoryMib(),
                         diskMib,
                         new NamedResources(named));
+    }
+
+    /// {@return how much of a resource would be free without any worker}
+    private ToLongFunction<String> forWorkers(Node node, Amounts used) {
+        Amounts all =
+                node.holders().stream()
+                        .map(one -> Usage.held(node.spec(), one.allocation()))
+                        .reduce(real.allocatable(), Amounts::plus);
+        return name -> all.get(name) - used.get(name);
+    }
+
+    private static void withholdBytes(
+            NodeSpec spec, ToLongFunction<String> forWorkers, Map<String, Long> named) {
+        for (String size : ResourceNames.SIZES) {
+            named.computeIfPresent(
+                    ResourceNames.inBytes(size),
+                    (name, _) ->
+                            Math.clamp(
+                                    spec.named().count(name) - forWorkers.applyAsLong(size),
+                                    0,
+                                    Amounts.MAX_AMOUNT));
+        }
     }
 
     private Amounts used(Node node) {

@@ -138,13 +138,7 @@ final class NodeStep {
         }
         Allocation held = live.at(as.rank()).allocation();
         boolean own = GangJobs.pods(job.spec()).isEmpty();
-        Allocation to =
-                own
-                        ? held.withSize(held.cpuMilli(), held.memoryMib(), extended(pod))
-                        : held.withSize(
-                                pod.requests().count(Amounts.CPU),
-                                pod.requests().memoryMib(),
-                                held.named());
+        Allocation to = sized(state, held, pod, own);
         LongFunction<Command> resize =
                 at -> new PodCommand.MoveWorker(at, as.jobId(), as.epoch(), to);
         // Annotations can be copied, and two pods must not resize one worker in turn.
@@ -165,6 +159,18 @@ final class NodeStep {
                                         .isEmpty());
     }
 
+    private Allocation sized(ClusterState state, Allocation held, Pod pod, boolean own) {
+        Amounts wants = pod.requests();
+        NamedResources named = own ? extended(pod) : held.named();
+        if (state.featureLevel() >= FeatureLevel.RELEASE_0_3
+                && (!own || cache.usage.seenFractions)) {
+            named = wants.addBytesTo(named);
+        }
+        return own
+                ? held.withSize(held.cpuMilli(), held.memoryMib(), named)
+                : held.withSize(wants.count(Amounts.CPU), wants.memoryMib(), named);
+    }
+
     private static NamedResources extended(Pod pod) {
         var counts = new TreeMap<>(pod.requests().planned(true).named(_ -> false).counts());
         counts.keySet().removeIf(NamedResources::isForPodsOnly);
@@ -173,7 +179,7 @@ final class NodeStep {
 
     private NodeSpec described(ClusterState state, KubeNode node) {
         if (state.featureLevel() >= FeatureLevel.PODS) {
-            NodeSpec spec = new NodeCapacity(cache, node).spec();
+            NodeSpec spec = new NodeCapacity(cache, node).spec(state.featureLevel());
             return state.locate(
                     Capability.withPods(
                             spec.toBuilder()

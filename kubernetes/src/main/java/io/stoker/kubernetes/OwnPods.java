@@ -146,6 +146,7 @@ final class OwnPods {
         if (misfit.isPresent()) {
             // The node's step takes it out again unless slots are what it lacks.
             cache.usage.withoutSlots.add(pod.node());
+            cache.usage.withholdIfShort(pod.node(), used.getOrDefault(pod.node(), Amounts.NONE));
             cache.dirtyNodes.add(pod.node());
             cache.exit(
                     pod.placement().orElseThrow(), new WorkerExit(126, Cause.NODE, misfit.get()));

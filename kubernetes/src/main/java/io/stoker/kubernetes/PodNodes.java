@@ -2,16 +2,19 @@ package io.stoker.kubernetes;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.kubernetes.gang.Gang;
+import io.stoker.kubernetes.gang.NodeSizes;
 import io.stoker.kubernetes.gang.Planning;
 import io.stoker.kubernetes.gang.Slot;
 import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Amounts;
+import io.stoker.kubernetes.object.DeviceClaim;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Taint;
 import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.HostList;
+import io.stoker.model.Level;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Realm;
@@ -21,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -44,6 +48,7 @@ final class PodNodes {
     private final Map<String, Boolean> identifying = new LinkedHashMap<>();
     private final Map<Set<String>, Set<String>> matches = new LinkedHashMap<>();
     private final Map<List<Object>, String> diagnoses = new LinkedHashMap<>();
+    private final Map<List<Object>, Map<String, Long>> gpuCounts = new LinkedHashMap<>();
     private List<String> lastRefused = List.of();
     private long nodeVersion;
     private long roster = -1;
@@ -141,6 +146,94 @@ final class PodNodes {
         return all;
     }
 
+    /// Keeps a pod that claims all GPUs of its node off nodes with more than it is charged for.
+    ///
+    /// @return a node with that many; empty if there is no choice
+    Optional<String> limitSize(ClusterState state, Gang gang, Tracked one, Set<String> conditions) {
+        List<DeviceClaim.Request> requests = cache.devices.forAllGpus(one.pod);
+        if (requests.isEmpty()) {
+            return Optional.empty();
+        }
+        Map<String, Long> sizes = sizes(requests, declared(state, gang, one));
+        if (sizes.isEmpty()) {
+            return Optional.empty();
+        }
+        cache.review(gang);
+        List<List<String>> peers =
+                gang.ranked().stream()
+                        .filter(other ->
+                                other.isLike(one) && !cache.devices.forAllGpus(other.pod).isEmpty())
+                        .map(other -> other.pod.requests().claims())
+                        .distinct()
+                        .toList();
+        List<NodeSizes.Candidate> all =
+                sizes.entrySet().stream()
+                        .flatMap(size -> candidate(one, size.getKey(), size.getValue()).stream())
+                        .toList();
+        List<NodeSizes.Candidate> chosen = NodeSizes.choose(all, Math.max(1, peers.size()));
+        if (chosen.isEmpty()) {
+            return Optional.empty();
+        }
+        NodeSizes.Candidate own =
+                chosen.get(
+                        Math.clamp(
+                                peers.indexOf(one.pod.requests().claims()), 0, chosen.size() - 1));
+        List<String> equal =
+                all.stream()
+                        .filter(node -> node.gpus() == own.gpus())
+                        .map(NodeSizes.Candidate::node)
+                        .limit(MAX_ALLOWED_NAMES)
+                        .toList();
+        conditions.add(String.join("|", hosts(equal)));
+        return Optional.of(own.node());
+    }
+
+    /// {@return how many GPUs the requests get on each node; empty if that is the same on all}
+    private Map<String, Long> sizes(List<DeviceClaim.Request> requests, Set<String> declared) {
+        Set<String> names = matching(declared);
+        return gpuCounts.computeIfAbsent(
+                List.of(requests, declared, cache.devices.version),
+                _ -> {
+                    Map<String, Long> found = new TreeMap<>();
+                    names.forEach(name ->
+                            found.put(
+                                    name,
+                                    requests.stream()
+                                            .mapToLong(one -> cache.devices.countOn(name, one))
+                                            .sum()));
+                    found.values().removeIf(count -> count == 0);
+                    return found.values().stream().distinct().count() > 1 ? found : Map.of();
+                });
+    }
+
+    private Optional<NodeSizes.Candidate> candidate(Tracked one, String name, long gpus) {
+        KubeNode node = Objects.requireNonNull(cache.nodes.get(name));
+        if (cache.usage.exceeds(one.pod, node).isPresent()) {
+            return Optional.empty();
+        }
+        boolean busy =
+                one.offer != null && Collections.binarySearch(one.offer.refused(), name) >= 0
+                        || cache.on(name).stream()
+                                .anyMatch(other ->
+                                        !cache.devices
+                                                .held(name, other.pod.requests())
+                                                .gpus()
+                                                .isEmpty())
+                        || cache.usage
+                                .misfit(
+                                        one.pod.boundTo(name, Optional.empty()),
+                                        _ -> true,
+                                        new TreeMap<>())
+                                .isPresent();
+        String domain =
+                switch (one.needs().topology().required().orElse(Level.CLUSTER)) {
+                    case RACK -> node.spec().block() + "/" + node.spec().rack();
+                    case BLOCK -> node.spec().block();
+                    default -> "";
+                };
+        return Optional.of(new NodeSizes.Candidate(name, gpus, busy, domain));
+    }
+
     private static List<String> hosts(List<String> names) {
         return NodeSelector.split(HostList.of(names)).stream()
                 .map(part -> NodeSelector.HOSTNAME + "=" + part)
@@ -177,9 +270,11 @@ final class PodNodes {
 
     private void forgetOutdated() {
         if (nodeVersion != cache.nodeVersion
-                || matches.size() + diagnoses.size() + identifying.size() > MAX_REMEMBERED) {
+                || matches.size() + gpuCounts.size() + diagnoses.size() + identifying.size()
+                        > MAX_REMEMBERED) {
             nodeVersion = cache.nodeVersion;
             matches.clear();
+            gpuCounts.clear();
             identifying.clear();
             diagnoses.clear();
         }

@@ -201,6 +201,7 @@ public final class Reconciler {
             }
         }
         budgets.changed(pod);
+        cache.usage.see(pod);
         verifyLater(tracked, pod, before == null);
         tracked.read = pod;
         Pod counted = cache.extended.translate(tracked);

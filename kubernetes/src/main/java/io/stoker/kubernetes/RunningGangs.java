@@ -49,19 +49,14 @@ final class RunningGangs {
             restart(state, gang, job, slots, restart);
             return;
         }
-        if (gang.traits == null) {
-            gang.traits =
-                    slots.stream()
-                            .flatMap(slot -> Stream.ofNullable(slot.tracked()))
-                            .map(one -> one.pod.traits())
-                            .findFirst()
-                            .orElse(null);
-        }
+        recallTraits(gang, slots);
         List<Slot> unplaced = new ArrayList<>();
         List<Slot> lost = new ArrayList<>();
         int alive = 0;
         boolean complete = isCleanedUp(gang, job, slots);
-        for (Slot slot : slots) {
+        List<Slot> followed = withoutKept(state, gang, slots);
+        gang.keepsClaims = followed.size() < slots.size();
+        for (Slot slot : followed) {
             Tracked one = slot.tracked();
             if (slot.unplaced()) {
                 unplaced.add(slot);
@@ -79,9 +74,31 @@ final class RunningGangs {
             }
         }
         gang.problem = null;
-        if (!cache.proposing.containsKey(job.id())) {
+        if (!followed.isEmpty() && !cache.proposing.containsKey(job.id())) {
             decide(state, gang, job, unplaced, lost, alive);
         }
+    }
+
+    private static void recallTraits(Gang gang, List<Slot> slots) {
+        if (gang.traits == null) {
+            gang.traits =
+                    slots.stream()
+                            .flatMap(slot -> Stream.ofNullable(slot.tracked()))
+                            .map(one -> one.pod.traits())
+                            .findFirst()
+                            .orElse(null);
+        }
+    }
+
+    /// A gang that has lost a pod needs its worker for the replacement.
+    private List<Slot> withoutKept(ClusterState state, Gang gang, List<Slot> slots) {
+        return slots.stream()
+                .filter(slot ->
+                        !((gang.alone()
+                                        || slot.tracked() instanceof Tracked one
+                                                && Slot.succeeded(one))
+                                && cache.devices.keepsClaim(state, gang, slot)))
+                .toList();
     }
 
     /// {@return whether an operator deletes the pods because their launcher has succeeded}

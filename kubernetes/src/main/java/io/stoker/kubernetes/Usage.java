@@ -2,6 +2,8 @@ package io.stoker.kubernetes;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
+import io.stoker.control.state.Node;
+import io.stoker.control.state.Worker;
 import io.stoker.kubernetes.gang.Gang;
 import io.stoker.kubernetes.gang.GangPhase;
 import io.stoker.kubernetes.gang.Slot;
@@ -36,6 +38,12 @@ final class Usage {
     /// The nodes on which one of Stoker's own jobs found no pod slot, until they have one.
     final Set<String> withoutSlots = new LinkedHashSet<>();
 
+    /// Whether any pod has asked for a part of a MiB. Until then, own jobs need no count of bytes.
+    boolean seenFractions;
+
+    /// The nodes on which an own job, which is planned in MiB, lately lacked some bytes.
+    private final Set<String> shortOfBytes = new LinkedHashSet<>();
+
     private final Cache cache;
 
     Usage(Cache cache) {
@@ -43,15 +51,17 @@ final class Usage {
         shares = new GpuShares(() -> cache.dirtyGangs.addAll(cache.gangs.values()));
     }
 
+    /// @param sizedAs see [Devices#requested]
     /// @throws IllegalArgumentException that says why the pod cannot be counted, or not yet
-    WorkerRequest request(ClusterState state, Pod pod) {
+    WorkerRequest request(ClusterState state, Pod pod, Optional<String> sizedAs) {
         boolean countsAll = state.featureLevel() >= FeatureLevel.PODS;
         boolean roundUp =
                 cache.pods.get(pod.key()) instanceof Tracked one
                         && one.gang instanceof Gang gang
                         && roundsUp(state, gang, pod.requests());
         Amounts wants =
-                (countsAll ? cache.devices.requested(pod) : pod.requests()).planned(roundUp);
+                (countsAll ? cache.devices.requested(pod, sizedAs) : pod.requests())
+                        .planned(roundUp);
         return new WorkerRequest(
                 countsAll ? gpus(pod, wants) : GpuRequest.whole(wants.count(Amounts.GPU)),
                 Math.max(countsAll && !joinsOlderJob(state, pod) ? 0 : 1, wants.count(Amounts.CPU)),
@@ -59,9 +69,42 @@ final class Usage {
                 0,
                 countsAll ? wants.get(Amounts.DISK) : 0,
                 0,
-                countsAll
-                        ? wants.named(name -> isSliced(name, shares.milliEach(pod, name)))
-                        : NamedResources.NONE);
+                countsAll ? named(state, pod, wants) : NamedResources.NONE);
+    }
+
+    /// A replacement must equal its worker, for which an older version asked for no bytes.
+    private NamedResources named(ClusterState state, Pod pod, Amounts wants) {
+        NamedResources named = wants.named(name -> isSliced(name, shares.milliEach(pod, name)));
+        boolean older =
+                cache.pods.get(pod.key()) instanceof Tracked one
+                        && one.gang instanceof Gang gang
+                        && state.jobs().get(gang.jobId) instanceof Job job
+                        && job.liveAttempt() != null
+                        && workers(job)
+                                .map(WorkerRequest::named)
+                                .noneMatch(ResourceNames::hasBytes);
+        return older || state.featureLevel() < FeatureLevel.RELEASE_0_3
+                ? named
+                : pod.requests().addBytesTo(named);
+    }
+
+    void see(Pod pod) {
+        if (!seenFractions && !pod.requests().isWholeMib()) {
+            seenFractions = true;
+            cache.dirtyNodes.addAll(cache.nodes.keySet());
+        }
+    }
+
+    /// {@return whether the plan knows every byte on a node} Elsewhere, what pods use beyond whole
+    /// MiB is withheld.
+    boolean countsBytes(Node node) {
+        return ResourceNames.hasBytes(node.spec().named())
+                && !shortOfBytes.contains(node.spec().name())
+                && node.holders().stream()
+                        .map(Worker::allocation)
+                        .allMatch(held ->
+                                held.memoryMib() + held.scratchMib() == 0
+                                        || ResourceNames.hasBytes(held.named()));
     }
 
     /// A replacement must equal its worker, which an older version or another leader may have
@@ -71,13 +114,16 @@ final class Usage {
             return gang.planning.roundsUp;
         }
         Amounts down = requests.planned(false);
-        return Stream.concat(
-                        Stream.of(job.spec().worker()),
-                        job.spec().roles().stream().map(Role::worker))
+        return workers(job)
                 .noneMatch(worker ->
                         worker.memoryMib() == down.get(Amounts.MEMORY)
                                 && (worker.scratchMib() == 0
                                         || worker.scratchMib() == down.get(Amounts.DISK)));
+    }
+
+    private static Stream<WorkerRequest> workers(Job job) {
+        return Stream.concat(
+                Stream.of(job.spec().worker()), job.spec().roles().stream().map(Role::worker));
     }
 
     /// Older versions count at least a thousandth of a core, and a replacement must equal its
@@ -151,7 +197,14 @@ final class Usage {
         held.named()
                 .counts()
                 .forEach((name, count) -> all.put(ResourceNames.original(name), count));
-        return new Amounts(all).exact();
+        var exact = new TreeMap<>(new Amounts(all).exact().byName());
+        for (String size : ResourceNames.SIZES) {
+            if (exact.remove(ResourceNames.original(ResourceNames.inBytes(size)))
+                    instanceof Long bytes) {
+                exact.put(size, bytes);
+            }
+        }
+        return new Amounts(exact);
     }
 
     /// {@return the selector conditions for nodes that have a pod's kinds of resources}
@@ -191,15 +244,32 @@ final class Usage {
         return problem.map(why -> "node %s %s".formatted(pod.node(), why));
     }
 
-    /// Requests are planned in MiB, rounded down, so that no exact fit is missed. A gang that then
-    /// lacks some bytes is rounded up for a while, or it would get the same node again.
-    void roundUpIfShort(Gang gang, Map<Tracked, Slot> chosen, String name) {
+    /// Keeps the next own job off a node on which these pods lacked some bytes.
+    void withholdIfShort(String name, Amounts used) {
+        if (cache.nodes.get(name) instanceof KubeNode node
+                && ResourceNames.SIZES.stream()
+                        .anyMatch(size -> used.get(size) > node.allocatable().get(size))
+                && shortOfBytes.add(name)) {
+            cache.at(
+                    cache.now + GangPhase.PREPARE_MILLIS,
+                    () -> {
+                        shortOfBytes.remove(name);
+                        cache.dirtyNodes.add(name);
+                    });
+        }
+    }
+
+    /// A gang that lacks some bytes on a node that is planned in MiB is rounded up for a while, or
+    /// it would get the same node again.
+    void roundUpIfShort(ClusterState state, Gang gang, Map<Tracked, Slot> chosen, String name) {
         Amounts wants =
                 chosen.entrySet().stream()
                         .filter(pair -> pair.getValue().node().equals(name))
                         .map(pair -> pair.getKey().pod.requests())
                         .reduce(Amounts.NONE, Amounts::plus);
         if (cache.nodes.get(name) instanceof KubeNode node
+                && state.nodesByName().get(name) instanceof Node planned
+                && !countsBytes(planned)
                 && wants.lacking(used(name), node.allocatable())
                         .filter(resource -> ResourceNames.unit(resource) > 1)
                         .isPresent()) {

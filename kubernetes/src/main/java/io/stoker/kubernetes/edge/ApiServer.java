@@ -121,7 +121,7 @@ public final class ApiServer implements AutoCloseable {
     }
 
     private static String patchType(String path) {
-        return path.startsWith(VolcanoAdmission.API)
+        return path.startsWith(VolcanoStatus.API)
                 ? "application/merge-patch+json"
                 : "application/strategic-merge-patch+json";
     }

@@ -33,17 +33,7 @@ final class GroupReader {
     static Related read(String key, JsonNode group) {
         ObjectNode spec = copy(group.path("spec"));
         int size = spec.path("minMember").asInt(1);
-        spec.remove(
-                List.of(group.at("/metadata/annotations").path(IGNORE).asText().split("[,\\s]+")));
-        String unsupported =
-                spec.propertyStream()
-                        .filter(field ->
-                                !KNOWN.contains(field.getKey()) && constrains(field.getValue()))
-                        .findFirst()
-                        .map(field ->
-                                "%s: spec.%.60s is not supported, found %.200s; remove it, or name it in the group's annotation %s"
-                                        .formatted(key, field.getKey(), field.getValue(), IGNORE))
-                        .orElse("");
+        String unsupported = removeIgnored(key, group, spec);
         Amounts resources = Amounts.NONE;
         try {
             ObjectNode wanted = copy(spec.path("minResources"));
@@ -65,6 +55,35 @@ final class GroupReader {
                         resources,
                         unsupported);
         return new Related(key, size, "", List.of(), "", false, Optional.empty(), rules);
+    }
+
+    /// Reads Kubernetes' own PodGroup.
+    static Related builtIn(String key, JsonNode group) {
+        JsonNode policy = group.at("/spec/schedulingPolicy");
+        String unsupported =
+                removeIgnored(key, group, copy(group.path("spec")).retain("schedulingConstraints"));
+        return new Related(
+                key,
+                policy.at("/gang/minCount").asInt(1),
+                "",
+                List.of(),
+                "",
+                !policy.has("gang"),
+                Optional.empty(),
+                new GroupRules("", "", Map.of(), Amounts.NONE, unsupported));
+    }
+
+    /// {@return why one of the remaining fields is refused; empty for none}
+    private static String removeIgnored(String key, JsonNode group, ObjectNode spec) {
+        spec.remove(
+                List.of(group.at("/metadata/annotations").path(IGNORE).asText().split("[,\\s]+")));
+        return spec.propertyStream()
+                .filter(field -> !KNOWN.contains(field.getKey()) && constrains(field.getValue()))
+                .findFirst()
+                .map(field ->
+                        "%s: spec.%.60s is not supported, found %.200s; remove it, or name it in the group's annotation %s"
+                                .formatted(key, field.getKey(), field.getValue(), IGNORE))
+                .orElse("");
     }
 
     private static ObjectNode copy(JsonNode value) {

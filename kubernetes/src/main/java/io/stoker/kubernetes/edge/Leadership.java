@@ -45,7 +45,7 @@ final class Leadership implements Effects, AutoCloseable {
     private final LiveShell shell;
     private final String namespace;
     private final Requests requests;
-    private final VolcanoAdmission volcano;
+    private final VolcanoStatus volcano;
     private final List<Watch<?>> watches = new ArrayList<>();
     private final Queue<BiConsumer<Reconciler, ClusterState>> inbox = new ConcurrentLinkedQueue<>();
 
@@ -67,11 +67,9 @@ final class Leadership implements Effects, AutoCloseable {
         this.shell = shell;
         this.namespace = namespace;
         requests = new Requests(api);
-        volcano =
-                new VolcanoAdmission((path, body) -> api.send("PATCH", path, body).join().reply());
+        volcano = new VolcanoStatus((path, body) -> api.send("PATCH", path, body).join().reply());
         // A group names no scheduler. Under other names, Volcano's own scheduler admits it.
-        boolean admits = settings.schedulerNames().contains("volcano");
-        if (admits) {
+        if (settings.schedulerNames().contains("volcano")) {
             volcano.start();
         }
         watchResources(api, settings.templateNamespace());
@@ -81,13 +79,17 @@ final class Leadership implements Effects, AutoCloseable {
                 false,
                 pod -> PodReader.read(pod, settings.schedulerNames()),
                 (to, pod, deleted) -> {
+                    volcano.pod(pod, deleted);
                     if (deleted) {
                         to.podDeleted(pod);
                     } else {
                         to.pod(pod);
                     }
                 },
-                Reconciler::pods);
+                (to, all) -> {
+                    volcano.pods(all);
+                    to.pods(all);
+                });
         keyed(
                 api,
                 "/api/v1/nodes",
@@ -100,17 +102,22 @@ final class Leadership implements Effects, AutoCloseable {
                         api,
                         path,
                         true,
-                        object -> {
-                            if (admits && kind.equals(ObjectReader.VOLCANO_GROUP)) {
-                                volcano.see(object);
-                            }
-                            return Optional.of(ObjectReader.related(kind, object));
-                        },
+                        object -> Optional.of(ObjectReader.related(kind, object)),
                         Related::key,
                         Reconciler::related));
     }
 
     private void watchResources(ApiServer api, String templateNamespace) {
+        keyed(
+                api,
+                VolcanoStatus.API + "podgroups",
+                true,
+                object -> Optional.of(VolcanoStatus.PodGroup.read(object)),
+                group -> group.related().key(),
+                (to, key, group) -> {
+                    volcano.group(key, group);
+                    to.related(key, group == null ? null : group.related());
+                });
         keyed(
                 api,
                 DeviceReader.API + "deviceclasses",

@@ -6,6 +6,7 @@ import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Traits;
 import io.stoker.model.JobSpec;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 final class MemberReader {
     static final String INDEX = "batch.kubernetes.io/job-completion-index";
     private static final String KUEUE_GROUP = "kueue.x-k8s.io/pod-group-name";
+    private static final Pattern LEVEL = Pattern.compile("\"topology\"\\s*:\\s*\"([^\"]*)\"");
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{0,252}");
 
     private MemberReader() {}
@@ -88,6 +90,17 @@ final class MemberReader {
                 : Needs.Member.ALONE;
     }
 
+    /// Volcano's controller makes a PodGroup from the annotations of such a pod and of its owner.
+    static Traits markIfAwaitsGroup(JsonNode pod, Traits traits) {
+        boolean awaits =
+                pod.at("/spec/schedulerName").asText().equals("volcano")
+                        && traits.member().gang().isEmpty()
+                        && (!traits.owner().equals(Traits.Owner.NONE)
+                                || pod.at("/metadata/annotations")
+                                        .has("scheduling.volcano.sh/queue-name"));
+        return awaits ? traits.annotated(Map.of(Traits.AWAITS_GROUP, "")) : traits;
+    }
+
     /// The apiserver does not check an owner's name, which becomes part of a request's path.
     static Traits.Owner owner(JsonNode metadata) {
         return metadata.path("ownerReferences")
@@ -133,15 +146,22 @@ final class MemberReader {
         for (String key :
                 List.of(
                         "kueue.x-k8s.io/podset-required-topology",
-                        "kueue.x-k8s.io/podset-slice-required-topology")) {
+                        "kueue.x-k8s.io/podset-slice-required-topology",
+                        "kueue.x-k8s.io/podset-slice-required-topology-constraints")) {
             if (notes.has(key)
-                    && !selector.has(notes.path(key).asText())
+                    && !levels(notes.path(key).asText()).stream().allMatch(selector::has)
                     && !selector.has("kubernetes.io/hostname")) {
                 throw new IllegalArgumentException(
                         "%s: Kueue has chosen no %.100s for the pod; use a Kueue queue with a topology, or add the annotation stoker.io/topology"
                                 .formatted(key, notes.path(key).asText()));
             }
         }
+    }
+
+    /// {@return the node labels in a list of constraints, or else the value itself}
+    private static List<String> levels(String value) {
+        List<String> listed = LEVEL.matcher(value).results().map(one -> one.group(1)).toList();
+        return listed.isEmpty() ? List.of(value) : listed;
     }
 
     private static Needs.Member sized(JsonNode name, JsonNode size, Needs.OnFailure onFailure) {

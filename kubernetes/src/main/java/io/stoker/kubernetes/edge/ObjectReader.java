@@ -34,8 +34,6 @@ final class ObjectReader {
                     "/apis/scheduling.k8s.io/{v1,v1beta1,v1alpha3,v1alpha2}/podgroups",
                     POD_GROUP,
                     "/apis/scheduling.x-k8s.io/v1alpha1/podgroups",
-                    VOLCANO_GROUP,
-                    VolcanoAdmission.API + "podgroups",
                     CLAIM,
                     "/api/v1/persistentvolumeclaims",
                     VOLUME,
@@ -51,11 +49,7 @@ final class ObjectReader {
                         kind, metadata.path("namespace").asText(), metadata.path("name").asText());
         return switch (kind) {
             case Related.JOB -> job(key, spec, object.path("status"));
-            case KUBERNETES_GROUP ->
-                    Related.sized(
-                            key,
-                            spec.at("/schedulingPolicy/gang/minCount").asInt(1),
-                            !spec.path("schedulingPolicy").has("gang"));
+            case KUBERNETES_GROUP -> GroupReader.builtIn(key, object);
             case POD_GROUP, VOLCANO_GROUP -> GroupReader.read(key, object);
             case Related.PRIORITY_CLASS -> Related.sized(key, object.path("value").asInt(), false);
             case Related.CSI_NODE ->

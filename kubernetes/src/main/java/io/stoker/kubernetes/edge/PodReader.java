@@ -62,7 +62,7 @@ final class PodReader {
         } catch (IllegalArgumentException wrong) {
             problem = String.valueOf(wrong.getMessage());
         }
-        Traits traits = FilterReader.traits(pod, member);
+        Traits traits = MemberReader.markIfAwaitsGroup(pod, FilterReader.traits(pod, member));
         JsonNode notes = metadata.path("annotations");
         var as =
                 new Placement(

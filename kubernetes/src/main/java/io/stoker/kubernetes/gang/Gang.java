@@ -36,6 +36,9 @@ public final class Gang {
     /// 0 for none.
     public long jobId;
 
+    /// Whether the worker of an ended pod stays for a claim that other pods use.
+    public boolean keepsClaims;
+
     /// Why it cannot be planned; null when it can.
     public @Nullable Waits problem;
 

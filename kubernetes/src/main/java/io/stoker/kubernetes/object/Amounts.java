@@ -126,4 +126,17 @@ public record Amounts(SortedMap<String, Long> byName, List<String> claims) {
                 .filter(name -> get(name) > 0 && !List.of(GPU, CPU, MEMORY, PODS).contains(name))
                 .toList();
     }
+
+    /// {@return named resources with these bytes of memory and disk}
+    public NamedResources addBytesTo(NamedResources named) {
+        var counts = new TreeMap<>(named.counts());
+        ResourceNames.SIZES.forEach(size ->
+                counts.put(ResourceNames.inBytes(size), Math.clamp(get(size), 0, MAX_AMOUNT)));
+        return new NamedResources(counts);
+    }
+
+    public boolean isWholeMib() {
+        return ResourceNames.SIZES.stream()
+                .allMatch(size -> get(size) % ResourceNames.unit(size) == 0);
+    }
 }

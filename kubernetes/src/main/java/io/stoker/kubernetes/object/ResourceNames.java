@@ -1,6 +1,7 @@
 package io.stoker.kubernetes.object;
 
 import io.stoker.model.NamedResources;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /// What the planner calls the resources of Kubernetes.
@@ -12,6 +13,9 @@ public final class ResourceNames {
 
     /// The GPUs that stand for MIG slices of any profile.
     public static final String MIG_SLICES = NamedResources.PODS_ONLY + "mig";
+
+    /// The resources that are planned in MiB, rounded down, and in bytes under [#inBytes].
+    public static final List<String> SIZES = List.of(Amounts.MEMORY, Amounts.DISK);
 
     private static final String MIG = "nvidia.com/mig-";
     private static final Pattern PAGES = Pattern.compile("hugepages-([1-9]\\d{0,5})([KMG])i");
@@ -32,11 +36,7 @@ public final class ResourceNames {
 
     /// {@return how many of Kubernetes' units the planner counts as one}
     public static long unit(String name) {
-        return name.equals(Amounts.MEMORY)
-                        || name.equals(Amounts.DISK)
-                        || name.startsWith("hugepages-")
-                ? 1 << 20
-                : 1;
+        return SIZES.contains(name) || name.startsWith("hugepages-") ? 1 << 20 : 1;
     }
 
     /// {@return the size of such huge pages; 1 for other resources}
@@ -73,5 +73,13 @@ public final class ResourceNames {
         }
         String rest = planned.substring(NamedResources.PODS_ONLY.length());
         return rest.startsWith("gpu/") ? rest.substring("gpu/".length()) : rest;
+    }
+
+    public static String inBytes(String size) {
+        return NamedResources.PODS_ONLY + size + "-bytes";
+    }
+
+    public static boolean hasBytes(NamedResources named) {
+        return SIZES.stream().anyMatch(size -> named.count(inBytes(size)) > 0);
     }
 }

@@ -31,6 +31,9 @@ public record Traits(
     public static final List<String> ANNOTATIONS =
             List.of(TIMELINE, ON_FAILURE, TASK, FAST_ADMISSION);
 
+    /// Set by the reader for a pod that may still get a PodGroup.
+    public static final String AWAITS_GROUP = "awaits group";
+
     /// The object that makes a pod again.
     public record Owner(String kind, String name, String uid) {
         public static final Owner NONE = new Owner("", "", "");

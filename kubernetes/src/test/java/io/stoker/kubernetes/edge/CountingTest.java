@@ -230,4 +230,30 @@ class CountingTest {
         cluster.node("b", resource + ": 64G");
         assertThat(cluster.nodesOf("p")).hasSize(4);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "memory, 1G, 3",
+        "memory, 1000000001, 2",
+        "memory, 3G, 1",
+        "memory, 4G, 0",
+        "memory, 4000000001, 4",
+        "ephemeral-storage, 3G, 1",
+        "ephemeral-storage, 4G, 0",
+        "ephemeral-storage, 4000000001, 4"
+    })
+    void preemptionCountsBytesAlsoOfPodsFromBeforeTheUpgrade(
+            String resource, String wants, int kept) {
+        for (int level : List.of(FeatureLevel.RELEASE_0_3 - 1, FeatureLevel.NEWEST)) {
+            var one = new ManifestCluster(Binding.EXTENDER, level);
+            one.node("a", resource + ": 5G");
+            one.pods("other", 1, resource + ": 1G", "nodeName: a");
+            one.pods("low", 4, resource + ": 1G", "");
+            one.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+            one.pods("high", 1, resource + ": " + wants, "priority: 9");
+
+            assertThat(one.nodesOf("low")).hasSize(kept);
+            assertThat(one.nodesOf("high")).hasSize(kept < 4 ? 1 : 0);
+        }
+    }
 }

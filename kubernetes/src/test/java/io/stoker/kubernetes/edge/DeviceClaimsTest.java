@@ -283,4 +283,46 @@ class DeviceClaimsTest {
         cluster.pods("plain", 2, "nvidia.com/gpu: 1", "");
         assertThat(cluster.nodesOf("plain")).hasSize(1);
     }
+
+    @ParameterizedTest
+    @CsvSource({"5000, false, 1", "6000, false, 2", "5000, true, 0", "6000, true, 2"})
+    void aClaimForAllGpusIsChargedAsItsOwnNode(int limit, boolean gang, int running) {
+        cluster.limit(limit);
+        node("a", "gpu.x", "{}, {}");
+        node("b", "gpu.x", "{}, {}, {}, {}");
+        claims("device.driver == 'gpu.x'");
+        claim(0, "allocationMode: All", "");
+        claim(1, "allocationMode: All", "");
+        if (gang) {
+            cluster.gang("p", 2, "", OWN_CLAIM);
+        } else {
+            cluster.pods("p", 2, "", OWN_CLAIM);
+        }
+
+        assertThat(cluster.nodesOf("p")).isEqualTo(List.of("a", "b").subList(0, running));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSharedClaimIsChargedUntilItsLastPodEnds(boolean newLeader) {
+        cluster.limit(1_000);
+        node("a", "gpu.x", "{}, {}");
+        claims("device.driver == 'gpu.x'");
+        hold("first", 1, "", "");
+        cluster.pods("second", 1, "", "resourceClaims: [{resourceClaimName: c1}]");
+        cluster.delete("first0");
+        if (newLeader) {
+            cluster.newLeader();
+            slice("a", "gpu.x", 1, "{}, {}");
+            claims("device.driver == 'gpu.x'");
+        }
+        cluster.pods("next", 1, "", OWN_CLAIM);
+        cluster.settle();
+        assertThat(cluster.bound()).containsExactly("second0");
+
+        cluster.delete("second0");
+        cluster.settle();
+        assertThat(cluster.bound()).containsExactly("next0");
+        assertThat(cluster.state().finishedCount()).isEqualTo(2);
+    }
 }

@@ -27,8 +27,7 @@ class GroupFieldsTest {
     private static final String KUEUE =
             "kueue.x-k8s.io/pod-group-name: g, kueue.x-k8s.io/pod-group-total-count: 3";
 
-    private final ManifestCluster cluster =
-            new ManifestCluster(Binding.DIRECT, FeatureLevel.NEWEST);
+    private ManifestCluster cluster = new ManifestCluster(Binding.DIRECT, FeatureLevel.NEWEST);
 
     GroupFieldsTest() {
         cluster.node("a", "nvidia.com/gpu: 8");
@@ -148,22 +147,26 @@ class GroupFieldsTest {
         List<String> sent = new ArrayList<>();
         var statuses = new ArrayDeque<>(List.of(500, 404, 200));
         try (var admission =
-                new VolcanoAdmission((path, body) -> {
+                new VolcanoStatus((path, body) -> {
                     sent.add(
                             path.replaceFirst(".*/ml/podgroups/", "")
                                     + " "
                                     + body.at("/status/phase").asText());
                     return new Call.Reply(statuses.remove(), "");
                 })) {
-            admission.see(ManifestCluster.yaml("metadata: {namespace: ml, name: g}"));
-            admission.see(ManifestCluster.yaml("{metadata: {name: h}, status: {phase: Running}}"));
-            IntStream.range(0, 3).forEach(_ -> admission.admitAll());
+            admission.pods(List.of());
+            admission.group(
+                    "g",
+                    VolcanoStatus.PodGroup.read(
+                            ManifestCluster.yaml("metadata: {namespace: ml, name: g}")));
+            IntStream.range(0, 3).forEach(_ -> admission.writeAll());
         }
         assertThat(sent).containsExactly("g/status Inqueue", "g/status Inqueue", "g Inqueue");
     }
 
     @Test
-    void aReplacementJoinsAGangWhoseMemoryWasRoundedUp() {
+    void aReplacementJoinsAGangThatWasRoundedUpBeforeTheUpgrade() {
+        cluster = new ManifestCluster(Binding.DIRECT, FeatureLevel.RELEASE_0_3 - 1);
         cluster.node("a", "memory: 2999999999");
         Consumer<String> add =
                 name -> {
@@ -176,8 +179,103 @@ class GroupFieldsTest {
         assertThat(cluster.bound()).isEmpty();
         cluster.node("b", "");
         cluster.newLeader();
+        cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
         cluster.delete("r");
         add.accept("s");
         assertThat(cluster.pods.get("ml/s").placement().map(Placement::jobId)).contains(1L);
+    }
+
+    private static Pod volcanoPod(String name, String annotations, String node, String status) {
+        return PodReader.read(
+                ManifestCluster.yaml(
+                        """
+                        metadata: {namespace: ml, name: %s, uid: %s, annotations: {%s}, ownerReferences: [{controller: true, name: set}]}
+                        spec: {schedulerName: volcano, nodeName: '%s'}
+                        status: {%s}
+                        """
+                                .formatted(name, name, annotations, node, status)),
+                List.of("volcano"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Inqueue, Running, Pending, Running",
+        "Inqueue, Running, stuck, Inqueue",
+        "Running, Running, stuck, Unknown",
+        "Running, Running, new, Running",
+        "Unknown, Running, Running, Running",
+        "Running, Succeeded, Failed, Completed",
+        "Running, new, stuck, Inqueue"
+    })
+    void aVolcanoGroupFollowsItsPods(String before, String first, String second, String after) {
+        List<String> written = new ArrayList<>();
+        List<Pod> pods = new ArrayList<>();
+        for (String state : List.of(first, second)) {
+            pods.add(
+                    volcanoPod(
+                            "p" + pods.size(),
+                            MEMBER,
+                            List.of("new", "stuck").contains(state) ? "" : "a",
+                            state.equals("stuck")
+                                    ? "conditions: [{type: PodScheduled, status: 'False', reason: Unschedulable, message: no nodes}]"
+                                    : "phase: " + state));
+        }
+        var group =
+                VolcanoStatus.PodGroup.read(
+                        ManifestCluster.yaml(
+                                "{metadata: {namespace: ml, name: g}, spec: {minMember: 2}, status: {phase: %s}}"
+                                        .formatted(before)));
+        try (var status =
+                new VolcanoStatus((_, body) -> {
+                    written.add(body.at("/status/phase").asText());
+                    return new Call.Reply(200, "");
+                })) {
+            status.group(group.related().key(), group);
+            status.writeAll();
+            status.pods(pods);
+            status.writeAll();
+        }
+        assertThat(written).containsExactly(after);
+    }
+
+    @Test
+    void aPodWaitsBrieflyForTheGroupThatVolcanoGivesIt() {
+        group("minMember: 2", "");
+        List.of("p", "alone").forEach(name -> cluster.put(volcanoPod(name, "", "", "")));
+        cluster.run(2);
+        cluster.put(volcanoPod("p", MEMBER, "", ""));
+        cluster.settle();
+        assertThat(cluster.bound()).containsExactly("alone");
+        pods("q", 0, MEMBER);
+        assertThat(cluster.bound()).hasSize(3);
+    }
+
+    @Test
+    void topologyConstraintsOfKueueAndKubernetesAreRefused() {
+        pods(
+                "p",
+                1,
+                "kueue.x-k8s.io/podset-slice-required-topology-constraints: '[{\"topology\": \"rack\"}]'");
+        assertThat(cluster.reasons.get("p")).contains("Kueue has chosen no");
+        Related group =
+                GroupReader.builtIn(
+                        "g",
+                        ManifestCluster.yaml(
+                                "spec: {schedulingConstraints: {topology: [{key: rack}]}}"));
+        assertThat(group.rules().unsupported()).contains("spec.schedulingConstraints");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aForcedCancelEndsTheGracePeriodOfFurtherPodsToo(boolean cancelledBefore) {
+        cluster.ignoresTerm = true;
+        group("minMember: 2", "");
+        pods("p q further", 1, MEMBER);
+        if (cancelledBefore) {
+            cluster.ask(at -> new Command.CancelJob(at, 1, "ops", ""));
+        }
+        assertThat(cluster.bound()).hasSize(3);
+        cluster.ask(at -> new Command.ForceCancelJob(at, 1, "ops", ""));
+        assertThat(cluster.bound()).isEmpty();
     }
 }

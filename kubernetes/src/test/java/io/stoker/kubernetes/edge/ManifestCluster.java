@@ -49,6 +49,10 @@ final class ManifestCluster implements Effects {
     final Map<String, Pod> pods = new TreeMap<>();
     final Map<String, String> reasons = new TreeMap<>();
     Reconciler reconciler;
+
+    /// Whether a deleted pod stays until it is killed.
+    boolean ignoresTerm;
+
     Predicate<String> offers = _ -> true;
 
     private final Map<String, KubeNode> nodes = new TreeMap<>();
@@ -212,7 +216,11 @@ final class ManifestCluster implements Effects {
     }
 
     void settle() {
-        for (int round = 0; round < 20; round++) {
+        run(20);
+    }
+
+    void run(int seconds) {
+        for (int round = 0; round < seconds; round++) {
             now += 1_000;
             tell(new Input.Wake());
             if (binding == Binding.EXTENDER) {
@@ -304,6 +312,11 @@ final class ManifestCluster implements Effects {
                         .put("uid", call.pod().name());
                 created.add(manifest);
                 put(PodReader.read(manifest).with(false, running));
+            }
+            case Call.Delete(Pod pod, _) when ignoresTerm -> {
+                if (pods.containsKey(pod.key())) {
+                    put(pod.with(true, running));
+                }
             }
             case Call.Delete _, Call.Kill _, Call.Terminate _ -> {
                 pods.remove(call.pod().key());

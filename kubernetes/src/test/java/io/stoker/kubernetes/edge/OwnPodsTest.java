@@ -152,4 +152,18 @@ class OwnPodsTest {
         cluster.node("a", GPUS);
         assertThat(cluster.created).hasSize(1);
     }
+
+    @Test
+    void aJobLeavesANodeThatLacksSomeBytesAndIsPreemptedForOne() {
+        cluster.node("a", GPUS + ", memory: 4Gi");
+        cluster.pods("p", 3, "nvidia.com/gpu: 1, memory: 1G", "priority: 9");
+        submit("default", WorkerRequest.gpus(1).withHost(1, 4_096 - 3 * 953));
+        assertThat(cluster.created).isEmpty();
+        cluster.node("b", GPUS + ", memory: 4G");
+        assertThat(cluster.nodesOf("stoker")).containsExactly("b");
+
+        cluster.pods("high", 1, "memory: " + (4_000_000_001L - (1_237L << 20)), "priority: 9");
+        assertThat(cluster.nodesOf("high")).containsExactly("b");
+        assertThat(cluster.nodesOf("stoker")).isEmpty();
+    }
 }

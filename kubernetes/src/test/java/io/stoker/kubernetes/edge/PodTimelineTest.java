@@ -12,11 +12,11 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.StateImage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PodTimelineTest {
-    private final ManifestCluster cluster =
-            new ManifestCluster(Binding.DIRECT, FeatureLevel.NEWEST);
+    private ManifestCluster cluster = new ManifestCluster(Binding.DIRECT, FeatureLevel.NEWEST);
 
     /// Leaves the annotations that 0.2.0 wrote.
     private void removeMarks() {
@@ -55,12 +55,17 @@ class PodTimelineTest {
         assertThat(cluster.bound()).containsExactly("later0", "later1");
     }
 
-    @Test
-    void podsOfAnEarlierReleaseStayInTheirJobs() {
+    @ParameterizedTest
+    @EnumSource(names = {"DIRECT", "EXTENDER"})
+    void podsOfAnEarlierReleaseStayInTheirJobs(Binding binding) {
+        cluster = new ManifestCluster(binding, FeatureLevel.RELEASE_0_3 - 1);
         cluster.node("a", "nvidia.com/gpu: 8");
-        cluster.gang("gang", 2, "nvidia.com/gpu: 1", "");
+        cluster.gang("gang", 2, "nvidia.com/gpu: 1, memory: 1G", "");
         cluster.pods("single", 1, "nvidia.com/gpu: 1", "");
         removeMarks();
+        cluster.newLeader();
+        cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+        cluster.ask(at -> new Command.StartTimeline(at, 7, 0));
         cluster.newLeader();
         cluster.settle();
         assertThat(cluster.bound()).hasSize(3);
