@@ -87,7 +87,7 @@ final class Cancellations {
         }
         pods.stream()
                 .filter(one -> !one.gone && !cache.of(job.id()).contains(one))
-                .forEach(calls::cancel);
+                .forEach(one -> calls.cancel(one, job.spec().stop().graceMillis() == 0));
     }
 
     /// `cancel --force` also holds for those pods of the gang that have jobs of their own.

@@ -131,15 +131,25 @@ final class JobStep {
         return first.usesNode() || Slot.succeeded(first) && !second.usesNode() ? first : second;
     }
 
+    private static long maxGraceMillis(ClusterState state, Job job) {
+        return JobQueues.rules(
+                        job.spec(),
+                        queue ->
+                                QueueAdmission.of(queue, state.queues()::get)
+                                        .at(state.featureLevel()))
+                .maxGraceMillis();
+    }
+
+    /// {@return 0 for no limit}
+    private static long maxGraceSeconds(ClusterState state, Job job) {
+        return job.spec().stop().graceMillis() == 0
+                ? 1
+                : Math.ceilDiv(maxGraceMillis(state, job), 1_000);
+    }
+
     /// A pod has a grace period of its own, which `cancel --force` and the queue's maximum cut.
     private boolean isGraceOver(ClusterState state, Attempt attempt, Job job) {
-        long maximum =
-                JobQueues.rules(
-                                job.spec(),
-                                queue ->
-                                        QueueAdmission.of(queue, state.queues()::get)
-                                                .at(state.featureLevel()))
-                        .maxGraceMillis();
+        long maximum = maxGraceMillis(state, job);
         if (job.spec().stop().graceMillis() == 0) {
             return true;
         }
@@ -179,7 +189,8 @@ final class JobStep {
                                     : "job %d has stopped: %s"
                                             .formatted(
                                                     job.id(),
-                                                    cause.name().toLowerCase(Locale.ROOT)));
+                                                    cause.name().toLowerCase(Locale.ROOT)),
+                            maxGraceSeconds(state, job));
                 }
             } else if (!deferred) {
                 cache.exit(slot.as(), new WorkerExit(143, cause, "stopped"));

@@ -170,7 +170,7 @@ final class OwnPods {
                     cache.now + KEPT_MILLIS,
                     () -> {
                         if (!tracked.gone) {
-                            calls.cancel(tracked);
+                            calls.cancel(tracked, false);
                         }
                     });
         }

@@ -91,13 +91,22 @@ final class PodCalls {
     }
 
     void stop(Tracked tracked, boolean keepLog, String why) {
+        stop(tracked, keepLog, why, 0);
+    }
+
+    /// A kubelet keeps the grace period with which it began to stop a pod, so the first call has
+    /// the limit.
+    ///
+    /// @param maxGraceSeconds 0 for no limit
+    void stop(Tracked tracked, boolean keepLog, String why, long maxGraceSeconds) {
         Pod pod = tracked.pod;
+        long grace = maxGraceSeconds < pod.traits().graceSeconds() ? maxGraceSeconds : 0;
         if (!tracked.gone && !pod.deleting()) {
             send(
                     tracked,
-                    keepLog && pod.status().phase() == Pod.Phase.RUNNING
+                    keepLog && grace == 0 && pod.status().phase() == Pod.Phase.RUNNING
                             ? new Call.Terminate(pod)
-                            : new Call.Delete(pod, why),
+                            : new Call.Delete(pod, why, grace),
                     reply -> {
                         if (tracked.pod.uid().isEmpty() && (reply.ok() || reply.status() == 404)) {
                             cache.gone(tracked);
@@ -119,17 +128,17 @@ final class PodCalls {
     }
 
     /// Deletes a pod that no worker stands for.
-    void cancel(Tracked tracked) {
+    void cancel(Tracked tracked, boolean forced) {
         cache.update(tracked, () -> tracked.pod = tracked.pod.with(true, tracked.pod.status()));
         cache.effects.call(
-                new Call.Delete(tracked.pod, ""),
+                new Call.Delete(tracked.pod, "", forced ? 1 : 0),
                 reply -> {
                     if (!reply.ok() && reply.status() != 404 && reply.status() != 409) {
                         cache.at(
                                 cache.now + WATCH_MILLIS,
                                 () -> {
                                     if (!tracked.gone) {
-                                        cancel(tracked);
+                                        cancel(tracked, forced);
                                     }
                                 });
                     }

@@ -14,6 +14,7 @@ import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerExit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -81,7 +82,13 @@ final class PodReader {
                 waits ? Optional.of(needs(pod, traits, topology, problem)) : Optional.empty(),
                 ours && !node.isEmpty() && as.jobId() > 0 ? Optional.of(as) : Optional.empty(),
                 status(pod.path("status")),
-                traits);
+                withGrace(traits, spec.path("terminationGracePeriodSeconds")));
+    }
+
+    private static Traits withGrace(Traits traits, JsonNode seconds) {
+        return number(seconds) < 0 || seconds.asText().equals(Traits.DEFAULT_GRACE)
+                ? traits
+                : traits.annotated(Map.of(Traits.GRACE, seconds.asText()));
     }
 
     static long number(JsonNode text) {

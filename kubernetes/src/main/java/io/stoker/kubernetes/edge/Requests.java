@@ -91,14 +91,14 @@ final class Requests implements AutoCloseable {
                         "/api/v1/namespaces/%s/pods".formatted(pod.namespace()),
                         PodManifest.of(create));
             }
-            case Call.Delete(_, String why) -> {
+            case Call.Delete(_, String why, long grace) -> {
                 if (!why.isEmpty() && !pod.uid().isEmpty()) {
                     request(
                             "PATCH",
                             path + "/status",
                             patch(pod, "DisruptionTarget", "True", "PreemptionByScheduler", why));
                 }
-                return delete(pod, path, body);
+                return delete(pod, path, grace == 0 ? body : body.put("gracePeriodSeconds", grace));
             }
             case Call.Kill _ -> {
                 // With 0 the apiserver forgets the pod while it still uses its GPUs.

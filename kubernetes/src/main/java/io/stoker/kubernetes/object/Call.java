@@ -19,12 +19,17 @@ public sealed interface Call {
             Pod pod, Order.StartWorker order, String master, String template, String signature)
             implements Call {}
 
-    /// Deletes a pod with its own grace period.
+    /// Deletes a pod.
     ///
     /// @param why for the condition `DisruptionTarget`; empty for none
-    record Delete(Pod pod, String why) implements Call {}
+    /// @param graceSeconds 0 for the pod's own grace period
+    record Delete(Pod pod, String why, long graceSeconds) implements Call {
+        public Delete(Pod pod, String why) {
+            this(pod, why, 0);
+        }
+    }
 
-    /// Deletes a pod within a second, also one that is being deleted.
+    /// Cuts the grace period of a stopping pod to a second, which a kubelet may ignore.
     record Kill(Pod pod) implements Call {}
 
     /// Stops a pod and keeps it, with its log.

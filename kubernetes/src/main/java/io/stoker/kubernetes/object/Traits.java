@@ -34,6 +34,11 @@ public record Traits(
     /// Set by the reader for a pod that may still get a PodGroup.
     public static final String AWAITS_GROUP = "awaits group";
 
+    /// Set by the reader to `terminationGracePeriodSeconds`, unless that is the default.
+    public static final String GRACE = "grace period";
+
+    public static final String DEFAULT_GRACE = "30";
+
     /// The object that makes a pod again.
     public record Owner(String kind, String name, String uid) {
         public static final Owner NONE = new Owner("", "", "");
@@ -92,5 +97,9 @@ public record Traits(
                 Stream.concat(exclusive.stream(), Stream.of(DEVICES)).distinct().toList();
         return new Traits(
                 member, owner, priority, labels, nominated, avoids, all, claims, annotations);
+    }
+
+    public long graceSeconds() {
+        return Long.parseLong(annotations.getOrDefault(GRACE, DEFAULT_GRACE));
     }
 }

@@ -276,6 +276,7 @@ class GroupFieldsTest {
         }
         assertThat(cluster.bound()).hasSize(3);
         cluster.ask(at -> new Command.ForceCancelJob(at, 1, "ops", ""));
+        assertThat(cluster.firstGrace.values()).hasSize(3).containsOnly(cancelledBefore ? 0L : 1L);
         assertThat(cluster.bound()).isEmpty();
     }
 }

@@ -48,6 +48,7 @@ final class ManifestCluster implements Effects {
     final List<String> warnings = new ArrayList<>();
     final Map<String, Pod> pods = new TreeMap<>();
     final Map<String, String> reasons = new TreeMap<>();
+    final Map<String, Long> firstGrace = new TreeMap<>();
     Reconciler reconciler;
 
     /// Whether a deleted pod stays until it is killed.
@@ -313,7 +314,8 @@ final class ManifestCluster implements Effects {
                 created.add(manifest);
                 put(PodReader.read(manifest).with(false, running));
             }
-            case Call.Delete(Pod pod, _) when ignoresTerm -> {
+            case Call.Delete(Pod pod, _, long grace) when ignoresTerm -> {
+                firstGrace.putIfAbsent(pod.name(), grace);
                 if (pods.containsKey(pod.key())) {
                     put(pod.with(true, running));
                 }

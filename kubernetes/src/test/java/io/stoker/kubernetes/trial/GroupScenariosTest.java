@@ -222,7 +222,7 @@ class GroupScenariosTest {
         assertThat(s.running()).isEmpty();
         assertThat(s.trial.calls).filteredOn(Call.Suspend.class::isInstance).hasSize(1);
         assertThat(s.trial.calls)
-                .noneMatch(call -> call instanceof Call.Delete(_, String why) && !why.isEmpty());
+                .noneMatch(call -> call instanceof Call.Delete(_, String why, _) && !why.isEmpty());
         s.pods("j3 j4 j5", 1, job);
         s.pass(120);
         assertThat(s.running()).isEmpty();
