@@ -458,6 +458,8 @@ class AgentsPortIT {
         stop();
         open();
         carryOut(at -> new Command.LoseNode(at, 0, "test"));
+        // A periodic check then finds no node whose list is missing.
+        Thread.sleep(1_500);
         Line home = new Line(node("n1"));
         TestWaits.await()
                 .until(() ->

@@ -114,6 +114,8 @@ final class CheckpointDispatch implements AutoCloseable {
             gone(lost.nodeId());
         } else if (recorded.event() instanceof Event.NodeRemoved removed) {
             copies.forget(removed.nodeId());
+        } else if (recorded.event() instanceof Event.NodeReturned) {
+            someUnheard = true;
         }
     }
 
@@ -140,7 +142,9 @@ final class CheckpointDispatch implements AutoCloseable {
     private void start(Worker worker, Held one) {
         Order.StartWorker order = one.order();
         long waitedMillis = shell.now() - one.since();
-        if (someUnheard && waitedMillis < MOST_UNHEARD_MILLIS && unseen(order)) {
+        // A node that has just returned was not there at the last look.
+        boolean listMissing = someUnheard || !copies.heard(order.nodeId());
+        if (listMissing && waitedMillis < MOST_UNHEARD_MILLIS && unseen(order)) {
             held.put(worker, one);
             return;
         }
