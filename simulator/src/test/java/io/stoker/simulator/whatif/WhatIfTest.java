@@ -20,6 +20,7 @@ import io.stoker.model.NodeSpec;
 import io.stoker.model.Plan;
 import io.stoker.model.PodCommand;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.StateImage;
 import io.stoker.model.TimeRules;
@@ -301,5 +302,26 @@ class WhatIfTest {
 
         assertThat(LongStream.range(1, 100).map(id -> draws.runMillis(id, job, 0)))
                 .allMatch(millis -> millis < 60_000);
+    }
+
+    @Test
+    void aStateForPlanningRunsUnderTodaysRules() {
+        apply(new Command.RaiseFeatureLevel(now, FeatureLevel.NEWEST));
+        apply(
+                new Command.PutQueue(
+                        now,
+                        new QueueSpec("default", false).withBudget(3_600_000, 86_400_000),
+                        "test"));
+        long job = submit("overruns", 60);
+        runMillis.put(job, 3 * 3_600_000L);
+        StateImage whole = machine.state().image();
+
+        for (StateImage image : List.of(whole, whole.forPlanning())) {
+            var outset =
+                    new Outset(image, now, RunTimeHistory.of(image.jobs()), runMillis, Load.NONE);
+            assertThat(new WhatIf(outset, List.of()).asItIs().measures())
+                    .as("the budget stops the job, at level %d", image.featureLevel())
+                    .doesNotContainEntry(Measure.WORK_DONE, 3 * 3_600.0);
+        }
     }
 }
