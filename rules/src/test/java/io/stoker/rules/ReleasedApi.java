@@ -27,7 +27,11 @@ import java.util.stream.Stream;
 final class ReleasedApi {
 
     static final List<String> RELEASES =
-            List.of("released-api.txt", "released-api-c1778c74.txt", "released-api-0.2.0.txt", "released-api-0.3.0.txt");
+            List.of(
+                    "released-api.txt",
+                    "released-api-c1778c74.txt",
+                    "released-api-0.2.0.txt",
+                    "released-api-0.3.0.txt");
 
     private static final Pattern STABLE_SOURCE =
             Pattern.compile(

@@ -88,11 +88,14 @@ public final class Arguments {
     /// @param missing the message when there is none
     public List<String> names(String kind, String missing) {
         if (positionals().isEmpty()) {
-            throw CliFailure.usage(missing); }
-return names(kind); }
+            throw CliFailure.usage(missing);
+        }
+        return names(kind);
+    }
 
-/// {@return the same, which may be empty}
-public List<String> names(String kind) { return positionals().stream()
+    /// {@return the same, which may be empty}
+    public List<String> names(String kind) {
+        return positionals().stream()
                 .map(word -> word.startsWith(kind + "/") ? word.substring(kind.length() + 1) : word)
                 .toList();
     }

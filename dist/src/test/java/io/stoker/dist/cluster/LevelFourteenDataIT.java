@@ -37,16 +37,38 @@ class LevelFourteenDataIT {
     private static final String CENTURY = "36500d";
 
     /// What differs between two recordings.
-record Recording(String version, int firstEvents, String firstState, int snapshotIndex, String lastState, String restored, String laterJob, String replacementSeconds, String maxOpen, String usage) {}
+    record Recording(
+            String version,
+            int level,
+            int firstEvents,
+            String firstState,
+            int snapshotIndex,
+            String lastState,
+            String restored,
+            String laterJob,
+            String replacementSeconds,
+            String maxOpen,
+            String usage) {}
 
-@TempDir private Path folder;
+    @TempDir private Path folder;
     private Settings settings;
 
     Recording recording() {
-return new Recording("0.2.0", 109, "671614d02e6c", 77, "252381565e58", "7 jobs, 3 nodes and 2 queues", "1008", "1.7 +3.5", "-", ",0.005902,50.9,0.001771,");
-}
+        return new Recording(
+                "0.2.0",
+                14,
+                109,
+                "671614d02e6c",
+                77,
+                "252381565e58",
+                "7 jobs, 3 nodes and 2 queues",
+                "1008",
+                "1.7 +3.5",
+                "-",
+                ",0.005902,50.9,0.001771,");
+    }
 
-@BeforeEach
+    @BeforeEach
     void unpack() throws IOException {
         ReleasedDataIT.unpack("/data-" + recording().version() + ".zip", folder);
         settings =
@@ -63,9 +85,13 @@ return new Recording("0.2.0", 109, "671614d02e6c", 77, "252381565e58", "7 jobs, 
     @Test
     void bothJournalsReplayToTheRecordedStates() {
         assertThat(output(new Shell(folder), "replay", "first"))
-                .contains("from the start; " + recording().firstEvents() + " events", "same state " + recording().firstState());
+                .contains(
+                        "from the start; " + recording().firstEvents() + " events",
+                        "same state " + recording().firstState());
         assertThat(output(new Shell(folder), "replay", "controller"))
-                .contains("from the snapshot after command " + recording().snapshotIndex(), "same state " + recording().lastState());
+                .contains(
+                        "from the snapshot after command " + recording().snapshotIndex(),
+                        "same state " + recording().lastState());
     }
 
     @Test
@@ -76,10 +102,12 @@ return new Recording("0.2.0", 109, "671614d02e6c", 77, "252381565e58", "7 jobs, 
             Shell admin = shell(controller, "controller/token");
             assertRecordedState(controller);
             output(admin, "audit", "verify", "controller");
-            TestWaits.await()
-                    .until(
-                            () -> output(admin, "events", "--type", "FeatureLevelRaised"),
-                            events -> events.contains("feature level " + FeatureLevel.NEWEST));
+            if (recording().level() < FeatureLevel.NEWEST) {
+                TestWaits.await()
+                        .until(
+                                () -> output(admin, "events", "--type", "FeatureLevelRaised"),
+                                events -> events.contains("feature level " + FeatureLevel.NEWEST));
+            }
             // Its replicas would outlive the agent.
             output(admin, "service", "delete", "chat");
 
@@ -93,7 +121,8 @@ return new Recording("0.2.0", 109, "671614d02e6c", 77, "252381565e58", "7 jobs, 
                                 "rank 0 generation 0",
                                 "rank 0 generation 2",
                                 "rank 1 generation 0");
-                assertThat(output(admin, "logs", recording().laterJob())).contains("after the restore");
+                assertThat(output(admin, "logs", recording().laterJob()))
+                        .contains("after the restore");
                 output(admin, "cp", "1:model", "model");
             }
         }
@@ -111,7 +140,7 @@ return new Recording("0.2.0", 109, "671614d02e6c", 77, "252381565e58", "7 jobs, 
     }
 
     /// Asks with the tokens and the key that the release issued.
-void assertRecordedState(ClusterProcess controller) throws Exception {
+    void assertRecordedState(ClusterProcess controller) throws Exception {
         Shell ada = shell(controller, "ada.token");
         Shell admin = shell(controller, "controller/token");
         assertThat(output(ada, "jobs", "--all"))
@@ -119,7 +148,10 @@ void assertRecordedState(ClusterProcess controller) throws Exception {
                 .containsPattern("2 +train +nlp +ada +real +PD +\\S+/3:00:00 .*JobHeldUser")
                 .containsPattern("7 +pods +default +k8s:default .*1x2 \\+ 1x4");
         assertThat(output(ada, "job", "1"))
-                .containsPattern("m0 on n1 +m2 on n1 +replaced +" + recording().replacementSeconds() + " +exit code 3");
+                .containsPattern(
+                        "m0 on n1 +m2 on n1 +replaced +"
+                                + recording().replacementSeconds()
+                                + " +exit code 3");
         assertThat(output(ada, "job", "2", "-o", "json")).contains("zone=a", "fpga", "step-7");
         assertThat(output(ada, "job", "3", "-o", "json")).contains("launcher\": \"mpi");
         assertThat(output(ada, "job", "4", "-o", "json")).contains("refused-by\": \"1 until");
@@ -133,8 +165,10 @@ void assertRecordedState(ClusterProcess controller) throws Exception {
         assertThat(output(ada, "service", "show", "chat"))
                 .contains("revision 2 gets 25%", "Revisions  2, 1 (stable)");
         assertThat(output(ada, "key", "list"))
-                .containsPattern("ada +chat +100/minute +" + recording().maxOpen() + " +5000000/day");
-        assertThat(get(controller.gatewayUrl().orElseThrow() + "/v1/models", "ada.key")).contains("\"id\":\"chat\"");
+                .containsPattern(
+                        "ada +chat +100/minute +" + recording().maxOpen() + " +5000000/day");
+        assertThat(get(controller.gatewayUrl().orElseThrow() + "/v1/models", "ada.key"))
+                .contains("\"id\":\"chat\"");
         assertThat(output(ada, "usage --tokens --by user,model --since 2026-12".split(" ")))
                 .containsPattern("ada +chat +1 +1 +18 +22");
 
@@ -144,7 +178,9 @@ void assertRecordedState(ClusterProcess controller) throws Exception {
     }
 
     String get(String url, String tokenFile) throws Exception {
-var request = HttpRequest.newBuilder(URI.create(url)).header("Authorization", "Bearer " + read(tokenFile));
+        var request =
+                HttpRequest.newBuilder(URI.create(url))
+                        .header("Authorization", "Bearer " + read(tokenFile));
         try (HttpClient http = HttpClient.newHttpClient()) {
             return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
         }
