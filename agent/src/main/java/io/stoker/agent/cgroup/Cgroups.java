@@ -1,6 +1,7 @@
 package io.stoker.agent.cgroup;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -211,5 +212,13 @@ public sealed interface Cgroups permits Version1, Version2, CorePinning, LatePin
             }
             Files.deleteIfExists(group);
         }
+    }
+
+    /// Makes the workers' parent group. An earlier agent may have left it under another account.
+    static Path makeParent(Path group) throws IOException {
+        if (!Files.isWritable(Files.createDirectories(group))) {
+            throw new AccessDeniedException(group.toString());
+        }
+        return group;
     }
 }

@@ -71,8 +71,7 @@ record Version1(Map<Held, Path> groups, List<Path> tracking, Places places) impl
             Path parent = candidate.resolve(places.parent());
             try {
                 if (Files.isDirectory(candidate)) {
-                    Files.createDirectories(parent);
-                    return Optional.of(parent);
+                    return Optional.of(Cgroups.makeParent(parent));
                 }
             } catch (IOException notAllowed) {
                 tried.add("cannot make a group in " + candidate);

@@ -63,7 +63,7 @@ record Version2(Path mount, Path parent, List<String> controllers, boolean filte
     private static Optional<Cgroups> below(
             Path mount, Path group, String name, boolean leave, List<String> tried) {
         try {
-            Path parent = Files.createDirectories(group.resolve(name));
+            Path parent = Cgroups.makeParent(group.resolve(name));
             if (leave) {
                 moveOut(group, Files.createDirectories(group.resolve(name + "-agent")));
             }

@@ -70,6 +70,17 @@ class CgroupsTest {
     }
 
     @Test
+    void usesNoGroupThatItCannotWrite() throws IOException {
+        version1();
+        for (String group : List.of("memory/outer", "memory", "cpu")) {
+            // Not even root may write there.
+            Files.createSymbolicLink(mount.resolve(group + "/stoker"), Path.of("/proc/sys"));
+        }
+
+        assertThat(choose().isolation().driver()).doesNotContain("cgroup");
+    }
+
+    @Test
     void startsTheGuardBesideTheWorkersOfVersion2() throws Exception {
         version2();
 
