@@ -117,7 +117,9 @@ public final class Newcomer {
                 return journal.admitted(ask(self, seat, keys));
             } catch (ClientException failed) {
                 CliFailure refused = CliFailure.of(failed);
-                if (seat.isPresent() && refused.exitCode() == ExitCode.UNREACHABLE) {
+                // After a change of leader, the others may still have this one's old addresses.
+                boolean askAgain = failed.code().equals("uncertain") && System.nanoTime() < until;
+                if (seat.isPresent() && refused.exitCode() == ExitCode.UNREACHABLE && !askAgain) {
                     LOG.warn("--join: {}; continuing with the known controllers", refused.words());
                     return journal;
                 }
