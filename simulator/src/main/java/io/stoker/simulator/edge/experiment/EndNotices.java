@@ -1,5 +1,6 @@
 package io.stoker.simulator.edge.experiment;
 
+import io.stoker.model.JobKind;
 import io.stoker.model.JobState;
 import io.stoker.model.reason.Plural;
 import io.stoker.simulator.plan.Plain;
@@ -40,8 +41,7 @@ final class EndNotices {
                         "the horizon ended the run after %s with %s; %d of %d jobs had arrived"
                                 .formatted(end, waiting, cluster.arrived(), jobs));
             }
-        } else if (measures.jobsWaiting() > 0
-                || cluster.fleet().liveWorkers() > cluster.fleet().workersThatWillEnd()) {
+        } else if (measures.jobsWaiting() > 0 || endlessJobRuns(cluster)) {
             notices.add(
                     "the run ended early, after %s, because no job could start or end any more: %s%s"
                             .formatted(
@@ -53,5 +53,14 @@ final class EndNotices {
         }
 
         return notices;
+    }
+
+    /// Replicas have no end either, and a run with services is whole when their load is over.
+    private static boolean endlessJobRuns(SimulatedCluster cluster) {
+        var running = cluster.state().scheduling().running();
+        return cluster.fleet().liveWorkers() > cluster.fleet().workersThatWillEnd()
+                && running.tenants().queues().stream()
+                        .flatMap(queue -> running.ofQueue(queue).stream())
+                        .anyMatch(gang -> gang.job().spec().kind() != JobKind.SERVICE);
     }
 }

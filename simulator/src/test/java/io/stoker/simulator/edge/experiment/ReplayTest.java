@@ -232,6 +232,15 @@ class ReplayTest {
     }
 
     @Test
+    void theEndOfAServicesLoadIsNoEarlyEnd() {
+        Result result =
+                run(
+                        "cluster: {nodes: 1}\nservices: {chat: {gpus: 1, replicas: 1, load: {rates: [4, 4], step: 10m}}}");
+
+        assertThat(result.notices()).isEmpty();
+    }
+
+    @Test
     void stallsAreOfferedAndReplayed() throws IOException {
         String trace = PLAIN + "0,1,1,100,,,0\n50,1,1,100,,,19950\n60,1,1,100,,,20040\n";
 
