@@ -13,15 +13,15 @@ class LevelFifteenDataIT extends LevelFourteenDataIT {
         return new Recording(
                 "0.3.0",
                 15,
-                1,
-                "A",
-                2,
-                "B",
+                144,
+                "11a9d1af769f",
+                94,
+                "b5ca57b8d65c",
                 "10 jobs, 3 nodes and 3 queues",
                 "1013",
-                ".*",
+                "[0-9.]+ +[0-9.]+",
                 "8",
-                ",");
+                ",0.003494,9.5,0.001048,");
     }
 
     @Override
