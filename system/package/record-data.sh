@@ -116,7 +116,7 @@ as_ada compat slurm -- sbatch --wait -p short -A nlp -t 5 -o /dev/null --wrap tr
 as_ada compat slurm -- scontrol requeuehold 8
 as_ada compat slurm -- scontrol update JobId=8 JobName=renamed
 submit '{name: forced, queue: default, gpus: 0, run: "stoker-notify progress --step 3 --loss 1.25; sleep 600"}'
-await "the loss" prints 1.25 curl -fsS -H "Authorization: Bearer $(<ada.token)" "http://127.0.0.1:$http/api/v1/jobs/9/series"
+await "the stored loss" prints loss zcat controller/curves.json.gz
 cli cancel --force 9
 # shellcheck disable=SC2016 # The job's shell expands it.
 submit '{name: sweep, queue: default, held: true, gpus: 0, matrix: {LR: [0.1, 0.01]}, setup: "true", run: "echo rate $LR"}'

@@ -149,7 +149,7 @@ class ReplicaDeadlinesTest {
         stage.report("g", Long.MAX_VALUE, busy, List.of(), List.of());
         stage.scale(0);
         stage.theatre.pass(2_000);
-        stage.theatre.now += 20_000;
+        stage.theatre.now += 80_000;
         stage.theatre.pass(1_000);
         assertThat(stage.stopped()).isEmpty();
         stage.theatre.pass(10_000);

@@ -13,6 +13,7 @@ import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.NodeState;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.model.SigningKey;
@@ -43,6 +44,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -459,7 +461,10 @@ class AgentsPortIT {
         open();
         carryOut(at -> new Command.LoseNode(at, 0, "test"));
         // A periodic check then finds no node whose list is missing.
-        Thread.sleep(1_500);
+        TestWaits.await()
+                .during(Duration.ofMillis(1_500))
+                .until(() ->
+                        controller.shell().views().node(0).orElseThrow().state() == NodeState.LOST);
         Line home = new Line(node("n1"));
         TestWaits.await()
                 .until(() ->

@@ -4,6 +4,7 @@ import static io.stoker.dist.cluster.ReleasedDataIT.output;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.dist.Shell;
+import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.ClusterProcess;
 
 /// Opens what version 0.3.0 wrote under the same script, with the features that it added.
@@ -13,15 +14,15 @@ class LevelFifteenDataIT extends LevelFourteenDataIT {
         return new Recording(
                 "0.3.0",
                 15,
-                144,
-                "11a9d1af769f",
-                94,
-                "b5ca57b8d65c",
+                150,
+                "f97b857277b6",
+                96,
+                "5beec550eb93",
                 "10 jobs, 3 nodes and 3 queues",
                 "1013",
                 "[0-9.]+ +[0-9.]+",
                 "8",
-                ",0.003494,9.5,0.001048,");
+                ",0.003499,6.2,0.001050,");
     }
 
     @Override
@@ -39,6 +40,8 @@ class LevelFifteenDataIT extends LevelFourteenDataIT {
                 .containsPattern("9 +forced +default +ada +real +CA");
         assertThat(output(ada, "job", "8", "-o", "json")).contains("partition\": \"short");
         assertThat(output(ada, "tasks", "10")).contains("LR", "0.01");
-        assertThat(get(controller.url() + "/api/v1/jobs/9/series", "ada.token")).contains("1.25");
+        String series = controller.url() + "/api/v1/jobs/9/series";
+        TestWaits.await()
+                .untilAsserted(() -> assertThat(get(series, "ada.token")).contains("1.25"));
     }
 }
