@@ -312,4 +312,24 @@ class GracePeriodTest {
         assertThat(controller.awaitExited(1, 1, 0).getCode()).isZero();
         assertThat(Processes.alive(child())).isFalse();
     }
+
+    @Test
+    void aShellInAnotherSessionGetsTermBeforeItsChildEnds() {
+        start(
+                job(
+                        """
+                        cat > parent <<'END'
+                        trap 'exit 0' TERM
+                        sh -c 'echo ready; exec sleep 1000'
+                        echo continued
+                        END
+                        for _ in $(seq 40); do setsid sh parent & done; wait\
+                        """));
+        awaitLines("ready", 40);
+
+        controller.stop(1, 1, 0, Cause.CANCELLED, GRACE_MILLIS);
+
+        controller.awaitExited(1, 1, 0);
+        assertThat(log()).doesNotContain("continued");
+    }
 }

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -24,6 +25,10 @@ import java.util.TreeMap;
 /// @param group its process group
 /// @param startTicks when it started, in clock ticks since boot: with the pid it names one process
 public record ProcessStat(long pid, long parent, char state, long group, long startTicks) {
+    /// The order for signals. A script whose child ended first would go on without its own signal.
+    public static final Comparator<ProcessStat> PARENTS_FIRST =
+            Comparator.comparingLong(ProcessStat::startTicks).thenComparingLong(ProcessStat::pid);
+
     private static final Path PROC = Path.of("/proc");
 
     /// 64 KiB on Grace.

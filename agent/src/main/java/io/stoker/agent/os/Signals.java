@@ -4,6 +4,7 @@ import io.stoker.spec.sbatch.SignalNames;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.util.Collection;
 import java.util.Optional;
 
 /// Signals through the C library's `kill`: Java itself can send only TERM and KILL, and to one
@@ -28,6 +29,12 @@ public final class Signals {
     /// @return whether there was such a process
     public boolean toProcess(long pid, int signal) {
         return send(requirePid(pid), signal);
+    }
+
+    public void toEach(Collection<ProcessStat> processes, int signal) {
+        processes.stream()
+                .sorted(ProcessStat.PARENTS_FIRST)
+                .forEach(one -> toProcess(one.pid(), signal));
     }
 
     /// Sends a signal to every process of a group.

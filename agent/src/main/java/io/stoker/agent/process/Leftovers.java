@@ -41,7 +41,7 @@ final class Leftovers {
             return List.of();
         }
         List<ProcessStat> left = WorkerProcesses.withOrphans(worker, ProcessStat.all(), seen).all();
-        left.forEach(process -> signals.toProcess(process.pid(), Signals.KILL));
+        signals.toEach(left, Signals.KILL);
         try {
             ContainerLaunch.of(worker.directory()).sweep(engine);
         } catch (IOException noEngine) {

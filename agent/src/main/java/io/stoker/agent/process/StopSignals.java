@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -46,7 +48,8 @@ final class StopSignals {
         final Set<ProcessStat> seen = ConcurrentHashMap.newKeySet();
 
         /// Processes that get TERM only if their launcher, the value, exits before them.
-        final Map<ProcessStat, ProcessStat> deferred = new ConcurrentHashMap<>();
+        final Map<ProcessStat, ProcessStat> deferred =
+                new ConcurrentSkipListMap<>(ProcessStat.PARENTS_FIRST);
 
         volatile long killAt = Long.MAX_VALUE;
 
@@ -70,7 +73,7 @@ final class StopSignals {
 
     /// Sends a signal that somebody asked for.
     void send(List<ProcessStat> processes, int signal) {
-        processes.forEach(process -> signals.toProcess(process.pid(), signal));
+        signals.toEach(processes, signal);
     }
 
     /// Tells a worker one stage of its stop.
@@ -179,7 +182,7 @@ final class StopSignals {
         WorkerProcesses processes = WorkerProcesses.ofSteps(List.of(shim), ProcessStat.all());
         if (kill) {
             signals.toGroup(shim.pid(), Signals.KILL);
-            processes.outsideGroups().forEach(one -> signals.toProcess(one.pid(), Signals.KILL));
+            signals.toEach(processes.outsideGroups(), Signals.KILL);
         } else {
             termStep(step, shim, processes, new HashMap<>());
         }
@@ -245,7 +248,7 @@ final class StopSignals {
     private void termAll(
             ProcessStat shim, WorkerProcesses processes, Map<ProcessStat, ProcessStat> deferred) {
         // Launchers are identified first: TERM may end them.
-        Map<ProcessStat, Optional<ProcessStat>> outside = new HashMap<>();
+        Map<ProcessStat, Optional<ProcessStat>> outside = new TreeMap<>(ProcessStat.PARENTS_FIRST);
         processes.outsideGroups().forEach(one -> outside.put(one, processes.forwarderOf(one)));
         toAll(shim, Signals.TERM);
         toAll(shim, Signals.CONT);
@@ -263,7 +266,7 @@ final class StopSignals {
         toAll(worker.shim(), Signals.KILL);
         // Not before: an engine that gets no thread any more ends by itself, with a code.
         worker.cell().stopForks();
-        processes.outsideGroups().forEach(one -> signals.toProcess(one.pid(), Signals.KILL));
+        signals.toEach(processes.outsideGroups(), Signals.KILL);
     }
 
     private static void markStopped(WorkerDirectory directory, Cause cause) {

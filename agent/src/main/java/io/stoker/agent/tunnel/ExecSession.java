@@ -116,15 +116,13 @@ record ExecSession(WorkerAccess workers, WorkerKey key, Frames frames, Runnable 
                     .forEach(one -> ProcessStat.of(one.pid()).ifPresent(all::add));
         }
         Signals signals = new Signals();
-        all.forEach(process -> signals.toProcess(process.pid(), HANG_UP));
+        signals.toEach(all, HANG_UP);
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(KILL_MILLIS);
         while (System.nanoTime() < end && all.stream().anyMatch(ProcessStat::alive)) {
             java.util.concurrent.locks.LockSupport.parkNanos(20_000_000);
         }
         all.addAll(ProcessStat.ofSession(started.pid()));
-        all.stream()
-                .filter(ProcessStat::alive)
-                .forEach(process -> signals.toProcess(process.pid(), Signals.KILL));
+        signals.toEach(all.stream().filter(ProcessStat::alive).toList(), Signals.KILL);
     }
 
     private Started withPipes(List<String> argv) throws IOException {

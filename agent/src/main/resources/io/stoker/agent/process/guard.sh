@@ -13,9 +13,15 @@ lives() {
   [ "${21}" = "$1" ] && [ "$state" != Z ]
 }
 
-# Prints the processes of workers whose directory names begin with $1.
+# Prints the processes of workers whose directory names begin with $1, parents first:
+# a script whose child ended first would go on without its own signal.
 processes() {
-  grep -Fls "$mark$1" /proc/[0-9]*/environ | cut -d/ -f3
+  grep -Fls "$mark$1" /proc/[0-9]*/environ | while read -r file; do
+    read -r stat <"${file%environ}stat" || continue
+    # shellcheck disable=SC2086 # The fields are meant to be split.
+    set -- ${stat##*) }
+    echo "${20} ${stat%% *}"
+  done | sort -k1,1n -k2,2n | cut -d' ' -f2
 }
 
 # Succeeds when process $1 belongs to a worker that may outlive the lease.
