@@ -144,6 +144,44 @@ def check_input() -> None:
     output("cancel", job)
 
 
+def piped(script: str, data: bytes) -> tuple[subprocess.Popen[bytes], str]:
+    """Returns a run on the node `lost`, and its job, once the script has printed a line. Its input stays open."""
+    words = ["run", "--cpus", "0.1", "--node-selector", "hostname=lost", "--", "sh", "-c", script]
+    run = subprocess.Popen([STOKER, *words], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+    assert run.stdin and run.stdout
+    run.stdin.write(data)
+    run.stdin.flush()
+    return run, run.stdout.readline().decode().strip()
+
+
+def check_lost_input(agents: str, folder: str) -> None:
+    command = [STOKER, "agent", "--agents", agents, "--name", "lost", "--data-dir", f"{folder}/lost", "--lease", "5m"]
+    agent = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    try:
+        until("the node has joined", lambda: "lost" in output("nodes"))
+        waiting, _ = piped("echo; cat", b"")
+        once = f"[ -e {folder}/ran ] && exit; touch {folder}/ran; read _; echo $STOKER_JOB_ID; sleep 600"
+        retried, job = piped(once, b"half\n")
+        output("requeue", job)
+        assert b"input is not repeated" in retried.communicate(timeout=120)[1]
+        partial = [piped(f"read _; echo $STOKER_JOB_ID; {rest}", b"half\n") for rest in ("cat", "sleep 600")]
+        for run, _ in partial:
+            run.send_signal(signal.SIGSTOP)  # It would cancel its job.
+        agent.kill()
+        agent.wait()
+        for run, _ in partial:
+            run.kill()
+        agent = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        for _, job in partial:
+            assert stoker("wait", job).returncode != 0
+            assert "in the middle of its standard input" in output("job", job)
+        assert waiting.wait(120) == 0
+        assert b"the connection for it was lost" in waiting.communicate()[1]
+    finally:
+        agent.terminate()
+        agent.wait()
+
+
 def check_slurm() -> None:
     terminal = Terminal("compat", "slurm", "--", "salloc", "-N1", "--gres=gpu:1")
     job = terminal.shell()
@@ -189,7 +227,7 @@ def check_idle() -> None:
     assert "idle" in output("logs", job)
 
 
-def start(folder: str, name: str, *words: str) -> tuple[subprocess.Popen[bytes], str]:
+def start(folder: str, name: str, agents: str, *words: str) -> tuple[subprocess.Popen[bytes], str]:
     http = free_port()
     ports = [
         "--http",
@@ -197,7 +235,7 @@ def start(folder: str, name: str, *words: str) -> tuple[subprocess.Popen[bytes],
         "--raft",
         f"127.0.0.1:{free_port()}",
         "--agents",
-        f"127.0.0.1:{free_port()}",
+        agents,
     ]
     with open(f"{folder}/{name}.log", "wb") as log:
         process = subprocess.Popen(
@@ -211,7 +249,8 @@ def start(folder: str, name: str, *words: str) -> tuple[subprocess.Popen[bytes],
 
 def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
-        leader, url = start(folder, "one", "up", "--gpus", "2", "--gateway", "off")
+        agents = f"127.0.0.1:{free_port()}"
+        leader, url = start(folder, "one", agents, "up", "--gpus", "2", "--gateway", "off")
         processes = [leader]
         try:
             until("the controller is ready", lambda: fetch(url + "/readyz") and os.path.exists(f"{folder}/one/token"))
@@ -227,7 +266,11 @@ def main() -> None:
             ):
                 check()
                 print("passed:", check.__name__, flush=True)
-            follower, os.environ["STOKER_SERVER"] = start(folder, "two", "controller", "--join", url)
+            check_lost_input(agents, folder)
+            print("passed: check_lost_input", flush=True)
+            output("drain", "lost")
+            agents = f"127.0.0.1:{free_port()}"
+            follower, os.environ["STOKER_SERVER"] = start(folder, "two", agents, "controller", "--join", url)
             processes.insert(0, follower)
             until("the follower is ready", lambda: fetch(os.environ["STOKER_SERVER"] + "/readyz"))
             check_terminal()

@@ -4,6 +4,7 @@ import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.workdir.PartialInput;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
@@ -36,6 +37,10 @@ record Adoption(Path workers, Cgroups cgroups, Leftovers leftovers, String bootI
         if (spec.isEmpty()) {
             return lost("it was not started before the agent died");
         }
+        var input = new PartialInput(directory);
+        if (spec.get().bootId().equals(bootId) || directory.exitCode().isPresent()) {
+            input.abandon();
+        }
         Cell cell = cgroups.find(key.directoryName());
         if (!spec.get().bootId().equals(bootId)) {
             return directory.exitCode().isPresent()
@@ -49,7 +54,7 @@ record Adoption(Path workers, Cgroups cgroups, Leftovers leftovers, String bootI
         }
         LiveWorker found =
                 new LiveWorker(directory, spec.get(), cell, shim.get(), Optional.empty());
-        if (directory.exitCode().isEmpty() && found.alive()) {
+        if (directory.exitCode().isEmpty() && found.alive() && !input.cutOff()) {
             return new Fate.Alive(found);
         }
         WorkerExit exit = Ends.of(directory, spec.get(), cell, Optional.empty());

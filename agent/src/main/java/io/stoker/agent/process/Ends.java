@@ -6,6 +6,7 @@ import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.DiskNote;
 import io.stoker.agent.workdir.OutputPromise;
+import io.stoker.agent.workdir.PartialInput;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
@@ -55,6 +56,9 @@ final class Ends {
         Optional<String> filledDisk = DiskNote.of(directory).why();
         if (filledDisk.isPresent()) {
             return new WorkerExit(128 + Signals.KILL, Cause.USER_ERROR, filledDisk.get());
+        }
+        if (new PartialInput(directory).cutOff()) {
+            return new WorkerExit(128 + Signals.KILL, Cause.USER_ERROR, PartialInput.CUT_OFF);
         }
         Optional<Integer> code = directory.programCode().or(() -> status);
         // A batch script's code is its own, as under Slurm.

@@ -11,6 +11,7 @@ import io.stoker.agent.sandbox.BatchContainers;
 import io.stoker.agent.sandbox.ContainerLaunch;
 import io.stoker.agent.sandbox.Enclosure;
 import io.stoker.agent.sandbox.Handover;
+import io.stoker.agent.workdir.PartialInput;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import java.io.IOException;
@@ -80,6 +81,10 @@ public final class WorkerAccess {
 
     public Attachments attachments() {
         return attachments;
+    }
+
+    public Optional<PartialInput> partialInput(WorkerKey key) {
+        return workers.apply(key).map(worker -> new PartialInput(worker.directory()));
     }
 
     /// {@return whether a worker runs and has not been told to stop}

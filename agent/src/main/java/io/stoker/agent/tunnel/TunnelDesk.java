@@ -6,6 +6,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.process.WorkerAccess;
+import io.stoker.agent.workdir.PartialInput;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.edge.Periodic;
@@ -18,6 +19,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -95,6 +97,7 @@ public final class TunnelDesk implements AutoCloseable {
                         .claimInput(key)
                         .orElseThrow(() -> new IOException("the job waits for no input"));
         AtomicBoolean partial = new AtomicBoolean();
+        Optional<PartialInput> mark = workers.partialInput(key);
         // On close, because a write blocks for as long as the program does not read.
         frames.onClose(() -> {
             // First: the program would take the end of the pipe for the end of its input.
@@ -107,10 +110,15 @@ public final class TunnelDesk implements AutoCloseable {
                 frame.type() == Frames.Type.DATA;
                 frame = frames.read()) {
             used.run();
-            partial.set(true);
+            if (!partial.getAndSet(true) && mark.isPresent()) {
+                mark.get().begin();
+            }
             input.write(frame.bytes());
         }
         partial.set(false);
+        if (mark.isPresent()) {
+            mark.get().complete();
+        }
         input.close();
         frames.write(Frames.Type.EXIT, "0");
     }

@@ -1,6 +1,7 @@
 package io.stoker.cli.verb.attach;
 
 import io.stoker.api.job.Job;
+import io.stoker.api.job.JobStatus;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.Reconnect;
 import io.stoker.client.Query;
@@ -10,6 +11,7 @@ import io.stoker.model.edge.Frames;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// Passes standard input on to a job's first worker, in the background.
@@ -22,6 +24,9 @@ public final class JobInput {
     private final boolean detaches;
     private volatile boolean sent;
     private volatile boolean delivered;
+    private volatile boolean lost;
+    private volatile int attempt;
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private JobInput(StokerClient client, String id, boolean detaches, Session session) {
         this.client = client;
@@ -49,6 +54,30 @@ public final class JobInput {
     /// connection ends the job's input early, and the job could then succeed on a part of it.
     public Duration reconnectTimeout() {
         return delivered || (terminal && !sent) ? Reconnect.TIMEOUT : Duration.ZERO;
+    }
+
+    /// Says so if the job, which has succeeded, may have read an end of file in place of its input.
+    public void warnIfIncomplete(StokerClient reader) {
+        String why = "";
+        if (lost && (sent || !terminal)) {
+            why = "the connection for it was lost";
+        } else if (sent && restarted(reader)) {
+            why = "it started again, and input is not repeated";
+        }
+        if (!why.isEmpty()) {
+            session.say(
+                    "warning: job %s did not get its whole standard input: %s. If it needs none, run it with --no-stdin."
+                            .formatted(id, why));
+        }
+    }
+
+    private boolean restarted(StokerClient reader) {
+        return new Reconnect(reader, session)
+                        .read(() -> reader.jobs().get(id))
+                        .value()
+                        .status()
+                        .attempt()
+                > attempt;
     }
 
     /// {@return the job once it runs or has ended}
@@ -80,16 +109,20 @@ public final class JobInput {
 
     private boolean running() {
         Reconnect quiet = new Reconnect(client, _ -> {}, this::reconnectTimeout);
-        return awaitStart(quiet, id, _ -> {}).status().state().equals("RUNNING");
+        JobStatus status = awaitStart(quiet, id, _ -> {}).status();
+        if (!sent) {
+            attempt = status.attempt();
+        }
+        return status.state().equals("RUNNING");
     }
 
     /// What was typed before Ctrl-C is the whole input, so a detached job is not killed.
-    private static void endTyping(Frames frames) {
+    private void endTyping(Frames frames) {
         frames.closeAfter(Duration.ofSeconds(2));
         try {
             frames.write(Frames.Type.END);
-            frames.read();
-        } catch (IOException closed) {
+            closed.join();
+        } catch (IOException ended) {
             // The input has ended already.
         }
     }
@@ -99,12 +132,22 @@ public final class JobInput {
             if (terminal && detaches) {
                 Runtime.getRuntime().addShutdownHook(new Thread(() -> endTyping(frames), "input"));
             }
+            frames.onClose(() -> closed.complete(null));
+            // On another thread, so that a lost connection is seen while no input comes.
+            Thread.ofPlatform().daemon().start(() -> copy(frames));
+            delivered = frames.read().type() == Frames.Type.EXIT;
+        } catch (IOException broken) {
+            lost = true;
+        }
+        return delivered;
+    }
+
+    private void copy(Frames frames) {
+        try {
             frames.copy(LocalTerminal.stream(session), Frames.Type.DATA, () -> sent = true);
             frames.write(Frames.Type.END);
-            delivered = frames.read().type() == Frames.Type.EXIT;
-            return delivered;
-        } catch (IOException lost) {
-            return false;
+        } catch (IOException broken) {
+            frames.close();
         }
     }
 }

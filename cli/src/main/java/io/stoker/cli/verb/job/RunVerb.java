@@ -99,12 +99,17 @@ public final class RunVerb extends NamedVerb {
         JobInput stdin =
                 JobInput.start(new StokerClient(client.connection().copy()), id, !cancels, session);
         try {
-            return watch(
-                    new Reconnect(client, session::say, stdin::reconnectTimeout),
-                    id,
-                    cancels,
-                    false,
-                    session);
+            int code =
+                    watch(
+                            new Reconnect(client, session::say, stdin::reconnectTimeout),
+                            id,
+                            cancels,
+                            false,
+                            session);
+            if (code == 0) {
+                stdin.warnIfIncomplete(client);
+            }
+            return code;
         } catch (ClientException failure) {
             if (failure.kind().unanswered() && stdin.reconnectTimeout().isZero()) {
                 session.say(
