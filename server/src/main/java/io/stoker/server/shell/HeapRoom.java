@@ -19,12 +19,13 @@ final class HeapRoom {
     private static final long FIRST_COLLECT_MILLIS = 250;
 
     /// Keeps refused requests from occupying the brain's thread with counting.
-    private static final int JOBS_COUNTED_PER_MILLI = 50;
+    static final int JOBS_COUNTED_PER_MILLI = 50;
 
     private final long heapBytes;
     private final LongSupplier liveBytes;
     private final LongSupplier oldBytes;
     private final Runnable collect;
+    private final SmallWorkers smallWorkers;
     private long lookAt;
     private long collectAt;
     private long countAt;
@@ -48,6 +49,7 @@ final class HeapRoom {
         this.heapBytes = heapBytes;
         this.liveBytes = liveBytes;
         this.collect = collect;
+        this.smallWorkers = new SmallWorkers(heapBytes);
         this.shares = new HeapShares(heapBytes);
     }
 
@@ -99,6 +101,7 @@ final class HeapRoom {
     /// @throws OverloadedException for a command that adds jobs while there is no room
     void require(long now, Command command, ClusterState state, boolean dryRun) {
         List<JobSpec> jobs = HeapShares.added(command, state);
+        smallWorkers.require(now, jobs, state, dryRun);
         if (jobs.isEmpty() || !full(now, state) || shares.admit(jobs, dryRun)) {
             return;
         }

@@ -5,15 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.control.decide.StateMachine;
 import io.stoker.control.state.ClusterState;
+import io.stoker.model.ArrayRules;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
+import io.stoker.model.NodeSpec;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceSpec;
+import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workload;
 import io.stoker.server.port.Controller;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -123,5 +128,37 @@ class HeapRoomTest {
             submit(2_100, "ada");
             ask(2_100, new Command.CancelJob(0, id, "ada", ""));
         }
+    }
+
+    @Test
+    void gangsThatCouldFillTheHeapOnceTheyRunAreRefused() {
+        liveBytes = 0;
+        NodeSpec node = NodeSpec.simulated("n", 8, "H100").withCapacity(512_000, 1 << 20);
+        ask(2_000, new Command.RegisterNode(2_000, node, "boot", List.of()));
+        JobSpec small =
+                JobSpec.named("x")
+                        .withUser("ada")
+                        .withWorker(new WorkerRequest(GpuRequest.NONE, 1, 0));
+        BiConsumer<Long, JobSpec> submit =
+                (now, job) -> ask(now, new Command.SubmitJob(now, job, Optional.empty()));
+
+        submit.accept(2_000L, small.withWorkers(100_000));
+        submit.accept(2_000L, small.withWorkers(31_000));
+        for (long now : List.of(2_000L, 4_000L)) {
+            assertThatThrownBy(() -> submit.accept(now, small.withWorkers(100)))
+                    .hasMessageContainingAll("131072", "131100");
+        }
+        assertThatThrownBy(() ->
+                        submit.accept(
+                                4_000L, small.withWorkers(2).withArray(ArrayRules.parse("1-50"))))
+                .hasMessageContaining("131100");
+        submit.accept(4_000L, small.withWorkers(2).withArray(ArrayRules.parse("1-50%5")));
+        submit.accept(4_000L, small.withWorkers(100).withUser("bo"));
+        submit.accept(
+                4_000L,
+                small.withWorkers(500).withWorker(new WorkerRequest(GpuRequest.NONE, 1_000, 0)));
+
+        ask(4_000, new Command.CancelJob(4_000, 51, "ada", ""));
+        submit.accept(6_000L, small.withWorkers(90_000));
     }
 }
