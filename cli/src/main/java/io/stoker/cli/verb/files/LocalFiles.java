@@ -170,7 +170,10 @@ public final class LocalFiles {
                                     "upload %s: sent %s of %s"
                                             .formatted(
                                                     name,
-                                                    CpVerb.size(sender.sentBytes()),
+                                                    CpVerb.size(
+                                                            Math.min(
+                                                                    sender.sentBytes(),
+                                                                    chunks.bytes())),
                                                     CpVerb.size(chunks.bytes()))));
             return id;
         } catch (IOException failed) {
