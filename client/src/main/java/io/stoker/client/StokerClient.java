@@ -25,6 +25,7 @@ import io.stoker.client.wire.EventStream;
 import io.stoker.client.wire.JdkTransport;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.client.wire.Transport;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.edge.Frames;
 import java.io.IOException;
 import java.net.URI;
@@ -263,7 +264,7 @@ public record StokerClient(ServerClient connection) {
 
     /// Downloads the state that planning sees, in the format of a snapshot.
     public <T> T state(ServerClient.BodyReader<T> reader) {
-        return connection.get(api("state").path() + "?prices=true", reader);
+        return connection.get(api("state").path() + "?featureLevel=" + FeatureLevel.NEWEST, reader);
     }
 
     private Endpoint api(String collection) {

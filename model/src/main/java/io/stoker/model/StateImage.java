@@ -224,6 +224,11 @@ public record StateImage(
     /// {@return what planning looks at: the same without the programs and environments of jobs,
     /// without schedules, without keys of submitters, and without tokens}
     public StateImage forPlanning() {
+        return forPlanning(FeatureLevel.FIRST);
+    }
+
+    /// @param maxLevel the newest feature level that the reader knows
+    public StateImage forPlanning(int maxLevel) {
         return new StateImage(
                 appliedIndex,
                 lastAt,
@@ -246,12 +251,10 @@ public record StateImage(
                 reservations,
                 reliability,
                 AccessImage.NONE,
-                FeatureLevel.FIRST,
-                List.copyOf(resources(RateImage.class)));
-    }
-
-    public StateImage withoutResources() {
-        return movedOn(0, 0, List.of());
+                Math.min(featureLevel, maxLevel),
+                maxLevel < FeatureLevel.SIXTH
+                        ? List.of()
+                        : List.copyOf(resources(RateImage.class)));
     }
 
     /// {@return the same with other jobs}

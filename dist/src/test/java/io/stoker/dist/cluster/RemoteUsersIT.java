@@ -109,7 +109,7 @@ class RemoteUsersIT {
                                 .contains("the live cluster", "virtual $777")
                                 .doesNotContain("hidden-"));
         var state =
-                HttpRequest.newBuilder(URI.create(lab.url("c1") + "/api/v1/state?prices=true"))
+                HttpRequest.newBuilder(URI.create(lab.url("c1") + "/api/v1/state?featureLevel=15"))
                         .header("Authorization", "Bearer " + run(admin, "token create ben").strip())
                         .build();
         try (HttpClient http =

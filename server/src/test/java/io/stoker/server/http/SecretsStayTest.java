@@ -111,7 +111,7 @@ class SecretsStayTest {
 
     private static String text(Door door, boolean forPlanning) throws Exception {
         StateImage whole = door.server.cluster.controller().image().get();
-        StateImage image = forPlanning ? whole.forPlanning() : whole;
+        StateImage image = forPlanning ? whole.forPlanning(FeatureLevel.NEWEST) : whole;
         return new String(SnapshotCodec.encode(image), StandardCharsets.ISO_8859_1) + image;
     }
 

@@ -9,7 +9,6 @@ import io.stoker.control.forecast.RunTimeDraws;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuTime;
 import io.stoker.model.StateImage;
 import java.util.Collection;
@@ -56,12 +55,6 @@ final class Ahead {
         ClusterState fork = StateRestorer.lookAhead(image);
         this.before = fork.gpuTime();
         this.machine = new StateMachine(fork);
-        // A state for planning names the first level, so that older command lines can read it.
-        if (image.featureLevel() == FeatureLevel.FIRST) {
-            machine.apply(
-                    fork.appliedIndex() + 1,
-                    new Command.RaiseFeatureLevel(fork.lastAt(), FeatureLevel.NEWEST));
-        }
     }
 
     private LaterJob saving(LaterJob job) {

@@ -29,12 +29,15 @@ import io.stoker.model.Workload;
 import io.stoker.model.feature.PodJob;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Clusters small enough to know by hand what would happen.
 class WhatIfTest {
@@ -304,9 +307,10 @@ class WhatIfTest {
                 .allMatch(millis -> millis < 60_000);
     }
 
-    @Test
-    void aStateForPlanningRunsUnderTodaysRules() {
-        apply(new Command.RaiseFeatureLevel(now, FeatureLevel.NEWEST));
+    @ParameterizedTest
+    @CsvSource({"14, true", "15, false"})
+    void aStateForPlanningRunsUnderItsClustersRules(int level, boolean overrunsBudget) {
+        apply(new Command.RaiseFeatureLevel(now, level));
         apply(
                 new Command.PutQueue(
                         now,
@@ -316,12 +320,11 @@ class WhatIfTest {
         runMillis.put(job, 3 * 3_600_000L);
         StateImage whole = machine.state().image();
 
-        for (StateImage image : List.of(whole, whole.forPlanning())) {
+        for (StateImage image : List.of(whole, whole.forPlanning(FeatureLevel.NEWEST))) {
             var outset =
                     new Outset(image, now, RunTimeHistory.of(image.jobs()), runMillis, Load.NONE);
-            assertThat(new WhatIf(outset, List.of()).asItIs().measures())
-                    .as("the budget stops the job, at level %d", image.featureLevel())
-                    .doesNotContainEntry(Measure.WORK_DONE, 3 * 3_600.0);
+            Double done = new WhatIf(outset, List.of()).asItIs().measures().get(Measure.WORK_DONE);
+            assertThat(Objects.equals(done, 3 * 3_600.0)).isEqualTo(overrunsBudget);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.stoker.server.api.cluster;
 
 import io.stoker.model.AccessRole;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.StateImage;
 import io.stoker.protocol.SnapshotCodec;
 import io.stoker.raft.Backup;
@@ -50,7 +51,10 @@ public final class StateRoutes implements ResourceApi {
                                 "cluster",
                                 "The scheduler's whole state as a journal snapshot, without programs, environments or keys; one at a time, at most 500,000 jobs",
                                 request -> oneAtATime(() -> forPlanning(request)))
-                        .query("prices", "boolean", "true adds the prices")
+                        .query(
+                                "featureLevel",
+                                "integer",
+                                "the newest that the caller reads; default 1, which has no prices")
                         .needsClusterWide(AccessRole.VIEWER),
                 Route.get(
                                 "/api/v1/backup",
@@ -95,18 +99,14 @@ public final class StateRoutes implements ResourceApi {
                 });
     }
 
-    /// The command line of 0.1.0 cannot read a state with prices.
     private Reply forPlanning(Request request) {
+        long level = request.query().number("featureLevel").orElse((long) FeatureLevel.FIRST);
         StateImage image = Asking.await(controller.image());
         StateImage shown =
                 image.withJobs(image.jobs().stream().map(controller.views()::shown).toList())
-                        .forPlanning();
+                        .forPlanning(Math.clamp(level, FeatureLevel.FIRST, FeatureLevel.NEWEST));
         return new Reply.Full(
-                200,
-                "application/octet-stream",
-                SnapshotCodec.encode(
-                        request.query().flag("prices") ? shown : shown.withoutResources()),
-                Map.of());
+                200, "application/octet-stream", SnapshotCodec.encode(shown), Map.of());
     }
 
     private <T> T oneAtATime(Supplier<T> copy) {

@@ -3,6 +3,7 @@ package io.stoker.server.api.explain;
 import io.stoker.api.explain.WhatIfRequest;
 import io.stoker.api.explain.WhatIfResult;
 import io.stoker.model.AccessRole;
+import io.stoker.model.FeatureLevel;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
@@ -62,7 +63,7 @@ public final class WhatIfRoutes implements ResourceApi {
         try {
             return Reply.json(
                     runner.compare(
-                            Asking.await(controller.image()).forPlanning(),
+                            Asking.await(controller.image()).forPlanning(FeatureLevel.NEWEST),
                             controller.now(),
                             wanted));
         } catch (IllegalArgumentException wrong) {
