@@ -208,6 +208,34 @@ def check_forced_cancel() -> None:
     k.wait("its pod is gone", lambda: not k.pods("stubborn"))
 
 
+def check_forced_cancel_comes_late() -> None:
+    k.make("slow", 0, script="trap 'echo stopping' TERM; while :; do sleep 1; done", terminationGracePeriodSeconds=600)
+    k.bound("slow")
+    job = k.job_of("slow")
+    k.wait("the job runs", lambda: state(job) == "running")
+    k.stoker("cancel", job)
+    k.wait("the kubelet stops it", lambda: "stopping" in k.kubectl("logs", "slow"))
+    k.stoker("cancel", "--force", job)
+    k.warned("slow", "StillStopping")
+    pod = k.api("GET", k.path("slow"))
+    assert pod["metadata"]["deletionGracePeriodSeconds"] == 1 and pod["status"]["phase"] == "Running"
+
+
+def check_resize() -> None:
+    def sized(memory: str) -> k.Json:
+        return {"name": "main", "resources": {"requests": {"memory": memory}}}
+
+    k.stoker("queue", "create", "small", "--max-memory", "100Mi")
+    containers = [{**k.pod_spec(0)["containers"][0], **sized("64Mi")}]
+    k.make("grows", 0, {"stoker.io/queue": "small"}, {"volcano.sh/preemptable": "false"}, containers=containers)
+    k.warned("grows", "IgnoredAnnotations")
+    k.kubectl("wait", "--for=condition=Ready", "--timeout=120s", "pod/grows")
+    patch = json.dumps({"spec": {"containers": [sized("128Mi")]}})
+    k.kubectl("patch", "pod", "grows", "--subresource=resize", "-p", patch)
+    k.wait("the kubelet grants it", lambda: "128Mi" in json.dumps(k.api("GET", k.path("grows"))["status"]))
+    k.warned("grows", "OverLimit")
+
+
 def check_templates() -> None:
     k.kubectl("create", "namespace", "team")
     k.kubectl("label", "namespace", "team", "pod-security.kubernetes.io/enforce=restricted")

@@ -162,6 +162,11 @@ def waits(name: str, words: str) -> None:
     assert not node_of(name), name
 
 
+def warned(name: str, reason: str) -> None:
+    events = f"/api/v1/namespaces/default/events?fieldSelector=involvedObject.name={name},type=Warning,reason={reason}"
+    wait(f"{name} has the event {reason}", lambda: api("GET", events)["items"])
+
+
 def evicted(name: str) -> None:
     wait(f"{name} is deleted", lambda: "deletionTimestamp" in api("GET", path(name))["metadata"])
 

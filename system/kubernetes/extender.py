@@ -152,6 +152,24 @@ def check_device_claim() -> None:
     k.api("DELETE", "/api/v1/nodes/dra")
 
 
+def share_claim(device_class: str) -> None:
+    spec = {"devices": {"requests": [{"name": "gpu", "exactly": {"deviceClassName": device_class}}]}}
+    k.api("POST", DEVICES + "/namespaces/default/resourceclaims", {"metadata": {"name": "shared"}, "spec": spec})
+    for name in "pays", "shares":
+        k.stoker("queue", "create", name)
+        k.make(name, 0, {"stoker.io/queue": name}, resourceClaims=[{"name": "gpu", "resourceClaimName": "shared"}])
+        k.bound(name)
+
+    def held() -> list[int]:
+        return [k.get("queues/" + name)["status"]["heldGpuMilli"] for name in ("pays", "shares")]
+
+    k.wait("the first pod is charged", lambda: held() == [1000, 0])
+    k.stoker("cancel", k.job_of("pays"))
+    k.evicted("pays")
+    k.remove("pays")
+    k.wait("the other pod is charged", lambda: held() == [0, 1000])
+
+
 def check_gpus_by_device_class() -> None:
     driver, here = "gpu.example.com", {"pool": "class"}
     spec = {"extendedResourceName": k.GPU, "selectors": [{"cel": {"expression": f"device.driver == '{driver}'"}}]}
@@ -159,12 +177,13 @@ def check_gpus_by_device_class() -> None:
     k.fake_node("class", 0, here)
     k.api("PATCH", "/api/v1/nodes/class/status", {"status": {"capacity": {k.GPU: None}, "allocatable": {k.GPU: None}}})
     pool = {"name": "class", "generation": 1, "resourceSliceCount": 1}
-    offer = {"driver": driver, "nodeName": "class", "pool": pool, "devices": [{"name": "gpu-0"}, {"name": "gpu-1"}]}
+    offer = {"driver": driver, "nodeName": "class", "pool": pool, "devices": [{"name": f"gpu-{i}"} for i in range(3)]}
     k.api("POST", DEVICES + "/resourceslices", {"metadata": {"name": "class"}, "spec": offer})
     k.wait("Stoker counts the devices", lambda: driver in json.dumps(k.get("nodes")))
     k.make("plain", 2, nodeSelector=here)
     k.bound("plain")
     assert "extendedResourceClaimStatus" in k.api("GET", k.path("plain"))["status"]
+    share_claim(driver)
     k.api("DELETE", f"{DEVICES}/deviceclasses/{driver}")
     k.api("DELETE", "/api/v1/nodes/class")
 

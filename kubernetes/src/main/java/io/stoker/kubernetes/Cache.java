@@ -7,6 +7,7 @@ import io.stoker.control.state.Job;
 import io.stoker.kubernetes.gang.Gang;
 import io.stoker.kubernetes.gang.GangPhase;
 import io.stoker.kubernetes.gang.Tracked;
+import io.stoker.kubernetes.object.Call;
 import io.stoker.kubernetes.object.Effects;
 import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.KubeNode;
@@ -38,6 +39,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The Kubernetes objects with their indexes, and what must be looked at again. Each change marks
@@ -260,14 +262,35 @@ final class Cache {
     ///
     /// @return whether it has passed already
     boolean checkTimeout(Gang gang, GangPhase.Timeout timeout) {
-        long end =
-                Math.max(
-                        Math.max(timeout.since(), behindAt) + timeout.millis(),
-                        resumedAt + Math.min(timeout.millis(), GangPhase.REPLACEMENT_MILLIS));
+        long end = endOf(timeout);
         if (now < end) {
             markAt(end, gang);
         }
         return now >= end;
+    }
+
+    long endOf(GangPhase.Timeout timeout) {
+        return Math.max(
+                Math.max(timeout.since(), behindAt) + timeout.millis(),
+                resumedAt + Math.min(timeout.millis(), GangPhase.REPLACEMENT_MILLIS));
+    }
+
+    /// Records a Warning event on a pod.
+    void warn(Tracked one, String reason, String message) {
+        effects.call(
+                new Call.Warn(one.pod, reason, message),
+                reply -> {
+                    if (!reply.ok() && !reply.refused() && !one.gone) {
+                        at(now + 10_000, () -> warn(one, reason, message));
+                    }
+                });
+    }
+
+    void warnOnce(Tracked one, String reason, String message) {
+        if (!one.warnings.contains(reason)) {
+            one.warnings = Stream.concat(one.warnings.stream(), Stream.of(reason)).toList();
+            warn(one, reason, message);
+        }
     }
 
     /// Looks again at a gang whose job depends on other pods, at most at 20 such gangs a second.

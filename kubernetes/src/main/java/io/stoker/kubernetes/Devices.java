@@ -1,9 +1,6 @@
 package io.stoker.kubernetes;
 
-import io.stoker.control.state.ClusterState;
-import io.stoker.control.state.Node;
 import io.stoker.kubernetes.gang.Gang;
-import io.stoker.kubernetes.gang.Slot;
 import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.DeviceAttributes;
@@ -13,21 +10,17 @@ import io.stoker.kubernetes.object.DeviceInventory;
 import io.stoker.kubernetes.object.DeviceSlice;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Needs;
-import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.ResourceNames;
-import io.stoker.model.Allocation;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -48,9 +41,6 @@ public final class Devices {
 
     /// For each claim, the one waiting pod of each gang whose request includes it.
     private final Map<String, Map<Gang, Tracked>> charged = new LinkedHashMap<>();
-
-    /// The claims in use that the worker of an ended pod is charged for.
-    private final Set<String> inherited = new LinkedHashSet<>();
 
     private final Map<List<Object>, Long> fewest = new LinkedHashMap<>();
 
@@ -76,9 +66,6 @@ public final class Devices {
     }
 
     public void claim(String key, @Nullable DeviceClaim found) {
-        if (found == null || found.users().isEmpty()) {
-            inherited.remove(key);
-        }
 
         if (found == null) {
             claims.remove(key);
@@ -178,8 +165,7 @@ public final class Devices {
                                 && cache.on(node).stream()
                                         .flatMap(other -> known(other.pod.requests()))
                                         .noneMatch(claim ->
-                                                (claim.users().size() > 1
-                                                                || inherited.contains(claim.key()))
+                                                claim.users().size() > 1
                                                         && allocated(node, claim).get(driver) > 0));
     }
 
@@ -350,49 +336,12 @@ public final class Devices {
         return inventory.devices(node).filter(one -> one.satisfies(required)).count();
     }
 
-    /// {@return whether other pods still use the claimed GPUs that an ended pod's worker holds} The
-    /// worker then stays, because no other is charged for them.
-    boolean keepsClaim(ClusterState state, Gang gang, Slot slot) {
-        Allocation allocation = slot.worker().allocation();
-        if (inventory.isEmpty()
-                || allocation.gpuMask() == 0
-                || slot.occupied()
-                || slot.unplaced()
-                || !(state.node(allocation.nodeId()) instanceof Node node)) {
-            return false;
-        }
-        // A new leader does not know the claims of a deleted pod.
-        List<String> shared =
-                cache.on(slot.node()).stream()
-                        .map(one -> one.pod)
-                        .filter(pod -> pod.namespace().equals(gang.namespace))
-                        .flatMap(pod ->
-                                pod.requests().claims().stream()
-                                        .filter(key ->
-                                                slot.tracked() instanceof Tracked ended
-                                                        ? ended.pod
-                                                                .requests()
-                                                                .claims()
-                                                                .contains(key)
-                                                        : holdsNoGpu(node, pod)))
-                        .distinct()
-                        .toList();
-        String resource =
-                Usage.held(node.spec(), allocation).gpus().stream().findFirst().orElse("");
-        if (held(slot.node(), new Amounts(new TreeMap<>(), shared)).get(resource)
-                < allocation.gpuCount()) {
-            return false;
-        }
-        inherited.addAll(shared);
-        cache.review(gang);
-        return true;
-    }
-
-    private static boolean holdsNoGpu(Node node, Pod pod) {
-        return node.holders().stream()
-                .anyMatch(one ->
-                        one.allocation().gpuMask() == 0
-                                && pod.placement().equals(Optional.of(Placement.of(one))));
+    /// {@return requests with the devices that their claims are charged for on a node}
+    Amounts requestedOn(String node, Amounts requests) {
+        return known(requests)
+                .map(claim ->
+                        wanted(claim, one -> isForAllGpus(one) ? countOn(node, one) : one.count()))
+                .reduce(requests, Amounts::plus);
     }
 
     /// Limits must see the GPUs of a request for all of them before its node is chosen.

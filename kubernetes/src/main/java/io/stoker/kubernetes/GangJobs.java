@@ -3,11 +3,13 @@ package io.stoker.kubernetes;
 import io.stoker.control.state.ClusterState;
 import io.stoker.kubernetes.gang.Gang;
 import io.stoker.kubernetes.gang.MemberRules;
+import io.stoker.kubernetes.gang.NamespaceQueues;
 import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.GroupRules;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Related;
+import io.stoker.kubernetes.object.Traits;
 import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.FailureRules;
 import io.stoker.model.FeatureLevel;
@@ -65,7 +67,7 @@ final class GangJobs {
     GangJobs(Cache cache, PodNodes nodes) {
         this.cache = cache;
         this.nodes = nodes;
-        queues = new NamespaceQueues(cache);
+        queues = new NamespaceQueues((gang, key) -> cache.read(gang, key).isPresent());
     }
 
     /// {@return the gang that a job stands for} The user is checked because a submitter cannot
@@ -73,17 +75,13 @@ final class GangJobs {
     static Optional<Workload.Builtin> pods(JobSpec job) {
         return job.workload() instanceof Workload.Builtin work
                         && work.executor().equals(JobFeature.PODS_EXECUTOR)
-                        && job.user().equals(user(namespace(work)))
+                        && job.user().equals(NamespaceQueues.user(namespace(work)))
                 ? Optional.of(work)
                 : Optional.empty();
     }
 
     static String namespace(Workload.Builtin work) {
         return work.parameters().getOrDefault("namespace", "");
-    }
-
-    static String user(String namespace) {
-        return cut("k8s:" + namespace, 64);
     }
 
     private static String cut(String text, int length) {
@@ -119,12 +117,24 @@ final class GangJobs {
             throw new Waits("pod %s: %s".formatted(one.pod.name(), one.needs().problem()));
         }
         cache.mode.requireCheckable(gang, one);
+        warnOfIgnored(one);
         try {
             Set<String> conditions = new TreeSet<>(nodes.allowed(state, gang, one, reach));
             Optional<String> sizedAs = nodes.limitSize(state, gang, one, conditions);
             return new Shape(cache.usage.request(state, one.pod, sizedAs), conditions);
         } catch (IllegalArgumentException uncountable) {
             throw new Waits("pod %s: %s".formatted(one.pod.name(), uncountable.getMessage()));
+        }
+    }
+
+    private void warnOfIgnored(Tracked one) {
+        if (one.pod.traits().annotations().get(Traits.IGNORED) instanceof String warning) {
+            cache.warnOnce(one, "IgnoredAnnotations", warning);
+        }
+        if (cache.related.get(one.needs().member().group()) instanceof Related group
+                && !group.rules().ignored().isEmpty()) {
+            cache.warnOnce(
+                    one, "IgnoredGroupAnnotations", group.key() + ": " + group.rules().ignored());
         }
     }
 
@@ -314,12 +324,17 @@ final class GangJobs {
         Needs first = members.getFirst().needs();
         GroupRules rules = Group.rules(cache, gang, members.getFirst());
         String queue =
-                queues.of(state, gang, first.queue().isEmpty() ? rules.queue() : first.queue());
+                queues.of(
+                        state,
+                        gang,
+                        first.queue().isEmpty() ? rules.queue() : first.queue(),
+                        cache.mode.reservesNamespaceQueues(),
+                        cache.version);
         int priority = priority(state, queue, priorityValue(gang, members.getFirst()));
         return JobSpec.builder(
                         cut(members.size() == 1 ? members.getFirst().pod.name() : gang.name, 128))
                 .queue(queue)
-                .user(user(gang.namespace))
+                .user(NamespaceQueues.user(gang.namespace))
                 .priority(priority)
                 .labels(
                         new TreeMap<>(

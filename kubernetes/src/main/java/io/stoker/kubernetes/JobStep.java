@@ -42,6 +42,7 @@ final class JobStep {
     private final PodCalls calls;
     private final OwnPods ownPods;
     private final RunningGangs gangs;
+    private final WorkerSizes sizes;
     private final Cancellations cancellations;
 
     JobStep(
@@ -49,11 +50,13 @@ final class JobStep {
             PodCalls calls,
             OwnPods ownPods,
             RunningGangs gangs,
+            WorkerSizes sizes,
             Cancellations cancellations) {
         this.cache = cache;
         this.calls = calls;
         this.ownPods = ownPods;
         this.gangs = gangs;
+        this.sizes = sizes;
         this.cancellations = cancellations;
     }
 
@@ -141,7 +144,7 @@ final class JobStep {
     }
 
     /// {@return 0 for no limit}
-    private static long maxGraceSeconds(ClusterState state, Job job) {
+    static long maxGraceSeconds(ClusterState state, Job job) {
         return job.spec().stop().graceMillis() == 0
                 ? 1
                 : Math.ceilDiv(maxGraceMillis(state, job), 1_000);
@@ -192,7 +195,7 @@ final class JobStep {
                                                     cause.name().toLowerCase(Locale.ROOT)),
                             maxGraceSeconds(state, job));
                 }
-            } else if (!deferred) {
+            } else if (!deferred && sizes.handOver(state, slot)) {
                 cache.exit(slot.as(), new WorkerExit(143, cause, "stopped"));
             }
         }

@@ -52,8 +52,18 @@ final class NodeCapacity {
                 .named(
                         featureLevel < FeatureLevel.RELEASE_0_3
                                 ? named
-                                : real.allocatable().addBytesTo(named))
+                                : real.allocatable()
+                                        .addBytesTo(named)
+                                        .plusOtherGpus(
+                                                hasOtherGpus() ? NamedResources.MAX_COUNT : 0))
                 .build();
+    }
+
+    /// {@return whether a pod here may be charged for GPUs outside its worker's mask}
+    private boolean hasOtherGpus() {
+        return milliEach.keySet().stream().map(ResourceNames::gpuResource).distinct().count() > 1
+                || milliEach.keySet().stream()
+                        .anyMatch(name -> name.startsWith(ResourceNames.CLAIMED));
     }
 
     /// Each slice is a GPU of its own, so that shares never block a slice that is free.
@@ -108,6 +118,7 @@ final class NodeCapacity {
             named.merge(spec.gpus().get(gpu).resource(), ~taken >>> gpu & 1, Long::sum);
         }
         named.remove(ResourceNames.MIG_SLICES);
+        named.remove(NamedResources.OTHER_GPU_MILLI);
         named.replaceAll((name, unheld) ->
                 Math.clamp(
                         unheld - free.applyAsLong(ResourceNames.original(name)),

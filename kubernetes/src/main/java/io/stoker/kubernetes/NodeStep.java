@@ -1,24 +1,15 @@
 package io.stoker.kubernetes;
 
 import io.stoker.control.Input;
-import io.stoker.control.decide.Decider;
 import io.stoker.control.kubernetes.ForeignUses;
-import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
-import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
-import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.KubeNode;
-import io.stoker.kubernetes.object.Placement;
-import io.stoker.kubernetes.object.Pod;
-import io.stoker.model.Allocation;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
-import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
-import io.stoker.model.PodCommand;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.reason.DrainSource;
@@ -27,17 +18,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.LongFunction;
 
 /// Brings one node of the brain in line with its Kubernetes node, one command at a time.
 final class NodeStep {
     private final Cache cache;
+    private final WorkerSizes sizes;
     private final Set<String> connected = new LinkedHashSet<>();
     private final Set<String> warned = new LinkedHashSet<>();
     private int featureLevel;
 
-    NodeStep(Cache cache) {
+    NodeStep(Cache cache, WorkerSizes sizes) {
+        this.sizes = sizes;
         this.cache = cache;
     }
 
@@ -110,10 +102,7 @@ final class NodeStep {
                             DrainSource.KUBERNETES));
         }
         // This comes first, or the growth of a pod would be withheld as another scheduler's use.
-        Optional<LongFunction<Command>> resize =
-                cache.on(spec.name()).stream()
-                        .flatMap(one -> resize(state, id, one.pod).stream())
-                        .findFirst();
+        Optional<LongFunction<Command>> resize = sizes.next(state, node);
         if (resize.isPresent()) {
             return resize;
         }
@@ -125,56 +114,6 @@ final class NodeStep {
         return real.closed().isEmpty() && node.drainSource().equals(DrainSource.KUBERNETES)
                 ? Optional.of(at -> new Command.UndrainNode(at, id, Cache.ACTOR))
                 : Optional.empty();
-    }
-
-    /// {@return the command that gives a worker the size of its pod, if there is room} A resize
-    /// changes CPU and memory, and the template of an own job adds named resources.
-    private Optional<LongFunction<Command>> resize(ClusterState state, int nodeId, Pod pod) {
-        if (!(pod.placement().orElse(null) instanceof Placement as
-                && state.jobs().get(as.jobId()) instanceof Job job
-                && job.liveAttempt() instanceof Attempt live
-                && live.hasWorker(as.rank()))) {
-            return Optional.empty();
-        }
-        Allocation held = live.at(as.rank()).allocation();
-        boolean own = GangJobs.pods(job.spec()).isEmpty();
-        Allocation to = sized(state, held, pod, own);
-        LongFunction<Command> resize =
-                at -> new PodCommand.MoveWorker(at, as.jobId(), as.epoch(), to);
-        // Annotations can be copied, and two pods must not resize one worker in turn.
-        return Optional.of(resize)
-                .filter(_ ->
-                        !to.equals(held)
-                                && held.nodeId() == nodeId
-                                && (own
-                                        ? pod.name().equals(as.podName(job.submittedAt()))
-                                        : job.spec().user().equals(GangJobs.user(pod.namespace())))
-                                && cache.on(pod.node()).stream()
-                                                .filter(one ->
-                                                        one.pod.placement().equals(pod.placement()))
-                                                .count()
-                                        == 1
-                                && Decider.decide(state, resize.apply(cache.now))
-                                        .rejection()
-                                        .isEmpty());
-    }
-
-    private Allocation sized(ClusterState state, Allocation held, Pod pod, boolean own) {
-        Amounts wants = pod.requests();
-        NamedResources named = own ? extended(pod) : held.named();
-        if (state.featureLevel() >= FeatureLevel.RELEASE_0_3
-                && (!own || cache.usage.seenFractions)) {
-            named = wants.addBytesTo(named);
-        }
-        return own
-                ? held.withSize(held.cpuMilli(), held.memoryMib(), named)
-                : held.withSize(wants.count(Amounts.CPU), wants.memoryMib(), named);
-    }
-
-    private static NamedResources extended(Pod pod) {
-        var counts = new TreeMap<>(pod.requests().planned(true).named(_ -> false).counts());
-        counts.keySet().removeIf(NamedResources::isForPodsOnly);
-        return new NamedResources(counts);
     }
 
     private NodeSpec described(ClusterState state, KubeNode node) {

@@ -123,6 +123,16 @@ final class PodCalls {
 
     void kill(Tracked tracked) {
         if (!tracked.gone) {
+            if (tracked.lastCall == Call.Kill.class
+                    && !tracked.calling
+                    && tracked.failures == 0
+                    && cache.now >= tracked.callAt) {
+                cache.warnOnce(
+                        tracked,
+                        "StillStopping",
+                        "its grace period was cut to 1 s, but a kubelet keeps the period with which it began to stop a pod; to free its GPUs sooner, stop its containers on node "
+                                + tracked.pod.node());
+            }
             send(tracked, new Call.Kill(tracked.pod), _ -> {});
         }
     }

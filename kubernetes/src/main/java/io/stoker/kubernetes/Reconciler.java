@@ -72,7 +72,8 @@ public final class Reconciler {
         extender = new ExtenderBinding(cache, jobs, nodes, calls, scheduler, explanations);
         cache.mode = new DirectBinding(cache, nodes, calls, explanations);
         var binder = new Binder(cache, jobs, nodes, explanations, placeholders);
-        nodeStep = new NodeStep(cache);
+        var sizes = new WorkerSizes(cache, calls);
+        nodeStep = new NodeStep(cache, sizes);
         gangStep = new GangStep(cache, jobs, nodes, cancellations);
         ownPods = new OwnPods(cache, calls, namespace, state::signingKey);
         jobStep =
@@ -80,7 +81,8 @@ public final class Reconciler {
                         cache,
                         calls,
                         ownPods,
-                        new RunningGangs(cache, calls, binder),
+                        new RunningGangs(cache, calls, binder, sizes),
+                        sizes,
                         cancellations);
         for (Node node : state.nodes()) {
             if (KubeNode.is(node.spec())) {

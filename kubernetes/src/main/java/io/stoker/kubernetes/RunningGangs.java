@@ -10,7 +10,6 @@ import io.stoker.kubernetes.gang.Tracked;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Placement;
-import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.Cause;
 import io.stoker.model.PodCommand;
@@ -34,12 +33,14 @@ final class RunningGangs {
     private final Cache cache;
     private final PodCalls calls;
     private final Binder binder;
+    private final WorkerSizes sizes;
     private long pausedAt;
 
-    RunningGangs(Cache cache, PodCalls calls, Binder binder) {
+    RunningGangs(Cache cache, PodCalls calls, Binder binder, WorkerSizes sizes) {
         this.cache = cache;
         this.calls = calls;
         this.binder = binder;
+        this.sizes = sizes;
     }
 
     void step(ClusterState state, Gang gang, Job job, List<Slot> slots) {
@@ -54,9 +55,7 @@ final class RunningGangs {
         List<Slot> lost = new ArrayList<>();
         int alive = 0;
         boolean complete = isCleanedUp(gang, job, slots);
-        List<Slot> followed = withoutKept(state, gang, slots);
-        gang.keepsClaims = followed.size() < slots.size();
-        for (Slot slot : followed) {
+        for (Slot slot : slots) {
             Tracked one = slot.tracked();
             if (slot.unplaced()) {
                 unplaced.add(slot);
@@ -74,7 +73,7 @@ final class RunningGangs {
             }
         }
         gang.problem = null;
-        if (!followed.isEmpty() && !cache.proposing.containsKey(job.id())) {
+        if (!gang.keepsClaims && !cache.proposing.containsKey(job.id())) {
             decide(state, gang, job, unplaced, lost, alive);
         }
     }
@@ -88,17 +87,6 @@ final class RunningGangs {
                             .findFirst()
                             .orElse(null);
         }
-    }
-
-    /// A gang that has lost a pod needs its worker for the replacement.
-    private List<Slot> withoutKept(ClusterState state, Gang gang, List<Slot> slots) {
-        return slots.stream()
-                .filter(slot ->
-                        !((gang.alone()
-                                        || slot.tracked() instanceof Tracked one
-                                                && Slot.succeeded(one))
-                                && cache.devices.keepsClaim(state, gang, slot)))
-                .toList();
     }
 
     /// {@return whether an operator deletes the pods because their launcher has succeeded}
@@ -173,6 +161,9 @@ final class RunningGangs {
     }
 
     private void release(ClusterState state, Slot slot, WorkerExit exit) {
+        if (!sizes.handOver(state, slot)) {
+            return;
+        }
         Placement as = slot.as();
         if (slot.worker().job().spec().workers() == 1 || !GangJobs.canChange(state)) {
             cache.exit(as, exit);
@@ -189,8 +180,10 @@ final class RunningGangs {
     /// pods.
     private void end(ClusterState state, Gang gang, Job job, List<Slot> lost, boolean othersRun) {
         for (Slot slot : lost) {
-            if (!slot.deleted() && slot.status().phase() == Pod.Phase.FAILED) {
-                cache.exit(slot.as(), slot.status().exit().orElseThrow());
+            if (slot.failed()) {
+                if (sizes.handOver(state, slot)) {
+                    cache.exit(slot.as(), slot.status().exit().orElseThrow());
+                }
                 return;
             }
         }
@@ -257,7 +250,7 @@ final class RunningGangs {
                 cache.now + (backsOff ? 5_000 + (5_000L << slots.size()) : EXPECTED_MILLIS));
         cache.requeue(state, job, restart.why(), true);
         slots.stream()
-                .filter(slot -> !slot.occupied())
+                .filter(slot -> !slot.occupied() && sizes.handOver(state, slot))
                 .forEach(slot ->
                         cache.exit(slot.as(), new WorkerExit(143, Cause.REQUEUED, "stopped")));
     }

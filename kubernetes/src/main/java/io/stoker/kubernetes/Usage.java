@@ -62,14 +62,25 @@ final class Usage {
         Amounts wants =
                 (countsAll ? cache.devices.requested(pod, sizedAs) : pod.requests())
                         .planned(roundUp);
+        Map<String, Long> kinds = milliByKind(pod, wants);
+        GpuRequest gpus = countsAll ? largest(kinds) : GpuRequest.whole(wants.count(Amounts.GPU));
+        long otherMilli =
+                state.featureLevel() < FeatureLevel.RELEASE_0_3
+                        ? 0
+                        : Math.max(
+                                0,
+                                kinds.values().stream().mapToLong(milli -> milli).sum()
+                                        - gpus.totalMilli());
         return new WorkerRequest(
-                countsAll ? gpus(pod, wants) : GpuRequest.whole(wants.count(Amounts.GPU)),
+                gpus,
                 Math.max(countsAll && !joinsOlderJob(state, pod) ? 0 : 1, wants.count(Amounts.CPU)),
                 wants.get(Amounts.MEMORY),
                 0,
                 countsAll ? wants.get(Amounts.DISK) : 0,
                 0,
-                countsAll ? named(state, pod, wants) : NamedResources.NONE);
+                countsAll
+                        ? named(state, pod, wants).plusOtherGpus(otherMilli)
+                        : NamedResources.NONE);
     }
 
     /// A replacement must equal its worker, for which an older version asked for no bytes.
@@ -146,15 +157,19 @@ final class Usage {
         return milliEach < GpuRequest.WHOLE_MILLI || ResourceNames.isMig(resource);
     }
 
-    /// A worker has GPUs of one kind, so of several the largest part counts.
-    private GpuRequest gpus(Pod pod, Amounts wants) {
+    private Map<String, Long> milliByKind(Pod pod, Amounts wants) {
         var milli = new TreeMap<String, Long>();
         wants.gpus()
                 .forEach(name ->
                         milli.merge(
                                 ResourceNames.gpuResource(name),
-                                milli(pod, wants, name),
+                                milli(wants, name, shares.milliEach(pod, name)),
                                 Long::sum));
+        return milli;
+    }
+
+    /// A worker has GPUs of one kind. The others count as [NamedResources#OTHER_GPU_MILLI].
+    private static GpuRequest largest(Map<String, Long> milli) {
         if (milli.isEmpty()) {
             return GpuRequest.NONE;
         }
@@ -170,8 +185,7 @@ final class Usage {
     }
 
     /// A claimed MIG device is one of its driver's GPUs, and is charged by its profile.
-    private long milli(Pod pod, Amounts wants, String resource) {
-        int each = shares.milliEach(pod, resource);
+    static long milli(Amounts wants, String resource, int each) {
         long milli = (long) wants.count(resource) * each;
         for (String name : wants.byName().keySet()) {
             if (name.startsWith(resource + "/mig/")) {
@@ -293,7 +307,7 @@ final class Usage {
                 .toList();
     }
 
-    private Amounts used(String node) {
+    Amounts used(String node) {
         return occupants(node).stream().map(Pod::requests).reduce(Amounts.NONE, Amounts::plus);
     }
 }

@@ -105,14 +105,19 @@ public record Allocation(
                 newNamed);
     }
 
+    /// {@return the GPU whose type it is charged for; 64 for none}
+    public int chargedGpu() {
+        return gpuMask == 0 && named.otherGpuMilli() > 0 ? 0 : Long.numberOfTrailingZeros(gpuMask);
+    }
+
     /// {@return how many GPUs it touches}
     public int gpuCount() {
         return Long.bitCount(gpuMask);
     }
 
-    /// {@return thousandths of a GPU over all GPUs it touches}
+    /// {@return thousandths of a GPU that it is charged for}
     public int gpuMilli() {
-        return gpuCount() * milliEach;
+        return gpuCount() * milliEach + named.otherGpuMilli();
     }
 
     /// {@return whether it holds more than GPUs, CPU and memory}

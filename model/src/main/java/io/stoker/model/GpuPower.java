@@ -60,7 +60,7 @@ public record GpuPower(int idleWatts, int peakWatts) {
 
     /// {@return what a worker holds on its node, by the type of its first GPU}
     public static Holding holding(Allocation allocation, NodeSpec node, long fromAt) {
-        int gpu = Long.numberOfTrailingZeros(allocation.gpuMask());
+        int gpu = allocation.chargedGpu();
         String type = gpu < node.gpus().size() ? node.gpus().get(gpu).type() : "";
         return holding(type, allocation.gpuMilli(), allocation.powerWatts(), fromAt);
     }

@@ -200,11 +200,11 @@ public record JobSpec(
     /// {@return thousandths of a GPU over the whole gang, spares included}
     public long totalGpuMilli() {
         if (roles.isEmpty()) {
-            return (long) places() * worker.gpus().totalMilli();
+            return (long) places() * worker.gpuMilli();
         }
         long total = 0;
         for (Role role : roles) {
-            total += (long) role.workers() * role.worker().gpus().totalMilli();
+            total += (long) role.workers() * role.worker().gpuMilli();
         }
         return total;
     }
@@ -260,7 +260,7 @@ public record JobSpec(
 
     /// {@return thousandths of a GPU that a gang of this size holds; for gangs without roles}
     public long gpuMilliOf(int size) {
-        return (long) size * worker.gpus().totalMilli();
+        return (long) size * worker.gpuMilli();
     }
 
     /// {@return a builder that starts from this job}

@@ -22,6 +22,11 @@ public record NamedResources(SortedMap<String, Long> counts) {
     /// Begins the names for pod slots, slices of GPUs and claimed devices on Kubernetes nodes.
     public static final String PODS_ONLY = "k8s/";
 
+    /// Thousandths of GPUs that a pod's worker is charged for beside those of its mask: other
+    /// kinds, and shared claims. Nodes offer it from [FeatureLevel#RELEASE_0_3] on. No resource of
+    /// Kubernetes can have this name.
+    public static final String OTHER_GPU_MILLI = PODS_ONLY + "gpus/other-milli";
+
     private static final Pattern STORED = Pattern.compile("[\\w./-]{1,400}=\\d{1,16}");
     private static final Pattern NAME = Pattern.compile("[A-Za-z][\\w./-]{0,62}");
     private static final List<String> BUILT_IN =
@@ -136,6 +141,19 @@ public record NamedResources(SortedMap<String, Long> counts) {
 
     public long count(String name) {
         return counts.getOrDefault(name, 0L);
+    }
+
+    public int otherGpuMilli() {
+        return isEmpty() ? 0 : Math.clamp(count(OTHER_GPU_MILLI), 0, (int) MAX_COUNT);
+    }
+
+    public NamedResources plusOtherGpus(long milli) {
+        if (milli == 0) {
+            return this;
+        }
+        var sum = new TreeMap<>(counts);
+        sum.merge(OTHER_GPU_MILLI, milli, Long::sum);
+        return new NamedResources(sum);
     }
 
     /// {@return this and `factor` times the other}

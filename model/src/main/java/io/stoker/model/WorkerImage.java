@@ -12,6 +12,7 @@ import java.util.Optional;
 /// @param exit how it ended
 /// @param joinedAt when it joined its running gang, 0 for a worker of the gang's start
 /// @param leftAt when it left its gang, which shrank, 0 for a member
+/// @param bookedAt until when its time is booked already, because its charge changed; else 0
 public record WorkerImage(
         Allocation allocation,
         WorkerState state,
@@ -20,10 +21,39 @@ public record WorkerImage(
         long exitedAt,
         Optional<WorkerExit> exit,
         long joinedAt,
-        long leftAt) {
+        long leftAt,
+        long bookedAt) {
+
+    public WorkerImage(
+            Allocation allocation,
+            WorkerState state,
+            boolean holding,
+            long startedAt,
+            long exitedAt,
+            Optional<WorkerExit> exit,
+            long joinedAt,
+            long leftAt) {
+        this(allocation, state, holding, startedAt, exitedAt, exit, joinedAt, leftAt, 0);
+    }
 
     /// {@return whether it still belongs to its gang: it did not leave when the gang shrank}
     public boolean member() {
         return leftAt == 0;
+    }
+
+    /// Goes into the state's digest, which earlier versions must agree with.
+    @Override
+    public String toString() {
+        return "WorkerImage[allocation=%s, state=%s, holding=%s, startedAt=%s, exitedAt=%s, exit=%s, joinedAt=%s, leftAt=%s%s]"
+                .formatted(
+                        allocation,
+                        state,
+                        holding,
+                        startedAt,
+                        exitedAt,
+                        exit,
+                        joinedAt,
+                        leftAt,
+                        bookedAt == 0 ? "" : ", bookedAt=" + bookedAt);
     }
 }

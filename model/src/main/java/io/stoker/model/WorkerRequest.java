@@ -70,6 +70,11 @@ public record WorkerRequest(
         return networkMbps != 0 || scratchMib != 0 || gpus.wantsMig() || !named.isEmpty();
     }
 
+    /// {@return thousandths of a GPU that it is charged for}
+    public int gpuMilli() {
+        return gpus.totalMilli() + named.otherGpuMilli();
+    }
+
     /// {@return the same request for other GPUs}
     public WorkerRequest withGpus(GpuRequest value) {
         return new WorkerRequest(

@@ -293,7 +293,8 @@ final class ImageCodec {
                         .setStartedAt(worker.startedAt())
                         .setExitedAt(worker.exitedAt())
                         .setJoinedAt(worker.joinedAt())
-                        .setLeftAt(worker.leftAt());
+                        .setLeftAt(worker.leftAt())
+                        .setBookedAt(worker.bookedAt());
         worker.exit().ifPresent(exit -> record.setExit(RecordCodec.encode(exit)));
         return record.build();
     }
@@ -310,7 +311,8 @@ final class ImageCodec {
                         ? Optional.of(RecordCodec.decode(record.getExit()))
                         : Optional.empty(),
                 record.getJoinedAt(),
-                record.getLeftAt());
+                record.getLeftAt(),
+                record.getBookedAt());
     }
 
     private static JobStateRecord encode(JobState state) {

@@ -253,6 +253,7 @@ final class RandomStates extends RandomCluster {
                 number(),
                 maybe(this::exit),
                 number(),
+                number(),
                 number());
     }
 

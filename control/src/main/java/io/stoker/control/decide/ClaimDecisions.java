@@ -1,5 +1,6 @@
 package io.stoker.control.decide;
 
+import io.stoker.control.kubernetes.PodSizes;
 import io.stoker.control.node.NodeSum;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
@@ -287,9 +288,11 @@ public final class ClaimDecisions {
     /// {@return the events that follow for kept places which can not be taken any more}
     static List<Event> follow(ClusterState state, List<Event> events) {
         if (state.scheduling().claims().isEmpty()
-                || events.stream().noneMatch(ClaimDecisions::mayEnd)) {
+                || events.stream()
+                        .noneMatch(event -> mayEnd(event) || PodSizes.isResize(state, event))) {
             return List.of();
         }
+        Map<Long, String> limited = PodSizes.claimsOverLimit(state, events);
         var more = new ArrayList<Event>();
         var moved = new BitSet();
         for (Event event : events) {
@@ -298,7 +301,7 @@ public final class ClaimDecisions {
             }
         }
         for (Claims.Claim claim : state.scheduling().claims().all()) {
-            String why = broken(state, claim);
+            String why = limited.getOrDefault(claim.job().jobId(), broken(state, claim));
             if (why == null && claim.workers().stream().anyMatch(one -> moved.get(one.nodeId()))) {
                 why = "the topology of its nodes has changed";
             }

@@ -1,6 +1,7 @@
 package io.stoker.control.decide;
 
 import io.stoker.control.kubernetes.PodMoves;
+import io.stoker.control.kubernetes.PodSizes;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -194,16 +195,21 @@ final class PodDecisions {
         Worker worker = live.at(c.to().rank());
         Optional<String> refusal =
                 PodMoves.refusal(state, Math.max(c.at(), state.lastAt()), worker, c.to());
-        if (refusal.isPresent() || !ClaimDecisions.leavesRoom(state, job.id(), List.of(c.to()))) {
+        if (refusal.isPresent()
+                || !PodSizes.changesOnlyCharge(worker.allocation(), c.to())
+                        && !ClaimDecisions.leavesRoom(state, job.id(), List.of(c.to()))) {
             return Decision.refused(
                     new Rejection.PlacementStale(
                             job.id(), refusal.orElse("the place is kept for another job")));
         }
-        return Decision.done(
-                List.of(
-                        new PodEvent.WorkerMoved(
-                                job.id(), c.epoch(), worker.allocation().nodeId(), c.to())),
-                job.id());
+        var events = new ArrayList<Event>();
+        if (PodMoves.resizes(state, worker, c.to())) {
+            PodSizes.releaseWithheld(state, worker.allocation(), c.to()).ifPresent(events::add);
+        }
+        events.add(
+                new PodEvent.WorkerMoved(
+                        job.id(), c.epoch(), worker.allocation().nodeId(), c.to()));
+        return Decision.done(events, job.id());
     }
 
     private static Decision wrongState(Job job, String wanted) {

@@ -69,7 +69,7 @@ public final class PodMoves {
     public static Optional<String> refusal(
             ClusterState state, long now, Worker worker, Allocation to) {
         if (resizes(state, worker, to)) {
-            return refusesSize(state, worker.allocation(), to);
+            return PodSizes.refusal(state, worker, to);
         }
         if (!isMovable(worker)) {
             return Optional.of("rank %d cannot move".formatted(worker.rank()));
@@ -93,21 +93,6 @@ public final class PodMoves {
                 && worker.job().spec().topology().exclusive().isEmpty()
                 && to.nodeId() == worker.allocation().nodeId()
                 && state.free().spec(to.nodeId()).filter(KubeNodes::is).isPresent();
-    }
-
-    /// A kubelet resizes a pod without asking, so no limit applies but the node's room.
-    private static Optional<String> refusesSize(
-            ClusterState state, Allocation from, Allocation to) {
-        if (!to.holdsAnything()
-                || !to.equals(from.withSize(to.cpuMilli(), to.memoryMib(), to.named()))) {
-            return Optional.of("only the CPU, memory and named resources of a worker can change");
-        }
-        FreeIndex free = state.free();
-        int mark = free.mark();
-        free.vacate(from);
-        boolean fits = free.hasRoom(to);
-        free.rollback(mark);
-        return fits ? Optional.empty() : Optional.of("its node has no room for that size");
     }
 
     /// Rules about neighbours and islands are only checked for whole gangs.

@@ -64,6 +64,7 @@ public final class ClockStep {
             worker.exitedAt = later(worker.exitedAt, millis);
             worker.joinedAt = later(worker.joinedAt, millis);
             worker.leftAt = later(worker.leftAt, millis);
+            worker.bookedAt = later(worker.bookedAt, millis);
         }
     }
 

@@ -58,15 +58,28 @@ final class Ledger {
         }
     }
 
-    /// Exchanges a worker's place for one with as many GPUs. Its time is booked when that is
-    /// released.
-    static void move(ClusterState state, Worker worker, Allocation to) {
+    /// Exchanges a worker's place. Its time is booked when that is released, or when its charge
+    /// changes.
+    static void move(ClusterState state, long at, Worker worker, Allocation to) {
+        if (to.named().otherGpuMilli() != worker.allocation.named().otherGpuMilli()) {
+            bookSoFar(state, at, worker);
+        }
         state.free.release(worker.allocation);
         nodeOf(state, worker).removeHolder(worker);
         meter(state, worker, -1);
         state.scheduling.running().relocated(worker.attempt.epoch, worker.allocation, to);
         worker.allocation = to;
         hold(state, worker);
+    }
+
+    /// Whether its work will be lost is not known yet, so that counts as useful.
+    private static void bookSoFar(ClusterState state, long at, Worker worker) {
+        long held = worker.allocation.gpuMilli() * (at - heldFrom(worker));
+        long useful = worked(worker, at);
+        worker.job.account =
+                worker.job.account.plus(new GpuTime(held, held - useful, useful, 0, 0));
+        book(state, worker, at, held - useful);
+        worker.bookedAt = at;
     }
 
     static void meter(ClusterState state, Worker worker, int sign) {
@@ -94,7 +107,7 @@ final class Ledger {
     }
 
     static Booking booking(Node node, Worker worker, long until, long wasted) {
-        long from = worker.joinedAt == 0 ? worker.attempt.placedAt : worker.joinedAt;
+        long from = heldFrom(worker);
         JobSpec spec = worker.job.spec;
         return new Booking(
                 spec.user(),
@@ -103,7 +116,7 @@ final class Ledger {
                 until,
                 wasted,
                 true,
-                worker.attempt.number == 1 && worker.rank() == 0);
+                worker.attempt.number == 1 && worker.rank() == 0 && worker.bookedAt == 0);
     }
 
     static void reportIfOver(ClusterState state, Job job) {
@@ -159,7 +172,7 @@ final class Ledger {
     private static GpuTime timeOf(ClusterState state, Job job, Worker worker, long releasedAt) {
         Attempt attempt = worker.attempt;
         long milli = worker.allocation.gpuMilli();
-        long heldFrom = worker.joinedAt == 0 ? attempt.placedAt : worker.joinedAt;
+        long heldFrom = heldFrom(worker);
         long endedAt = endedAt(worker, releasedAt);
         long ranFrom = Math.min(ranFrom(worker), endedAt);
         long startup = milli * (ranFrom - heldFrom);
@@ -200,6 +213,11 @@ final class Ledger {
         return worker.attempt.endedAt == 0 ? releasedAt : worker.attempt.endedAt;
     }
 
+    private static long heldFrom(Worker worker) {
+        return Math.max(
+                worker.bookedAt, worker.joinedAt == 0 ? worker.attempt.placedAt : worker.joinedAt);
+    }
+
     /// {@return since when it ran: with the whole gang, or since its own start when it joined
     /// later; the end of its work when it never did}
     private static long ranFrom(Worker worker) {
@@ -207,6 +225,7 @@ final class Ledger {
         if (from == 0) {
             return worker.left() ? worker.leftAt : Long.MAX_VALUE;
         }
+        from = Math.max(from, worker.bookedAt);
         return worker.left() ? Math.min(from, worker.leftAt) : from;
     }
 

@@ -15,7 +15,7 @@ final class PodEvolver {
             case PodEvent.JobReshaped e -> reshaped(state, job, e.spec());
             case PodEvent.WorkerLeft e -> left(state, at, JobEvolver.live(job).at(e.rank()));
             case PodEvent.WorkerMoved e ->
-                    Ledger.move(state, JobEvolver.live(job).at(e.to().rank()), e.to());
+                    Ledger.move(state, at, JobEvolver.live(job).at(e.to().rank()), e.to());
             case PodEvent.ProtectionChanged e ->
                     JobEvolver.respecify(state, job, PodJob.withProtected(job.spec, e.value()));
         }

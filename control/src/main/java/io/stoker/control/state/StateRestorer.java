@@ -205,6 +205,7 @@ public final class StateRestorer {
             worker.exit = was.exit().orElse(null);
             worker.joinedAt = was.joinedAt();
             worker.leftAt = was.leftAt();
+            worker.bookedAt = was.bookedAt();
             attempt.left += was.member() ? 0 : 1;
             attempt.started += was.startedAt() != 0 ? 1 : 0;
             attempt.exited += was.member() && was.state() == WorkerState.EXITED ? 1 : 0;

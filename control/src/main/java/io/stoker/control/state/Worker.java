@@ -25,6 +25,9 @@ public final class Worker {
     /// When it left its gang, which shrank; 0 for a member.
     long leftAt;
 
+    /// See [WorkerImage#bookedAt].
+    long bookedAt;
+
     Worker(Job job, Attempt attempt, Allocation allocation) {
         this.job = job;
         this.attempt = attempt;
@@ -68,7 +71,8 @@ public final class Worker {
                 exitedAt,
                 Optional.ofNullable(exit),
                 joinedAt,
-                leftAt);
+                leftAt,
+                bookedAt);
     }
 
     public WorkerState state() {

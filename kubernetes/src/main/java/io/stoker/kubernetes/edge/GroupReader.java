@@ -6,11 +6,13 @@ import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.GroupRules;
 import io.stoker.kubernetes.object.Related;
 import java.math.RoundingMode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Reads a PodGroup of Volcano or scheduler-plugins. A field that Stoker does not know is refused,
 /// because it may change the placement.
@@ -28,7 +30,50 @@ final class GroupReader {
     /// Volcano adds the names of a ResourceQuota, which no node has.
     private static final Pattern QUOTA_NAME = Pattern.compile("(count/|requests\\.|limits\\.).*");
 
+    private static final List<String> WITHOUT_EFFECT =
+            Stream.of(
+                            "preemptable",
+                            "cooldown-time",
+                            "revocable-zone",
+                            "jdb-min-available",
+                            "jdb-max-unavailable",
+                            "numa-topology-policy",
+                            "task-topology-affinity",
+                            "task-topology-anti-affinity",
+                            "task-topology-task-order")
+                    .map(name -> "volcano.sh/" + name)
+                    .toList();
+
+    /// These ask for what Stoker does anyway.
+    private static final List<String> MET =
+            List.of("volcano.sh/preemptable=true", "volcano.sh/numa-topology-policy=none");
+
     private GroupReader() {}
+
+    /// {@return a warning about Volcano's annotations and labels on a pod or group; empty for none}
+    static String ignoredAnnotations(JsonNode object) {
+        JsonNode metadata = object.path("metadata");
+        List<String> found = new ArrayList<>();
+        for (String key : WITHOUT_EFFECT) {
+            String value =
+                    metadata.path("annotations")
+                            .path(key)
+                            .asText(metadata.path("labels").path(key).asText());
+            if (!value.isEmpty()
+                    && !MET.contains(key + "=" + value)
+                    && !turnedOff(object).contains(key)) {
+                found.add("%s=%.40s".formatted(key, value));
+            }
+        }
+        return found.isEmpty()
+                ? ""
+                : "Stoker ignores %s; remove each, or name it in the annotation %s"
+                        .formatted(String.join(", ", found), IGNORE);
+    }
+
+    private static List<String> turnedOff(JsonNode object) {
+        return List.of(object.at("/metadata/annotations").path(IGNORE).asText().split("[,\\s]+"));
+    }
 
     static Related read(String key, JsonNode group) {
         ObjectNode spec = copy(group.path("spec"));
@@ -53,7 +98,8 @@ final class GroupReader {
                         spec.path("priorityClassName").asText(""),
                         tasks(spec, size),
                         resources,
-                        unsupported);
+                        unsupported,
+                        ignoredAnnotations(group));
         return new Related(key, size, "", List.of(), "", false, Optional.empty(), rules);
     }
 
@@ -70,13 +116,12 @@ final class GroupReader {
                 "",
                 !policy.has("gang"),
                 Optional.empty(),
-                new GroupRules("", "", Map.of(), Amounts.NONE, unsupported));
+                new GroupRules("", "", Map.of(), Amounts.NONE, unsupported, ""));
     }
 
     /// {@return why one of the remaining fields is refused; empty for none}
     private static String removeIgnored(String key, JsonNode group, ObjectNode spec) {
-        spec.remove(
-                List.of(group.at("/metadata/annotations").path(IGNORE).asText().split("[,\\s]+")));
+        spec.remove(turnedOff(group));
         return spec.propertyStream()
                 .filter(field -> !KNOWN.contains(field.getKey()) && constrains(field.getValue()))
                 .findFirst()

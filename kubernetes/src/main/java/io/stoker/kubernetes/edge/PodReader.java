@@ -82,7 +82,12 @@ final class PodReader {
                 waits ? Optional.of(needs(pod, traits, topology, problem)) : Optional.empty(),
                 ours && !node.isEmpty() && as.jobId() > 0 ? Optional.of(as) : Optional.empty(),
                 status(pod.path("status")),
-                withGrace(traits, spec.path("terminationGracePeriodSeconds")));
+                withGrace(withIgnored(traits, pod), spec.path("terminationGracePeriodSeconds")));
+    }
+
+    private static Traits withIgnored(Traits traits, JsonNode pod) {
+        String warning = GroupReader.ignoredAnnotations(pod);
+        return warning.isEmpty() ? traits : traits.annotated(Map.of(Traits.IGNORED, warning));
     }
 
     private static Traits withGrace(Traits traits, JsonNode seconds) {

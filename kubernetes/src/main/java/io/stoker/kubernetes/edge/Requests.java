@@ -60,7 +60,7 @@ final class Requests implements AutoCloseable {
                         done.accept(new Call.Reply(400, bug.toString()));
                     }
                 };
-        if (!(call instanceof Call.Explain)) {
+        if (!(call instanceof Call.Explain || call instanceof Call.Warn)) {
             // Through a queue of their own, so that they keep their order.
             urgent.add(work);
             waiting.addFirst(() -> urgent.remove().run());
@@ -111,6 +111,9 @@ final class Requests implements AutoCloseable {
             }
             case Call.Explain(_, String message, boolean nodesHelp) -> {
                 return explain(pod, path, nodesHelp ? "Unschedulable" : "Queued", message);
+            }
+            case Call.Warn(_, String reason, String message) -> {
+                return event(pod, "Warning", reason, message);
             }
             case Call.Wake _ -> {
                 return wake(pod, path);
@@ -216,7 +219,7 @@ final class Requests implements AutoCloseable {
         return Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
-    private void event(Pod pod, String type, String reason, String message) {
+    private Call.Reply event(Pod pod, String type, String reason, String message) {
         ObjectNode event =
                 ApiServer.JSON
                         .createObjectNode()
@@ -234,7 +237,7 @@ final class Requests implements AutoCloseable {
                 .put("namespace", pod.namespace())
                 .put("name", pod.name())
                 .put("uid", pod.uid());
-        request("POST", "/api/v1/namespaces/%s/events".formatted(pod.namespace()), event);
+        return request("POST", "/api/v1/namespaces/%s/events".formatted(pod.namespace()), event);
     }
 
     private Call.Reply request(String method, String path, JsonNode body) {

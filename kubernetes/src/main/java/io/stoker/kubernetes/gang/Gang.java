@@ -36,7 +36,7 @@ public final class Gang {
     /// 0 for none.
     public long jobId;
 
-    /// Whether the worker of an ended pod stays for a claim that other pods use.
+    /// Whether the worker of an ended pod stays until another is charged for its claims.
     public boolean keepsClaims;
 
     /// Why it cannot be planned; null when it can.

@@ -43,6 +43,10 @@ public record Slot(Worker worker, String node, String mark, @Nullable Tracked tr
         return tracked != null && tracked.usesNode();
     }
 
+    public boolean failed() {
+        return !deleted() && status().phase() == Pod.Phase.FAILED;
+    }
+
     public boolean deleted() {
         return tracked == null || tracked.gone || tracked.pod.deleting();
     }
@@ -54,6 +58,10 @@ public record Slot(Worker worker, String node, String mark, @Nullable Tracked tr
 
     /// {@return why it has no running pod}
     public String loss() {
+        if (tracked != null && tracked.overLimit != null && deleted()) {
+            return "pod %s was deleted while above a limit: %s"
+                    .formatted(tracked.pod.name(), tracked.overLimit.why());
+        }
         return tracked == null
                 ? "the pod of rank %d is gone".formatted(worker.rank())
                 : "pod %s %s"

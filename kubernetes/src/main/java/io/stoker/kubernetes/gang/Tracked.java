@@ -47,6 +47,15 @@ public final class Tracked {
     /// Whether another scheduler's pod is to be preempted, so that its room counts as free.
     public boolean displaced;
 
+    /// Whether another queue was charged for a claim that it still uses.
+    public boolean claimFromOtherQueue;
+
+    /// Present while a limit refuses what it has grown by.
+    public @Nullable OverLimit overLimit;
+
+    /// The reasons of the warnings that it gets only once.
+    public List<String> warnings = List.of();
+
     /// Where the plan puts this waiting pod.
     public @Nullable Place place;
 
@@ -86,6 +95,8 @@ public final class Tracked {
             this.node = node;
         }
     }
+
+    public record OverLimit(long since, String why) {}
 
     /// An open `filter` call.
     public record Filter(

@@ -40,6 +40,9 @@ public sealed interface Call {
     /// @param nodesHelp whether an autoscaler should add nodes for it
     record Explain(Pod pod, String message, boolean nodesHelp) implements Call {}
 
+    /// Records a Warning event.
+    record Warn(Pod pod, String reason, String message) implements Call {}
+
     /// Changes a pod, so that kube-scheduler tries the pod again.
     record Wake(Pod pod) implements Call {}
 

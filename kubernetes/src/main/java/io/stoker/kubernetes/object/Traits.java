@@ -37,6 +37,9 @@ public record Traits(
     /// Set by the reader to `terminationGracePeriodSeconds`, unless that is the default.
     public static final String GRACE = "grace period";
 
+    /// Set by the reader to a warning about annotations that have no effect.
+    public static final String IGNORED = "ignored annotations";
+
     public static final String DEFAULT_GRACE = "30";
 
     /// The object that makes a pod again.

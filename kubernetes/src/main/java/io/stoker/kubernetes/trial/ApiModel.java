@@ -72,9 +72,7 @@ public final class ApiModel {
                             .annotated(call.pod().traits().annotations()));
             return 201;
         }
-        if (call instanceof Call.Explain
-                || call instanceof Call.Wake
-                || call instanceof Call.Suspend) {
+        if (!stops(call)) {
             return 200;
         }
         if (other) {
@@ -87,5 +85,11 @@ public final class ApiModel {
             put(pod.with(true, pod.status()));
         }
         return 200;
+    }
+
+    private static boolean stops(Call call) {
+        return call instanceof Call.Delete
+                || call instanceof Call.Kill
+                || call instanceof Call.Terminate;
     }
 }

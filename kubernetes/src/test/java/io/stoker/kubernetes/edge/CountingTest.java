@@ -4,12 +4,17 @@ import static io.stoker.kubernetes.edge.ManifestCluster.yaml;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.stoker.kubernetes.object.Amounts;
 import io.stoker.kubernetes.object.Binding;
+import io.stoker.kubernetes.object.Pod;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.cost.QueueLimits;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -255,5 +260,96 @@ class CountingTest {
             assertThat(one.nodesOf("low")).hasSize(kept);
             assertThat(one.nodesOf("high")).hasSize(kept < 4 ? 1 : 0);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "nvidia.com/mig-3g.40gb: 1, 1500, 3",
+        "nvidia.com/mig-3g.40gb: 3, 2500, 1",
+        "amd.com/gpu: 1, 2000, 2"
+    })
+    void allKindsOfGpusInAPodAreCharged(String other, int milliEach, int running) {
+        cluster.limit(4_500);
+        cluster.node("a", "nvidia.com/gpu: 8, nvidia.com/mig-3g.40gb: 16, amd.com/gpu: 8");
+        cluster.pods("p", 5, "nvidia.com/gpu: 1, " + other, "");
+        cluster.newLeader();
+        cluster.settle();
+        assertThat(cluster.bound()).hasSize(running);
+        assertThat(cluster.held("default").gpuMilli()).isEqualTo(running * milliEach);
+    }
+
+    private void limitMemory(long gib) {
+        QueueSpec queue =
+                new QueueSpec("default", false)
+                        .toBuilder().limits(QueueLimits.NONE.withAmounts(gib << 10, 0, 0)).build();
+        cluster.ask(at -> new Command.PutQueue(at, queue, "test"));
+    }
+
+    private void resizeMemory(String name, long gib) {
+        Pod pod = Objects.requireNonNull(cluster.pods.get("ml/" + name));
+        cluster.put(pod.with(Amounts.of(0, 0, gib << 10, 1), pod.traits()));
+    }
+
+    private long heldGib() {
+        return cluster.state().scheduling().running().tenants().use("default").memoryMib() >> 10;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"waits, 1", "failover, 1", "shrinks, 4", "raised, 9"})
+    void aPodThatGrowsPastTheMemoryLimitIsWarnedAndLaterDeleted(String then, int heldGib) {
+        limitMemory(4);
+        cluster.node("a", "memory: 10Gi");
+        cluster.pods("p", 2, "memory: 1Gi", "");
+        resizeMemory("p0", 8);
+        cluster.run(290);
+        assertThat(cluster.bound()).hasSize(2);
+        assertThat(cluster.events).singleElement().asString().contains("p0 OverLimit", "4096 MiB");
+        switch (then) {
+            case "failover" -> cluster.newLeader();
+            case "shrinks" -> resizeMemory("p0", 3);
+            case "raised" -> limitMemory(9);
+            default -> {}
+        }
+        cluster.run(320);
+        assertThat(cluster.bound()).contains("p1").hasSize(heldGib == 1 ? 1 : 2);
+        assertThat(heldGib()).isEqualTo(heldGib);
+    }
+
+    @Test
+    void twoResizesAtOnceDoNotPassTheLimitTogether() {
+        limitMemory(14);
+        cluster.node("a", "memory: 10Gi");
+        cluster.node("b", "memory: 10Gi");
+        cluster.pods("p", 2, "memory: 6Gi", "");
+        resizeMemory("p0", 8);
+        resizeMemory("p1", 8);
+        cluster.run(320);
+        assertThat(cluster.bound()).hasSize(1);
+    }
+
+    @Test
+    void aLoweredLimitStopsNoResizedPod() {
+        cluster.node("a", "");
+        cluster.pods("p", 1, "memory: 1Gi", "");
+        resizeMemory("p0", 8);
+        cluster.settle();
+        limitMemory(2);
+        resizeMemory("p0", 7);
+        cluster.run(320);
+        assertThat(heldGib()).isEqualTo(7);
+        assertThat(cluster.events).isEmpty();
+    }
+
+    @Test
+    void aDeferredResizeIsChargedOnceTheNodeHasRoom() {
+        cluster.node("a", "memory: 10Gi");
+        cluster.pods("other", 1, "memory: 5Gi", "nodeName: a");
+        cluster.pods("p", 1, "memory: 1Gi", "");
+        resizeMemory("p0", 8);
+        cluster.settle();
+        assertThat(heldGib()).isEqualTo(1);
+        cluster.delete("other0");
+        cluster.settle();
+        assertThat(heldGib()).isEqualTo(8);
     }
 }

@@ -8,9 +8,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.kubernetes.object.Binding;
 import io.stoker.kubernetes.object.DeviceClaim;
 import io.stoker.kubernetes.object.DeviceClass;
+import io.stoker.kubernetes.object.Related;
+import io.stoker.model.AttemptImage;
+import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobImage;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
+import io.stoker.testing.SeededRange;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DeviceClaimsTest {
     private static final String OWN_CLAIM = "resourceClaims: [{resourceClaimName: c#}]";
+    private static final String SHARED = "resourceClaims: [{resourceClaimName: c1}]";
     private static final String HIGH = "priority: 9, resourceClaims: [{resourceClaimName: c3}]";
     private static final String MIG_CLASS =
             "device.driver == 'gpu.x' && device.attributes['gpu.x'].type == 'mig'";
@@ -324,5 +332,133 @@ class DeviceClaimsTest {
         cluster.settle();
         assertThat(cluster.bound()).containsExactly("next0");
         assertThat(cluster.state().finishedCount()).isEqualTo(2);
+    }
+
+    private void sharedClaim(int limit) {
+        cluster.limit(limit);
+        slice("a", "gpu.x", 1, "{}, {}, {}");
+        cluster.node("a", "nvidia.com/gpu: 2");
+        claims("device.driver == 'gpu.x'");
+        claim(1, "", "reservedFor: [{name: first0}, {name: second0}]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cancel", "preempt", "gang", "other claim", "other kind"})
+    void theChargeOfASharedClaimPassesOnHoweverItsPodEnds(String how) {
+        sharedClaim(3_000);
+        switch (how) {
+            case "gang" -> cluster.gang("first", 2, "", SHARED);
+            case "other claim" ->
+                    cluster.pods("first", 1, "", SHARED.replace("]", ", {resourceClaimName: c2}]"));
+            case "other kind" -> cluster.pods("first", 1, "nvidia.com/gpu: 2", SHARED);
+            default -> cluster.pods("first", 1, "cpu: 64", SHARED);
+        }
+        cluster.pods("second", 1, "", SHARED);
+        cluster.limit(1_000);
+        cluster.pods("next", 1, "", OWN_CLAIM);
+        switch (how) {
+            case "cancel" -> cluster.ask(at -> new Command.CancelJob(at, 1, "ops", ""));
+            case "preempt" -> cluster.pods("high", 1, "cpu: 64", "priority: 9");
+            default -> cluster.delete("first0");
+        }
+        cluster.settle();
+        assertThat(cluster.nodesOf("high")).hasSize(how.equals("preempt") ? 1 : 0);
+        assertThat(cluster.bound()).contains("second0").isSubsetOf("second0", "high0");
+        assertThat(cluster.held("default").gpuMilli()).isEqualTo(1_000);
+
+        cluster.delete("second0");
+        cluster.settle();
+        assertThat(cluster.bound()).contains("next0");
+    }
+
+    @Test
+    void aPodThatPreemptsAtTheLimitStartsOnlyWhenTheSharedClaimIsFree() {
+        sharedClaim(1_000);
+        cluster.pods("first", 1, "", SHARED);
+        cluster.pods("second", 1, "", SHARED);
+        cluster.pods("high", 1, "nvidia.com/gpu: 1", "priority: 9");
+        cluster.run(60);
+        assertThat(cluster.bound()).containsExactly("high0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void aPodPaysForASharedClaimOnlyFromTheHandover(int ownGpus) {
+        sharedClaim(3_000);
+        cluster.pods("first", 1, "", SHARED);
+        cluster.pods("second", 1, "nvidia.com/gpu: " + ownGpus, SHARED);
+        cluster.delete("first0");
+        cluster.run(100);
+        cluster.newLeader();
+        cluster.delete("second0");
+        cluster.settle();
+        JobImage job = cluster.state().image().jobs().getLast();
+        AttemptImage ran = job.attempts().getLast();
+        assertThat(job.account().held())
+                .isEqualTo(job.cost().gpuTime())
+                .isEqualTo(1_000 * (100_000 + ownGpus * (ran.endedAt() - ran.placedAt())));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, 0", "1000, 1"})
+    void aSharedClaimPassesToAnotherQueueOnlyWithinItsLimit(int limit, int running) {
+        sharedClaim(limit);
+        cluster.ask(at -> new Command.PutQueue(at, new QueueSpec("b", false), "test"));
+        cluster.related(Related.NAMESPACE, "metadata: {name: ml}");
+        cluster.add("first", 1, "", SHARED, "stoker.io/queue: b");
+        cluster.pods("second", 1, "", SHARED);
+        assertThat(cluster.bound()).hasSize(2);
+        cluster.delete("first0");
+        cluster.run(320);
+        assertThat(cluster.bound()).hasSize(running);
+        assertThat(cluster.held("default").gpuMilli()).isEqualTo(1_000 * running);
+        assertThat(cluster.held("b").gpuMilli()).isZero();
+    }
+
+    @SeededRange(first = 31, last = 45)
+    void theClaimsInUseAreChargedOnceAndStayWithinTheLimit(long seed) {
+        var random = new Random(seed);
+        cluster.limit(3_000);
+        node("a", "gpu.x", "{}, {}, {}, {}");
+        claims("device.driver == 'gpu.x'");
+        for (int step = 0; step < 30; step++) {
+            List<String> bound = cluster.bound();
+            String spec =
+                    "priority: %d, resourceClaims: [{resourceClaimName: c%d}, {resourceClaimName: c%d}]"
+                            .formatted(random.nextInt(2), random.nextInt(4), random.nextInt(4));
+            long jobId = 1 + random.nextInt(step / 2 + 1);
+            switch (bound.isEmpty() ? 0 : random.nextInt(5)) {
+                case 0, 1 -> cluster.gang("g" + step + "-", 1 + random.nextInt(2), "cpu: 12", spec);
+                case 2 -> cluster.ask(at -> new Command.CancelJob(at, jobId, "ops", ""));
+                default -> cluster.delete(bound.get(random.nextInt(bound.size())));
+            }
+            long used = reserveClaims();
+            for (int second = 0; second < 40; second++) {
+                List<String> before = cluster.bound();
+                cluster.run(1);
+                used = before.equals(cluster.bound()) ? used : reserveClaims();
+            }
+            assertThat(cluster.held("default").gpuMilli())
+                    .as("step %d", step)
+                    .isEqualTo(1_000 * used)
+                    .isLessThanOrEqualTo(3_000);
+        }
+    }
+
+    /// {@return how many claims bound pods use}
+    private long reserveClaims() {
+        long used = 0;
+        for (int number = 0; number < 4; number++) {
+            String key = Related.key("ResourceClaim", "ml", "c" + number);
+            List<String> users =
+                    cluster.pods.values().stream()
+                            .filter(pod ->
+                                    !pod.node().isEmpty() && pod.requests().claims().contains(key))
+                            .map(pod -> "{name: " + pod.name() + "}")
+                            .toList();
+            claim(number, "", "reservedFor: " + users);
+            used += users.isEmpty() ? 0 : 1;
+        }
+        return used;
     }
 }

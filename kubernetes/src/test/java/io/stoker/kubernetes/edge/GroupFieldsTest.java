@@ -279,4 +279,39 @@ class GroupFieldsTest {
         assertThat(cluster.firstGrace.values()).hasSize(3).containsOnly(cancelledBefore ? 0L : 1L);
         assertThat(cluster.bound()).isEmpty();
     }
+
+    @Test
+    void aPodThatOutlastsAForcedCancelSaysWhyAndKeepsItsGpus() {
+        cluster.ignoresTerm = true;
+        cluster.ignoresKill = true;
+        pods("p", 8, "");
+        cluster.ask(at -> new Command.CancelJob(at, 1, "ops", ""));
+        assertThat(cluster.events).isEmpty();
+        cluster.ask(at -> new Command.ForceCancelJob(at, 1, "ops", ""));
+        pods("next", 8, "");
+        assertThat(cluster.events).singleElement().asString().startsWith("p StillStopping");
+        assertThat(cluster.bound()).containsExactly("p");
+    }
+
+    @Test
+    void aPodRunsWithVolcanosAnnotationsAndSaysOnceThatTheyAreIgnored() {
+        cluster.related(
+                ObjectReader.VOLCANO_GROUP,
+                "metadata: {namespace: ml, name: g, annotations: {volcano.sh/task-topology-affinity: ps}}");
+        pods("p", 1, MEMBER + ", volcano.sh/numa-topology-policy: restricted");
+        cluster.add("label", 1, "", "", "volcano.sh/preemptable: 'false'");
+        pods("same", 1, "volcano.sh/numa-topology-policy: none, volcano.sh/preemptable: 'true'");
+        pods(
+                "quiet",
+                1,
+                "volcano.sh/cooldown-time: 1m, stoker.io/ignore-fields: volcano.sh/cooldown-time");
+        assertThat(cluster.bound()).hasSize(4);
+        assertThat(cluster.events)
+                .satisfiesExactly(
+                        one ->
+                                assertThat(one)
+                                        .contains("p Ignored", "numa-topology-policy=restricted"),
+                        one -> assertThat(one).contains("p Ignored", "task-topology-affinity=ps"),
+                        one -> assertThat(one).contains("label0 Ignored", "preemptable=false"));
+    }
 }

@@ -27,6 +27,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
+import io.stoker.scheduler.running.Tenants;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 final class ManifestCluster implements Effects {
     final List<JsonNode> created = new ArrayList<>();
     final List<String> warnings = new ArrayList<>();
+    final List<String> events = new ArrayList<>();
     final Map<String, Pod> pods = new TreeMap<>();
     final Map<String, String> reasons = new TreeMap<>();
     final Map<String, Long> firstGrace = new TreeMap<>();
@@ -53,6 +55,9 @@ final class ManifestCluster implements Effects {
 
     /// Whether a deleted pod stays until it is killed.
     boolean ignoresTerm;
+
+    /// Whether it stays even then, as under a kubelet that was stopping it already.
+    boolean ignoresKill;
 
     Predicate<String> offers = _ -> true;
 
@@ -168,7 +173,7 @@ final class ManifestCluster implements Effects {
                 "stoker.io/gang: %s, stoker.io/gang-size: %d".formatted(name, count));
     }
 
-    private void add(String name, int count, String wants, String spec, String labels) {
+    void add(String name, int count, String wants, String spec, String labels) {
         for (int i = 0; i < count; i++) {
             put(
                     PodReader.read(
@@ -207,6 +212,10 @@ final class ManifestCluster implements Effects {
                         at,
                         new QueueSpec("default", false).toBuilder().maxGpuMilli(gpuMilli).build(),
                         "test"));
+    }
+
+    Tenants.Held held(String queue) {
+        return state().scheduling().running().tenants().held(queue);
     }
 
     Outcome ask(LongFunction<Command> command) {
@@ -306,6 +315,8 @@ final class ManifestCluster implements Effects {
         switch (call) {
             case Call.Bind _ -> put(call.pod().with(false, running));
             case Call.Explain(Pod pod, String why, _) -> reasons.put(pod.name(), why);
+            case Call.Warn(Pod pod, String reason, String message) ->
+                    events.add(pod.name() + " " + reason + ": " + message);
             case Call.Create create -> {
                 ObjectNode manifest = PodManifest.of(create);
                 manifest.withObjectProperty("metadata")
@@ -320,6 +331,7 @@ final class ManifestCluster implements Effects {
                     put(pod.with(true, running));
                 }
             }
+            case Call.Kill _ when ignoresKill -> {}
             case Call.Delete _, Call.Kill _, Call.Terminate _ -> {
                 pods.remove(call.pod().key());
                 reconciler.podDeleted(call.pod());

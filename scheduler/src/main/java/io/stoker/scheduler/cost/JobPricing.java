@@ -42,7 +42,7 @@ public final class JobPricing {
     }
 
     private void add(WorkerRequest worker, int count, List<String> clusterTypes) {
-        long gpuMilli = (long) count * worker.gpus().totalMilli();
+        long gpuMilli = (long) count * worker.gpuMilli();
         if (gpuMilli > 0) {
             choices.add(
                     types(worker.gpus().types(), clusterTypes).stream()

@@ -83,7 +83,8 @@ public final class RunningGang {
     }
 
     /// The worker of this rank holds another place.
-    public void relocate(Allocation to) {
+    public void relocate(Allocation from, Allocation to) {
+        heldGpuMilli += to.named().otherGpuMilli() - from.named().otherGpuMilli();
         own().replaceAll(place -> place.rank() == to.rank() ? to : place);
     }
 

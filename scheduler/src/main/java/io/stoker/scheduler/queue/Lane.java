@@ -74,10 +74,10 @@ public final class Lane {
     /// The last job that had its turn in the current round, see [Lanes].
     @Nullable QueuedJob reached;
 
-    /// How many of its shapes have a scope, spares or a time to wait for a domain.
+    /// How many of its shapes have a scope, extra GPUs or a time to wait for a domain.
     private int special;
 
-    private int withSpares;
+    private int withExtraGpus;
     private int withStatedPower;
 
     // Each cycle reads these of every lane, and few lanes change between two cycles.
@@ -111,7 +111,7 @@ public final class Lane {
 
     /// {@return whether all its jobs take the same number of GPUs}
     public boolean hasOneSize() {
-        return withSpares == 0;
+        return withExtraGpus == 0;
     }
 
     /// {@return whether some of its jobs state what their GPUs draw}
@@ -129,11 +129,11 @@ public final class Lane {
         first = null;
         shapes = null;
         minRunMillis = -1;
-        boolean spares = shape.topology().spares() > 0;
-        withSpares += spares ? change : 0;
+        boolean extra = shape.topology().spares() > 0 || shape.worker().named().otherGpuMilli() > 0;
+        withExtraGpus += extra ? change : 0;
         withStatedPower += shape.worker().powerWatts() != 0 ? change : 0;
         special +=
-                spares || !shape.scope().isEmpty() || shape.topology().preferredForMillis() > 0
+                extra || !shape.scope().isEmpty() || shape.topology().preferredForMillis() > 0
                         ? change
                         : 0;
     }

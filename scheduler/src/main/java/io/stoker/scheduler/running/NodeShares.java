@@ -82,7 +82,7 @@ public final class NodeShares {
                                     worker.memoryMib(),
                                     worker.networkMbps(),
                                     worker.scratchMib());
-                    int gpuMilli = worker.gpus().totalMilli();
+                    int gpuMilli = worker.gpuMilli();
                     extra +=
                             role.workers()
                                     * (Math.max(

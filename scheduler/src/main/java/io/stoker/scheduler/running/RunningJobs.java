@@ -206,7 +206,7 @@ public final class RunningJobs {
                 });
     }
 
-    /// One of its workers holds another place with as many GPUs.
+    /// One of its workers holds another place.
     public void relocated(long epoch, Allocation from, Allocation to) {
         keepNodes();
         change(
@@ -214,7 +214,7 @@ public final class RunningJobs {
                 gang -> {
                     drop(byNode.get(from.nodeId()), gang, from.rank());
                     moved(from);
-                    gang.relocate(to);
+                    gang.relocate(from, to);
                     if (from.nodeId() == to.nodeId()) {
                         tenants.release(gang.job().spec(), from);
                         tenants.hold(gang.job().spec(), to);

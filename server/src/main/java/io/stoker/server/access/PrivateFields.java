@@ -201,7 +201,8 @@ final class PrivateFields {
                         worker.exitedAt(),
                         worker.exit().map(PrivateFields::hidden),
                         worker.joinedAt(),
-                        worker.leftAt());
+                        worker.leftAt(),
+                        worker.bookedAt());
     }
 
     static WorkerExit hidden(WorkerExit exit) {

@@ -73,7 +73,12 @@ public final class Costs {
         for (AttemptImage attempt : job.attempts()) {
             for (WorkerImage worker : attempt.workers()) {
                 if (worker.holding()) {
-                    long from = worker.joinedAt() == 0 ? attempt.placedAt() : worker.joinedAt();
+                    long from =
+                            Math.max(
+                                    worker.bookedAt(),
+                                    worker.joinedAt() == 0
+                                            ? attempt.placedAt()
+                                            : worker.joinedAt());
                     views.node(worker.allocation().nodeId())
                             .ifPresent(node ->
                                     open.add(

@@ -30,6 +30,7 @@ final class AttemptTrack {
         long joinedAt;
         long startedAt;
         long leftAt;
+        long bookedAt;
         Cause exit = Cause.SUCCESS;
 
         /// A pod that left: its own exit says what its work was worth.
@@ -41,7 +42,7 @@ final class AttemptTrack {
         }
 
         long heldFrom(AttemptTrack attempt) {
-            return joinedAt == 0 ? attempt.placedAt : joinedAt;
+            return Math.max(bookedAt, joinedAt == 0 ? attempt.placedAt : joinedAt);
         }
 
         long endedAt(AttemptTrack attempt, long releasedAt) {
@@ -53,7 +54,7 @@ final class AttemptTrack {
 
         long ranFrom(AttemptTrack attempt, long endedAt) {
             long from = joinedAt == 0 ? attempt.startedAt : startedAt;
-            return from == 0 ? endedAt : Math.min(from, endedAt);
+            return from == 0 ? endedAt : Math.min(Math.max(from, bookedAt), endedAt);
         }
     }
 }

@@ -194,7 +194,7 @@ final class JobGauges {
                 continue;
             }
             var node = views.node(worker.allocation().nodeId());
-            int first = Long.numberOfTrailingZeros(worker.allocation().gpuMask());
+            int first = worker.allocation().chargedGpu();
             String type =
                     node.filter(one -> first < one.spec().gpus().size())
                             .map(one -> one.spec().gpus().get(first).type())

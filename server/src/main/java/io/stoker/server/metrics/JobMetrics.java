@@ -84,6 +84,7 @@ final class JobMetrics implements Views.EventListener {
                 hold.joinedAt = worker.joinedAt();
                 hold.startedAt = worker.startedAt();
                 hold.leftAt = worker.leftAt();
+                hold.bookedAt = worker.bookedAt();
                 attempt.holds.put(worker.allocation().rank(), hold);
             }
         }
@@ -111,7 +112,7 @@ final class JobMetrics implements Views.EventListener {
             case Event.TaskDiverged e -> diverged(e);
             case Event.QueueOfJobChanged e when jobs.get(e.jobId()) instanceof JobTrack job ->
                     job.queue = e.queue();
-            case PodEvent e -> podsChanged(e);
+            case PodEvent e -> podsChanged(at, e);
             case Event.WorkerExited e ->
                     held(e.epoch(), e.rank()).ifPresent(hold -> hold.exit = e.exit().cause());
             case Event.DeadlineAtRisk e -> {
@@ -154,7 +155,7 @@ final class JobMetrics implements Views.EventListener {
         }
     }
 
-    private void podsChanged(PodEvent event) {
+    private void podsChanged(long at, PodEvent event) {
         switch (event) {
             case PodEvent.JobReshaped e when jobs.get(e.jobId()) instanceof JobTrack job -> {
                 job.queue = e.spec().queue();
@@ -162,10 +163,25 @@ final class JobMetrics implements Views.EventListener {
             }
             case PodEvent.WorkerMoved e
                     when attempts.get(e.epoch()) instanceof AttemptTrack attempt ->
-                    attempt.holds.put(e.to().rank(), hold(e.to()));
+                    exchange(at, attempt, e.to());
             case PodEvent.WorkerLeft e ->
                     held(e.epoch(), e.rank()).ifPresent(hold -> hold.leftAlone = true);
             default -> {}
+        }
+    }
+
+    private void exchange(long at, AttemptTrack attempt, Allocation to) {
+        AttemptTrack.Hold hold = hold(to);
+        AttemptTrack.Hold old = attempt.holds.put(to.rank(), hold);
+        if (old == null) {
+            return;
+        }
+        hold.bookedAt = old.bookedAt;
+        if (old.gpuMilli != hold.gpuMilli) {
+            long ran = old.ranFrom(attempt, at);
+            countHeld(attempt, old, ran, at);
+            worked(attempt.job, Cause.SUCCESS, gpuSeconds(old, at - ran));
+            hold.bookedAt = at;
         }
     }
 
@@ -278,7 +294,7 @@ final class JobMetrics implements Views.EventListener {
     private AttemptTrack.Hold hold(Allocation worker) {
         List<GpuSpec> gpus =
                 views.node(worker.nodeId()).map(node -> node.spec().gpus()).orElse(List.of());
-        int first = Long.numberOfTrailingZeros(worker.gpuMask());
+        int first = worker.chargedGpu();
         return new AttemptTrack.Hold(
                 worker.gpuMilli(), first < gpus.size() ? gpus.get(first).type() : "none");
     }
@@ -360,6 +376,15 @@ final class JobMetrics implements Views.EventListener {
         }
     }
 
+    private void countHeld(AttemptTrack attempt, AttemptTrack.Hold hold, long ran, long until) {
+        JobTrack job = attempt.job;
+        long began = hold.heldFrom(attempt);
+        meters.allocatedSeconds
+                .labelValues(hold.gpuType, job.queue, job.kind)
+                .inc(gpuSeconds(hold, until - began));
+        meters.badput.labelValues(job.queue, "startup").inc(gpuSeconds(hold, ran - began));
+    }
+
     private void released(long at, Event.AllocationReleased e) {
         AttemptTrack attempt = attempts.get(e.epoch());
         AttemptTrack.Hold hold = attempt == null ? null : attempt.holds.remove(e.rank());
@@ -367,13 +392,10 @@ final class JobMetrics implements Views.EventListener {
             return;
         }
         JobTrack job = attempt.job;
-        long began = hold.heldFrom(attempt);
+
         long ended = hold.endedAt(attempt, at);
         long ran = hold.ranFrom(attempt, ended);
-        meters.allocatedSeconds
-                .labelValues(hold.gpuType, job.queue, job.kind)
-                .inc(gpuSeconds(hold, at - began));
-        meters.badput.labelValues(job.queue, "startup").inc(gpuSeconds(hold, ran - began));
+        countHeld(attempt, hold, ran, at);
         meters.badput.labelValues(job.queue, "draining").inc(gpuSeconds(hold, at - ended));
         Ranks ranks = Ranks.of(views, e.jobId(), e.epoch());
         boolean spare =

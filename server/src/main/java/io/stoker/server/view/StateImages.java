@@ -119,8 +119,10 @@ final class StateImages {
             }
             case PodEvent.JobReshaped e ->
                     touchedQueues.addAll(List.of(e.queueBefore(), e.spec().queue()));
-            case PodEvent.WorkerMoved e ->
-                    touchedNodes.addAll(List.of(e.fromNodeId(), e.to().nodeId()));
+            case PodEvent.WorkerMoved e -> {
+                state.queueOf(e.jobId()).ifPresent(touchedQueues::add);
+                touchedNodes.addAll(List.of(e.fromNodeId(), e.to().nodeId()));
+            }
             case Event.QueueOfJobChanged _ -> touchedQueues.addAll(queues.keySet());
             case Event.CheckpointReported _, Event.JobFinished _ ->
                     state.queueOf(event.jobId()).ifPresent(touchedQueues::add);

@@ -3,14 +3,21 @@ package io.stoker.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.stoker.control.Outcome;
+import io.stoker.model.Allocation;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
+import io.stoker.model.NamedResources;
+import io.stoker.model.NodeSelector;
+import io.stoker.model.NodeSpec;
 import io.stoker.model.PodCommand;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workload;
+import io.stoker.model.feature.Capability;
 import io.stoker.model.feature.PodJob;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.TestWaits;
@@ -312,5 +319,49 @@ class MetricsTest {
         assertThat(server.get("/metrics").body())
                 .contains("stoker_gpu_goodput_seconds_total{")
                 .doesNotContain("\"recompute\"");
+    }
+
+    @Test
+    void countsTheSameGpuTimeAsTheLedgerWhenAWorkersChargeChanges() {
+        server.cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
+        NamedResources one = NamedResources.NONE.plusOtherGpus(1_000);
+        NamedResources two = one.plusOtherGpus(1_000);
+        server.cluster.join(
+                Capability.withPods(
+                        NodeSpec.simulated("pods", 2, "A100").withRealm(Realm.REAL).toBuilder()
+                                .leaseMillis(0)
+                                .labels(new TreeMap<>(Map.of(NodeSelector.KUBERNETES, "true")))
+                                .named(two)
+                                .build()));
+        JobSpec pod =
+                JobSpec.builder("pod")
+                        .worker(WorkerRequest.gpus(0).withNamed(one))
+                        .workload(Workload.told(Workload.PODS_EXECUTOR, "namespace", "a"))
+                        .build();
+        server.cluster.ask(at -> new Command.SubmitJob(at, pod, Optional.empty()));
+        server.untilState(1, "RUNNING");
+        Allocation to = new Allocation(0, 1, 0, 0, 0, 0).withSize(0, 0, two);
+        assertThat(server.cluster.ask(at -> new PodCommand.MoveWorker(at, 1, 1, to)))
+                .isInstanceOf(Outcome.Done.class);
+        server.cluster.exit(1, 0, 0);
+        server.untilState(1, "COMPLETED");
+
+        long held = server.cluster.controller().views().job(1).orElseThrow().account().held();
+        TestWaits.await()
+                .until(
+                        () ->
+                                server.get("/metrics")
+                                        .body()
+                                        .lines()
+                                        .filter(line ->
+                                                line.startsWith(
+                                                        "stoker_gpu_allocated_seconds_total{gpu_type=\"A100\""))
+                                        .map(line ->
+                                                Math.round(
+                                                        1e6
+                                                                * Double.parseDouble(
+                                                                        line.split(" ")[1])))
+                                        .toList(),
+                        List.of(held)::equals);
     }
 }

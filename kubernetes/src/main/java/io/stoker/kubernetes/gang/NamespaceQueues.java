@@ -1,7 +1,6 @@
-package io.stoker.kubernetes;
+package io.stoker.kubernetes.gang;
 
 import io.stoker.control.state.ClusterState;
-import io.stoker.kubernetes.gang.Gang;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Waits;
 import io.stoker.model.JobSpec;
@@ -10,21 +9,31 @@ import io.stoker.model.QueueSpec;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 
 /// Which queue a namespace's pods wait in.
-final class NamespaceQueues {
-    private final Cache cache;
+public final class NamespaceQueues {
+    private final BiPredicate<Gang, String> exists;
     private final Map<String, String> defaults = new LinkedHashMap<>();
     private long version;
 
-    NamespaceQueues(Cache cache) {
-        this.cache = cache;
+    /// @param exists whether there is an object with this key, on which the gang then depends
+    public NamespaceQueues(BiPredicate<Gang, String> exists) {
+        this.exists = exists;
+    }
+
+    public static String user(String namespace) {
+        return "k8s:" + namespace.substring(0, Math.min(60, namespace.length()));
     }
 
     /// @param named by the pod's label; empty for none
-    String of(ClusterState state, Gang gang, String named) throws Waits {
-        if (version != cache.version) {
-            version = cache.version;
+    /// @param reserved whether a queue that is named as a namespace takes only its pods
+    /// @param queueVersion grows with each change of a queue
+    public String of(
+            ClusterState state, Gang gang, String named, boolean reserved, long queueVersion)
+            throws Waits {
+        if (version != queueVersion) {
+            version = queueVersion;
             defaults.clear();
         }
         if (named.isEmpty()) {
@@ -32,7 +41,7 @@ final class NamespaceQueues {
         }
         // With members, admission decides. Binding directly, a queue without them is open to all.
         String top = named.split("/", 2)[0];
-        if (cache.mode.reservesNamespaceQueues()
+        if (reserved
                 && !top.equals(gang.namespace)
                 && !top.equals(JobSpec.DEFAULT_QUEUE)
                 && state.queues().containsKey(named)
@@ -40,17 +49,17 @@ final class NamespaceQueues {
                 && isNamespace(gang, top)) {
             throw new Waits(
                     "stoker.io/queue: queue %s belongs to namespace %s; remove the label, or ask an operator to make %s a member of the queue"
-                            .formatted(named, top, GangJobs.user(gang.namespace)));
+                            .formatted(named, top, user(gang.namespace)));
         }
         return named;
     }
 
     /// Without the pod's own namespace in the list, a missing name proves nothing.
     private boolean isNamespace(Gang gang, String name) throws Waits {
-        if (cache.read(gang, Related.key(Related.NAMESPACE, "", name)).isPresent()) {
+        if (exists.test(gang, Related.key(Related.NAMESPACE, "", name))) {
             return true;
         }
-        if (cache.read(gang, Related.key(Related.NAMESPACE, "", gang.namespace)).isEmpty()) {
+        if (!exists.test(gang, Related.key(Related.NAMESPACE, "", gang.namespace))) {
             throw new Waits(
                     "stoker.io/queue: queue %s may belong to another namespace; let Stoker list namespaces, or give the queue members"
                             .formatted(name));
@@ -64,8 +73,7 @@ final class NamespaceQueues {
         }
         List<String> listing =
                 state.queues().values().stream()
-                        .filter(queue ->
-                                queue.admission().members().contains(GangJobs.user(namespace)))
+                        .filter(queue -> queue.admission().members().contains(user(namespace)))
                         .map(QueueSpec::name)
                         .toList();
         return listing.size() == 1 ? listing.getFirst() : JobSpec.DEFAULT_QUEUE;
