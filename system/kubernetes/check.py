@@ -286,7 +286,7 @@ def main() -> None:
     k.run(k.HERE / "control-plane", k.PLANE, "up")
     os.environ["STOKER_SERVER"] = "http://127.0.0.1:7420"
     words = "up --http 127.0.0.1:7420 --insecure-loopback --policy-preemption priority".split()
-    words += ["--kube-template-namespace", "default"]
+    words += ["--kube-template-namespace", "default", "--kube-limit-growth"]
     k.start("stoker.log", k.LAUNCHER, *words, "--data-dir", k.FOLDER / "data", "--kubeconfig", k.PLANE / "stoker.conf")
     k.wait("Stoker is ready", lambda: k.call(os.environ["STOKER_SERVER"] + "/readyz"))
     k.run_checks(globals())

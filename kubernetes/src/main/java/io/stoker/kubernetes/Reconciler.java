@@ -58,7 +58,12 @@ public final class Reconciler {
     private long pausedUntil;
 
     /// @param namespace where the pods of Stoker's own jobs are made
-    public Reconciler(ClusterState state, Effects effects, String namespace, Binding binding) {
+    public Reconciler(
+            ClusterState state,
+            Effects effects,
+            String namespace,
+            Binding binding,
+            boolean limitsGrowth) {
         this.binding = binding;
         cache = new Cache(effects);
         var calls = new PodCalls(cache);
@@ -72,7 +77,7 @@ public final class Reconciler {
         extender = new ExtenderBinding(cache, jobs, nodes, calls, scheduler, explanations);
         cache.mode = new DirectBinding(cache, nodes, calls, explanations);
         var binder = new Binder(cache, jobs, nodes, explanations, placeholders);
-        var sizes = new WorkerSizes(cache, calls);
+        var sizes = new WorkerSizes(cache, calls, limitsGrowth);
         nodeStep = new NodeStep(cache, sizes);
         gangStep = new GangStep(cache, jobs, nodes, cancellations);
         ownPods = new OwnPods(cache, calls, namespace, state::signingKey);

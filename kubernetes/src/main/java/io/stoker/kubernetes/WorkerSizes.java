@@ -38,16 +38,21 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps workers as large as their pods, which may be resized or left with a shared claim. A pod
-/// that stays above a limit of its queue is deleted.
+/// Keeps workers as large as their pods, which may be resized or left with a shared claim. With
+/// `kubeLimitGrowth`, a pod that stays above a limit of its queue is deleted.
 final class WorkerSizes {
     private static final long OVER_LIMIT_MILLIS = 300_000;
     private static final long RECHECK_MILLIS = 5_000;
 
     private final Cache cache;
     private final PodCalls calls;
+    private final boolean limitsGrowth;
 
-    WorkerSizes(Cache cache, PodCalls calls) {
+    /// The node of the last resize. Two resizes under way could pass a limit together.
+    private String resizedOn = "";
+
+    WorkerSizes(Cache cache, PodCalls calls, boolean limitsGrowth) {
+        this.limitsGrowth = limitsGrowth;
         this.cache = cache;
         this.calls = calls;
     }
@@ -71,18 +76,34 @@ final class WorkerSizes {
                     && worker.attempt().live()) {
                 Allocation to = sized(state, worker, one.pod);
                 if (!to.equals(worker.allocation()) && isOnlyPod(one.pod)) {
+                    Optional<PendingReason> limit =
+                            PodSizes.memoryLimit(state, worker, to).filter(_ -> limitsGrowth);
+                    limit.ifPresent(why -> refused.put(one, why));
                     Optional<LongFunction<Command>> resize =
                             move(state, worker, to)
-                                    .filter(_ -> hasRoom(node, worker.allocation(), to));
-                    if (resize.isPresent()) {
+                                    .filter(_ ->
+                                            limit.isEmpty()
+                                                    && hasRoom(node, worker.allocation(), to));
+                    if (resize.isPresent() && beginResize(worker, to, node.spec().name())) {
                         return resize;
                     }
-                    PodSizes.memoryLimit(state, worker, to).ifPresent(why -> refused.put(one, why));
                 }
                 enforce(state, worker.job(), one, refused.get(one));
             }
         }
         return Optional.empty();
+    }
+
+    private boolean beginResize(Worker worker, Allocation to, String node) {
+        if (!limitsGrowth || to.memoryMib() <= worker.allocation().memoryMib()) {
+            return true;
+        }
+        if (cache.proposing.containsKey(resizedOn)) {
+            cache.once(node, cache.now + 100, () -> cache.dirtyNodes.add(node));
+            return false;
+        }
+        resizedOn = node;
+        return true;
     }
 
     /// Charges another pod for the claims of an ended one. This comes before the release, so that
@@ -190,9 +211,9 @@ final class WorkerSizes {
     }
 
     /// Within one queue a handover adds nothing.
-    private static Optional<PendingReason> limit(ClusterState state, Uncharged open) {
+    private Optional<PendingReason> limit(ClusterState state, Uncharged open) {
         Tracked one = open.user().tracked();
-        return one.claimFromOtherQueue && one.alive()
+        return limitsGrowth && one.claimFromOtherQueue && one.alive()
                 ? PodSizes.gpuLimit(state, open.user().worker(), open.gpuMilli())
                 : Optional.empty();
     }

@@ -68,6 +68,11 @@ public enum Setting {
             "stoker",
             Kind.KUBE_NAMES,
             "the values of schedulerName that Stoker serves, separated by commas"),
+    KUBE_LIMIT_GROWTH(
+            "kubeLimitGrowth",
+            "false",
+            Kind.TRUTH,
+            "whether a pod that a resize or a shared claim takes past its queue's limits is deleted after five minutes"),
     KUBE_RELEASE(
             "kubeRelease",
             "",

@@ -34,7 +34,7 @@ public final class PodSizes {
             return Optional.of("only the CPU, memory and named resources of a worker can change");
         }
         return fits(state.free(), from, minus(to, withheldGrowth(state, from, to)))
-                ? memoryLimit(state, worker, to).map(PendingReason::message)
+                ? Optional.empty()
                 : Optional.of("its node has no room for that size");
     }
 

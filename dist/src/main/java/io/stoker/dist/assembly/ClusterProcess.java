@@ -363,7 +363,8 @@ public final class ClusterProcess implements AutoCloseable {
                                 settings.text(Setting.KUBE_NAMESPACE),
                                 settings.text(Setting.KUBE_BINDING),
                                 settings.text(Setting.KUBE_SCHEDULER_NAMES),
-                                settings.text(Setting.KUBE_TEMPLATE_NAMESPACE))));
+                                settings.text(Setting.KUBE_TEMPLATE_NAMESPACE),
+                                settings.truth(Setting.KUBE_LIMIT_GROWTH))));
     }
 
     private JournalMember member(Address raft, Address http, Address agents) throws IOException {

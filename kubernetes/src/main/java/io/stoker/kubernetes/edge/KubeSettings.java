@@ -14,19 +14,22 @@ public record KubeSettings(
         String namespace,
         Binding binding,
         List<String> schedulerNames,
-        String templateNamespace) {
+        String templateNamespace,
+        boolean limitsGrowth) {
     /// Takes the settings as they are written, already checked.
     public static KubeSettings of(
             String kubeconfig,
             String namespace,
             String binding,
             String schedulerNames,
-            String templateNamespace) {
+            String templateNamespace,
+            boolean limitsGrowth) {
         return new KubeSettings(
                 kubeconfig,
                 namespace,
                 Binding.valueOf(binding.toUpperCase(Locale.ROOT)),
                 Stream.of(schedulerNames.split(",")).map(String::strip).toList(),
-                templateNamespace);
+                templateNamespace,
+                limitsGrowth);
     }
 }

@@ -50,6 +50,7 @@ final class Leadership implements Effects, AutoCloseable {
     private final Queue<BiConsumer<Reconciler, ClusterState>> inbox = new ConcurrentLinkedQueue<>();
 
     private final Binding binding;
+    private final boolean limitsGrowth;
     private final Set<CompletableFuture<Extender.Answer>> unanswered =
             ConcurrentHashMap.newKeySet();
     private final AtomicBoolean hurrying = new AtomicBoolean();
@@ -64,6 +65,7 @@ final class Leadership implements Effects, AutoCloseable {
 
     Leadership(LiveShell shell, ApiServer api, String namespace, KubeSettings settings) {
         binding = settings.binding();
+        limitsGrowth = settings.limitsGrowth();
         this.shell = shell;
         this.namespace = namespace;
         requests = new Requests(api);
@@ -295,7 +297,7 @@ final class Leadership implements Effects, AutoCloseable {
         try {
             Reconciler to =
                     reconciler == null
-                            ? new Reconciler(state, this, namespace, binding)
+                            ? new Reconciler(state, this, namespace, binding, limitsGrowth)
                             : reconciler;
             reconciler = to;
             for (var input = inbox.poll(); input != null; input = inbox.poll()) {

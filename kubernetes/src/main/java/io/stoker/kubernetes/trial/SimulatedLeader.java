@@ -45,7 +45,7 @@ final class SimulatedLeader implements Effects {
     SimulatedLeader(PodTrial trial, ClusterState state) {
         this.trial = trial;
         brain = new Brain(BrainConfig.DEFAULT, state);
-        reconciler = new Reconciler(state, this, "jobs", trial.binding);
+        reconciler = new Reconciler(state, this, "jobs", trial.binding, true);
         tell(new Input.Lead());
         tick();
         list();

@@ -328,6 +328,21 @@ class CountingTest {
     }
 
     @Test
+    void byDefaultAPodPastTheLimitIsChargedAndOthersWait() {
+        cluster.limitsGrowth = false;
+        cluster.newLeader();
+        limitMemory(4);
+        cluster.node("a", "memory: 10Gi");
+        cluster.pods("p", 1, "memory: 1Gi", "");
+        resizeMemory("p0", 8);
+        cluster.settle();
+        cluster.pods("later", 1, "memory: 1Gi", "");
+        cluster.run(320);
+        assertThat(cluster.bound()).containsExactly("p0");
+        assertThat(heldGib()).isEqualTo(8);
+    }
+
+    @Test
     void aLoweredLimitStopsNoResizedPod() {
         cluster.node("a", "");
         cluster.pods("p", 1, "memory: 1Gi", "");

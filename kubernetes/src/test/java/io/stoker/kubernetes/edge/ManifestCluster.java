@@ -66,13 +66,14 @@ final class ManifestCluster implements Effects {
     private final List<Consumer<Optional<Outcome>>> requests = new ArrayList<>();
     private final Set<String> asking = new TreeSet<>();
     private final Binding binding;
+    boolean limitsGrowth = true;
     private Brain brain;
     private long now = 1_000_000;
 
     ManifestCluster(Binding binding, int featureLevel) {
         this.binding = binding;
         brain = new Brain(BrainConfig.DEFAULT, new ClusterState());
-        reconciler = new Reconciler(state(), this, "jobs", binding);
+        reconciler = new Reconciler(state(), this, "jobs", binding, limitsGrowth);
         tell(new Input.Lead());
         ask(at -> new Command.RaiseFeatureLevel(at, featureLevel));
         ask(at -> new Command.SetSigningKey(at, new SigningKey("ab".repeat(32))));
@@ -143,7 +144,7 @@ final class ManifestCluster implements Effects {
 
     void restore(StateImage image) {
         brain = new Brain(BrainConfig.DEFAULT, StateRestorer.restore(image));
-        reconciler = new Reconciler(state(), this, "jobs", binding);
+        reconciler = new Reconciler(state(), this, "jobs", binding, limitsGrowth);
         tell(new Input.Lead());
         nodes.forEach(reconciler::node);
         reconciler.pods(List.copyOf(pods.values()));

@@ -129,6 +129,7 @@ public record UpVerb(Kind kind) implements Verb {
                         Setting.KUBE_TEMPLATE_NAMESPACE,
                         Setting.KUBE_BINDING,
                         Setting.KUBE_SCHEDULER_NAMES,
+                        Setting.KUBE_LIMIT_GROWTH,
                         Setting.KUBE_RELEASE,
                         Setting.HISTORY_RETENTION,
                         Setting.HISTORY_MAX_SIZE,
