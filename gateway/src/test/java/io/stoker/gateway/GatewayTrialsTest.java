@@ -15,6 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Timeout;
@@ -55,6 +56,10 @@ final class GatewayTrialsTest {
             }
             served += expected;
 
+            // Nobody answers a request that passes the budget, so `join` would never return.
+            while (!calls.stream().allMatch(CompletableFuture::isDone)) {
+                assertThat(tries.poll(10, TimeUnit.MILLISECONDS)).as("beyond the budget").isNull();
+            }
             assertThat(calls.stream().map(CompletableFuture::join).filter(status -> status != 429))
                     .hasSize(expected)
                     .containsOnly(200);
