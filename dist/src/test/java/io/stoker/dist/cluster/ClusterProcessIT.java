@@ -30,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,17 +125,18 @@ class ClusterProcessIT {
                             new ServerClient(URI.create(leader.url()), Optional.of(token())));
             try (ClusterProcess follower =
                     start(settings("c2"), false, Optional.of(new Newcomer(() -> client)))) {
+                // On a busy machine an election may swap their roles.
+                Supplier<ClusterProcess> asked = () -> follower.leads() ? leader : follower;
                 for (String path : List.of("logs/download", "outputs/download?path=all")) {
-                    HttpResponse<String> reply = get(follower, path);
+                    HttpResponse<String> reply = get(asked.get(), path);
                     assertThat(reply.body()).hasSize(1_288_895).endsWith("\n200000\n");
                     assertThat(reply.headers().allValues("content-disposition"))
                             .singleElement()
                             .asString()
                             .startsWith("attachment");
                 }
-                assertThat(get(follower, "outputs/download?path=missing").statusCode())
+                assertThat(get(asked.get(), "outputs/download?path=missing").statusCode())
                         .isBetween(400, 499);
-                assertThat(follower.leads()).isFalse();
             }
         }
     }

@@ -33,7 +33,9 @@ public final class ArchiveExport {
     }
 
     /// Leaves `out` open. After a failure, what was written is incomplete.
-    public void writeTo(OutputStream out) throws IOException {
+    ///
+    /// @param modifiedAt the time of all entries, so that a repeated download has the same bytes
+    public void writeTo(OutputStream out, long modifiedAt) throws IOException {
         if (!folder) {
             copyContent(out);
             return;
@@ -52,9 +54,9 @@ public final class ArchiveExport {
                         "expected at most 10,000 files with 1 MiB of names; use `stoker cp`");
             }
             switch (kind) {
-                case ArchiveWriter.FOLDER -> zip.putNextEntry(new ZipEntry(name + "/"));
+                case ArchiveWriter.FOLDER -> zip.putNextEntry(entry(name + "/", modifiedAt));
                 case ArchiveWriter.FILE -> {
-                    zip.putNextEntry(new ZipEntry(name));
+                    zip.putNextEntry(entry(name, modifiedAt));
                     copyContent(zip);
                 }
                 case ArchiveWriter.LINK -> in.readUTF();
@@ -63,6 +65,12 @@ public final class ArchiveExport {
         }
         zip.finish();
         zip.flush();
+    }
+
+    private static ZipEntry entry(String name, long modifiedAt) {
+        var entry = new ZipEntry(name);
+        entry.setTime(modifiedAt);
+        return entry;
     }
 
     private String readPath() throws IOException {

@@ -77,8 +77,9 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     private final ScriptCommands scripts;
     private final long heartbeatMillis;
     private final Map<Integer, AgentSession> sessions = new ConcurrentHashMap<>();
-    private final LogQuestions logs = new LogQuestions(sessions, this::suspended);
-    private final Tunnels tunnels = new Tunnels(sessions);
+    private final LogQuestions logs;
+    private final Reconnects reconnects;
+    private final Tunnels tunnels;
     private final CheckpointDispatch checkpoints;
     private final GangPacker packer = new GangPacker();
 
@@ -125,6 +126,9 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
         this.scripts = scripts;
         this.heartbeatMillis = heartbeatMillis;
         this.checkpoints = new CheckpointDispatch(shell, sessions);
+        this.reconnects = new Reconnects(sessions, shell.views());
+        this.logs = new LogQuestions(reconnects, this::suspended);
+        this.tunnels = new Tunnels(reconnects);
         this.lookout = shell.lookout();
         this.proof = new LeadProof(shell::confirmLead);
     }
@@ -132,10 +136,13 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     /// Agents of a controller that does not lead any more are told where to go.
     @Override
     public void leads(boolean leads) {
+        reconnects.leads(leads);
         if (!leads) {
             String leader =
                     lookout.now() instanceof LeaderLookout.There(var other) ? other.agents() : "";
             sessions.values().forEach(session -> session.notLeader(leader));
+            logs.abort();
+            tunnels.abort();
         }
     }
 
@@ -327,6 +334,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
 
     void opened(int nodeId, AgentSession session) {
         @Nullable AgentSession old = sessions.put(nodeId, session);
+        reconnects.opened(nodeId);
         if (old != null && old != session) {
             racks.gone(nodeId);
             old.end("replaced", "the node registered again on another stream");
@@ -432,7 +440,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
         }
         boolean all = true;
         for (int rank = 0; rank < attempt.workers().size(); rank++) {
-            AgentSession session = sessions.get(nodeOf(attempt, rank));
+            AgentSession session = reconnects.await(nodeOf(attempt, rank));
             if (session == null) {
                 all = false;
             } else {

@@ -8,6 +8,7 @@ import io.stoker.protocol.proto.ToAgent;
 import io.stoker.server.port.Controller.LogPiece;
 import io.stoker.server.port.NodeLogs;
 import io.stoker.server.port.WorkerLines;
+import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,14 +23,13 @@ final class LogQuestions implements NodeLogs {
 
     private static final int TIMEOUT_SECONDS = 10;
 
-    private final Map<Integer, AgentSession> sessions;
+    private final Reconnects sessions;
     private final Map<Long, CompletableFuture<LogPiece>> pieces = new ConcurrentHashMap<>();
     private final Map<Long, CompletableFuture<WorkerLines>> lines = new ConcurrentHashMap<>();
     private final IntPredicate suspended;
     private final AtomicLong next = new AtomicLong(1);
 
-    /// @param sessions of the nodes that are connected, by their ids; a live view
-    LogQuestions(Map<Integer, AgentSession> sessions, IntPredicate suspended) {
+    LogQuestions(Reconnects sessions, IntPredicate suspended) {
         this.suspended = suspended;
         this.sessions = sessions;
     }
@@ -49,7 +49,7 @@ final class LogQuestions implements NodeLogs {
     @Override
     public CompletableFuture<LogPiece> piece(
             int nodeId, long jobId, long epoch, int rank, long offset, int mostBytes) {
-        AgentSession session = sessions.get(nodeId);
+        AgentSession session = sessions.await(nodeId);
         if (session == null) {
             return CompletableFuture.completedFuture(new LogPiece(false, 0, 0, new byte[0]));
         }
@@ -68,7 +68,7 @@ final class LogQuestions implements NodeLogs {
 
     @Override
     public CompletableFuture<WorkerLines> lines(WorkerLines.Question asked) {
-        AgentSession session = sessions.get(asked.nodeId());
+        AgentSession session = sessions.await(asked.nodeId());
         if (session == null) {
             return CompletableFuture.completedFuture(
                     WorkerLines.missing(
@@ -121,5 +121,13 @@ final class LogQuestions implements NodeLogs {
     private static WorkerLines.Line line(LogLines.Line m) {
         return new WorkerLines.Line(
                 m.getOffset(), m.getAt(), m.getText().toStringUtf8(), m.getOpen());
+    }
+
+    /// Ends the open questions, because the agents have left for another leader.
+    void abort() {
+        pieces.values().forEach(one -> one.complete(new LogPiece(false, 0, 0, new byte[0])));
+        lines.values()
+                .forEach(one ->
+                        one.completeExceptionally(new IOException("the leader has changed")));
     }
 }

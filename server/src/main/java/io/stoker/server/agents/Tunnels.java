@@ -22,17 +22,16 @@ final class Tunnels {
     private static final int TIMEOUT_SECONDS = 10;
     private static final int SECRET_BYTES = 24;
 
-    private final Map<Integer, AgentSession> sessions;
+    private final Reconnects sessions;
     private final Map<ByteString, CompletableFuture<Duplex>> waiting = new ConcurrentHashMap<>();
     private final SecureRandom random = new SecureRandom();
 
-    /// @param sessions of the nodes that are connected; a live view
-    Tunnels(Map<Integer, AgentSession> sessions) {
+    Tunnels(Reconnects sessions) {
         this.sessions = sessions;
     }
 
     CompletableFuture<Duplex> open(TunnelRequest request) {
-        AgentSession session = sessions.get(request.nodeId());
+        AgentSession session = sessions.await(request.nodeId());
         if (session == null) {
             return CompletableFuture.failedFuture(new IOException("its node is not connected"));
         }
@@ -96,5 +95,12 @@ final class Tunnels {
                 stream.onCompleted();
             }
         };
+    }
+
+    /// Ends the open requests, because the agents have left for another leader.
+    void abort() {
+        waiting.values()
+                .forEach(one ->
+                        one.completeExceptionally(new IOException("the leader has changed")));
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.server.api.tunnel;
 
+import io.stoker.model.JobImage;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
 import io.stoker.protocol.files.ArchiveExport;
@@ -17,18 +18,18 @@ final class FileDownload {
 
     /// A first tunnel finds out what the path is. The body has its own, because it may never be
     /// written, as after `HEAD`.
-    static Reply reply(long jobId, String path, Supplier<Duplex> tunnel) throws IOException {
+    static Reply reply(JobImage job, String path, Supplier<Duplex> tunnel) throws IOException {
         boolean folder;
         try (Frames frames = Frames.over(tunnel.get())) {
             folder = export(frames).isFolder();
         }
         String last = path.substring(path.lastIndexOf('/') + 1);
-        String name = last.isEmpty() ? "job-" + jobId + "-outputs" : last;
+        String name = last.isEmpty() ? "job-" + job.id() + "-outputs" : last;
         return Reply.attachment(
                 folder ? name + ".zip" : name,
                 out -> {
                     try (Frames frames = Frames.over(tunnel.get())) {
-                        export(frames).writeTo(out);
+                        export(frames).writeTo(out, Math.max(job.submittedAt(), job.finishedAt()));
                     } catch (ProblemException refused) {
                         throw new IOException(refused);
                     }

@@ -289,7 +289,7 @@ public final class TunnelRoutes implements ResourceApi {
         TunnelRequest target = target(request, FILES);
         try {
             return FileDownload.reply(
-                    target.jobId(),
+                    JobNumbers.job(request, controller.views()),
                     request.query().value("path").orElse(""),
                     () -> connect(request.caller(), target));
         } catch (IOException failed) {

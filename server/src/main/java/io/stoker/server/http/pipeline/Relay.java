@@ -14,6 +14,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -43,6 +44,9 @@ final class Relay implements Filter, AutoCloseable {
     /// How long a request waits for a leader. Elections take about a second.
     private static final long LEADER_MILLIS = 3_000;
 
+    /// How long a read that was under way when its leader was lost waits for the next one.
+    private static final long INTERRUPTED_MILLIS = 10_000;
+
     /// Longest silence of a leader that is asked: as long as it waits for its own answers, and
     /// some.
     private static final long ANSWER_MILLIS = 35_000;
@@ -57,6 +61,7 @@ final class Relay implements Filter, AutoCloseable {
 
     private static final String CONSISTENT = "stoker-consistent";
     private static final String EVENTS = "text/event-stream";
+    private static final String REPLACED = "this controller is no longer the leader";
     private static final String KEY = "idempotency-key";
 
     /// What callers say that handlers read. `Origin` is not among it: it was compared with the name
@@ -151,7 +156,21 @@ final class Relay implements Filter, AutoCloseable {
     }
 
     private Reply byLeader(Request request, Route route, boolean consistent, Route.Handler here) {
-        long until = now() + LEADER_MILLIS;
+        Reply reply = byLeader(request, route, consistent, here, LEADER_MILLIS);
+        // The controller that the caller is connected to resumes.
+        return reply instanceof Reply.Live live
+                        && live.headers().keySet().stream()
+                                .anyMatch("content-disposition"::equalsIgnoreCase)
+                        && !request.changes()
+                        && request.header(RELAYED).isEmpty()
+                ? ResumedDownload.of(
+                        live, () -> byLeader(request, route, consistent, here, INTERRUPTED_MILLIS))
+                : reply;
+    }
+
+    private Reply byLeader(
+            Request request, Route route, boolean consistent, Route.Handler here, long waitMillis) {
+        long until = now() + waitMillis;
         Request sent = safeWithKey(route) ? keyed(request) : request;
         boolean repeatable =
                 safeWithKey(route) || List.of("GET", "HEAD", "PUT").contains(request.method());
@@ -163,22 +182,20 @@ final class Relay implements Filter, AutoCloseable {
                         // The last leader may have taken it, under the key that it was given here.
                         Request own = maybeDone ? sent : request;
                         try {
-                            return here.handle(own);
+                            return whileLeading(own, here);
                         } catch (ProblemException lost) {
                             if (!mayAskAgain(lost, own, route)) {
                                 throw lost;
                             }
-                            maybeDone |= lost.problem().code() == ProblemCode.UNCERTAIN;
+                            maybeDone |=
+                                    !request.changes()
+                                            || lost.problem().code() == ProblemCode.UNCERTAIN;
                         }
                     }
                 }
                 case LeaderLookout.There(JournalMember leader) -> {
                     if (request.header(RELAYED).isPresent()) {
-                        throw givenUp(
-                                request,
-                                maybeDone,
-                                ProblemCode.NOT_LEADER,
-                                "this controller is no longer the leader");
+                        throw givenUp(request, maybeDone, ProblemCode.NOT_LEADER, REPLACED);
                     }
                     switch (passOn(sent, leader, repeatable, until)) {
                         case Passed.Answered(Reply reply) -> {
@@ -192,6 +209,9 @@ final class Relay implements Filter, AutoCloseable {
                     // The time is over.
                 }
             }
+            if (maybeDone && !request.changes() && waitMillis < INTERRUPTED_MILLIS) {
+                return byLeader(request, route, consistent, here, INTERRUPTED_MILLIS);
+            }
             pause();
         } while (now() < until);
         throw givenUp(
@@ -199,7 +219,26 @@ final class Relay implements Filter, AutoCloseable {
                 maybeDone,
                 ProblemCode.NO_LEADER,
                 "there was no leader for %d s: a majority of the controllers must run and reach each other"
-                        .formatted(LEADER_MILLIS / 1_000));
+                        .formatted(waitMillis / 1_000));
+    }
+
+    /// Agents leave a controller that stops leading, so what it has read meanwhile may lack their
+    /// part.
+    private Reply whileLeading(Request request, Route.Handler here) {
+        if (request.changes()) {
+            return here.handle(request);
+        }
+        try {
+            Reply reply = here.handle(request);
+            if (controller.views().ready() || reply instanceof Reply.Tunnel) {
+                return reply;
+            }
+        } catch (ProblemException failed) {
+            if (controller.views().ready()) {
+                throw failed;
+            }
+        }
+        throw new ProblemException(Problem.of(ProblemCode.NOT_LEADER, REPLACED));
     }
 
     /// @param notDone a code that tells callers that they may simply ask again
@@ -248,21 +287,20 @@ final class Relay implements Filter, AutoCloseable {
 
     /// @throws ProblemException when it may have been done, and must not be asked for again
     private Passed passOn(Request request, JournalMember leader, boolean repeatable, long until) {
-        if (request.header("upgrade").filter(Frames.PROTOCOL::equals).isPresent()
-                && !request.changes()) {
-            try {
-                return new Passed.Answered(tunnels.passOn(outgoing(request, leader)));
-            } catch (IOException broken) {
-                lookout.unreachable(leader);
-                return new Passed.NotDone();
-            }
-        }
-        CompletableFuture<HttpResponse<InputStream>> answer =
-                client.sendAsync(outgoing(request, leader), Relay::body);
+        HttpRequest out = outgoing(request, leader);
+        CompletableFuture<Reply> answer =
+                request.header("upgrade").filter(Frames.PROTOCOL::equals).isPresent()
+                                && !request.changes()
+                        ? tunnels.passOnAsync(out)
+                        : client.sendAsync(out, Relay::body).thenApply(one -> reply(one, leader));
         long patience = now() + ANSWER_MILLIS;
         while (true) {
             try {
-                return reply(answer.get(LOOK_MILLIS, TimeUnit.MILLISECONDS), leader);
+                Reply reply = answer.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                if (!saysNotLeader(reply)) {
+                    return new Passed.Answered(reply);
+                }
+                return request.changes() ? new Passed.NotDone() : new Passed.Unanswered();
             } catch (TimeoutException silent) {
                 boolean replaced = !lookout.now().equals(new LeaderLookout.There(leader));
                 if (replaced && repeatable) {
@@ -273,7 +311,7 @@ final class Relay implements Filter, AutoCloseable {
                     answer.cancel(true);
                     throw uncertain(leader);
                 }
-            } catch (ExecutionException | IOException broken) {
+            } catch (ExecutionException broken) {
                 lookout.unreachable(leader);
                 Throwable why = broken.getCause() == null ? broken : broken.getCause();
                 if (why instanceof ConnectException || why instanceof HttpConnectTimeoutException) {
@@ -339,8 +377,7 @@ final class Relay implements Filter, AutoCloseable {
         return out.build();
     }
 
-    private Passed reply(HttpResponse<InputStream> answer, JournalMember leader)
-            throws IOException {
+    private Reply reply(HttpResponse<InputStream> answer, JournalMember leader) {
         Map<String, String> headers = new LinkedHashMap<>();
         answer.headers()
                 .map()
@@ -351,24 +388,24 @@ final class Relay implements Filter, AutoCloseable {
                 });
         String type = answer.headers().firstValue("content-type").orElse("");
         if (isStreamed(answer.headers())) {
-            return new Passed.Answered(
-                    new Reply.Live(
-                            answer.statusCode(),
-                            type,
-                            headers,
-                            out -> passOnStream(answer.body(), out, leader)));
+            return new Reply.Live(
+                    answer.statusCode(),
+                    type,
+                    headers,
+                    out -> passOnStream(answer.body(), out, leader));
         }
-        byte[] body;
         try (InputStream in = answer.body()) {
-            body = in.readAllBytes();
+            return new Reply.Full(answer.statusCode(), type, in.readAllBytes(), headers);
+        } catch (IOException broken) {
+            throw new UncheckedIOException(broken);
         }
-        boolean notDone =
-                answer.statusCode() == 503
-                        && new String(body, StandardCharsets.UTF_8)
-                                .contains("\"" + ProblemCode.NOT_LEADER.code() + "\"");
-        return notDone
-                ? new Passed.NotDone()
-                : new Passed.Answered(new Reply.Full(answer.statusCode(), type, body, headers));
+    }
+
+    private static boolean saysNotLeader(Reply reply) {
+        return reply instanceof Reply.Full full
+                && full.status() == 503
+                && new String(full.body(), StandardCharsets.UTF_8)
+                        .contains("\"" + ProblemCode.NOT_LEADER.code() + "\"");
     }
 
     private void passOnStream(InputStream in, OutputStream out, JournalMember leader)

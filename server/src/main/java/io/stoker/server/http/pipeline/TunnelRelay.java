@@ -12,6 +12,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -24,6 +25,22 @@ record TunnelRelay(Optional<SSLContext> tls) {
     private static final int CONNECT_MILLIS = 1_000;
     private static final int ANSWER_MILLIS = 35_000;
     private static final int MAX_REPLY_BYTES = 64 << 10;
+
+    /// A tunnel that opens after the future was cancelled is closed.
+    CompletableFuture<Reply> passOnAsync(java.net.http.HttpRequest out) {
+        var answer = new CompletableFuture<Reply>();
+        Thread.startVirtualThread(() -> {
+            try {
+                Reply reply = passOn(out);
+                if (!answer.complete(reply) && reply instanceof Reply.Tunnel(Duplex late)) {
+                    late.close();
+                }
+            } catch (IOException | RuntimeException failed) {
+                answer.completeExceptionally(failed);
+            }
+        });
+        return answer;
+    }
 
     /// @param out the request for the leader, without a body
     Reply passOn(java.net.http.HttpRequest out) throws IOException {

@@ -2,13 +2,17 @@ package io.stoker.server.http.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.model.Realm;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.api.Admission;
 import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
 import io.stoker.server.http.TestServer;
+import io.stoker.server.port.Controller.LogPiece;
 import io.stoker.server.port.Members;
+import io.stoker.server.port.NodeLogs;
+import io.stoker.server.port.WorkerLines;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -116,6 +120,50 @@ class RelayTest {
                     .isEqualTo("GET " + JOBS);
         } finally {
             server.cluster.among(Members.ALONE, true);
+        }
+    }
+
+    @Test
+    void aReadThatOutlastsItsLeadersTermGoesToTheNextLeader() throws IOException {
+        server.cluster.among(Members.ALONE, true);
+        server.cluster.join("n1", Realm.REAL, 8);
+        server.post(JOBS, "{\"run\":\"true\"}");
+        server.cluster.untilRunning(1);
+        server.cluster
+                .controller()
+                .attach(
+                        new NodeLogs() {
+                            @Override
+                            public CompletableFuture<LogPiece> piece(
+                                    int node,
+                                    long job,
+                                    long epoch,
+                                    int rank,
+                                    long offset,
+                                    int bytes) {
+                                server.cluster.among(
+                                        new LedFrom(leader.getLocalPort(), false), false);
+                                return NONE.piece(node, job, epoch, rank, offset, bytes);
+                            }
+
+                            @Override
+                            public CompletableFuture<WorkerLines> lines(
+                                    WorkerLines.Question question) {
+                                return NONE.lines(question);
+                            }
+                        });
+
+        var answer =
+                CompletableFuture.supplyAsync(
+                        () -> server.get(JOBS + "/1/logs/download"), Thread::startVirtualThread);
+
+        try (Socket call = leader.accept()) {
+            call.getInputStream().skipNBytes(1);
+            call.getOutputStream()
+                    .write(
+                            "HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nlog"
+                                    .getBytes(StandardCharsets.US_ASCII));
+            assertThat(answer.join().body()).isEqualTo("log");
         }
     }
 
