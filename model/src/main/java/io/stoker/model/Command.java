@@ -334,6 +334,13 @@ public sealed interface Command
     /// when it is short of memory. Needs [FeatureLevel#RELEASE_0_3].
     record FreeMemory(long at) implements ClusterCommand {}
 
+    /// The leader has sent these [PendingNotification]s, or has given up.
+    record RemoveNotifications(long at, List<String> ids) implements ClusterCommand {
+        public RemoveNotifications {
+            ids = List.copyOf(ids);
+        }
+    }
+
     /// Creates or changes a schedule.
     ///
     /// @param nextAt its first due time after `at`, filled in by who asks: replicas may know

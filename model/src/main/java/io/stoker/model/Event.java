@@ -403,6 +403,11 @@ public sealed interface Event
         }
     }
 
+    /// The limit of automatic drains keeps a node in service for now.
+    record DrainDeferred(int nodeId, String reason, DrainSource source) implements NodeEvent {}
+
+    record DeferredDrainCancelled(int nodeId, String by) implements NodeEvent {}
+
     /// A node takes new work again.
     record NodeUndrained(int nodeId, String by) implements NodeEvent {}
 
@@ -545,6 +550,9 @@ public sealed interface Event
 
     /// Commands of this [FeatureLevel] may come from now on.
     record FeatureLevelRaised(int level) implements ClusterEvent {}
+
+    /// Lists of events leave it out.
+    record NotificationsRemoved(List<String> ids) implements ClusterEvent {}
 
     /// The journal goes on in a new timeline.
     record TimelineStarted(Timeline timeline) implements ClusterEvent {}

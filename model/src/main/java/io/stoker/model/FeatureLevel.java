@@ -129,6 +129,7 @@ public final class FeatureLevel {
             case PodCommand.PreemptJob _,
                     Command.SetTopology _,
                     Command.FreeMemory _,
+                    Command.RemoveNotifications _,
                     Command.ForceCancelJob _,
                     Command.ReopenJob _,
                     Command.AmendJob _,

@@ -188,10 +188,10 @@ public record StateImage(
                 resources(Timeline.class).stream().mapToLong(Timeline::number).max().orElse(0);
         var timeline =
                 new Timeline(newest + 1, timelineId, new Timeline.Fork(nextJobId, nextEpoch));
-        return movedOn(
-                jobNumbers,
-                epochs,
-                Stream.concat(resources.stream(), Stream.of(timeline)).toList());
+        // The old cluster went on sending after the backup.
+        Stream<Resource> kept =
+                resources.stream().filter(one -> !(one instanceof PendingNotification));
+        return movedOn(jobNumbers, epochs, Stream.concat(kept, Stream.of(timeline)).toList());
     }
 
     private StateImage movedOn(long jobNumbers, long epochs, List<Resource> others) {

@@ -294,6 +294,9 @@ public final class CommandCodec {
                             CommandRecord.SetPolicy.newBuilder()
                                     .setPolicy(RecordCodec.encode(c.policy()))
                                     .setBy(c.by()));
+            case Command.RemoveNotifications c ->
+                    record.setRemoveNotifications(
+                            CommandRecord.RemoveNotifications.newBuilder().addAllIds(c.ids()));
             case Command.FreeMemory _ ->
                     record.setFreeMemory(CommandRecord.FreeMemory.getDefaultInstance());
             case Command.StepClock c ->
@@ -391,6 +394,9 @@ public final class CommandCodec {
                 case CREATE_RESERVATION, DELETE_RESERVATION, TURN_RESERVATION ->
                         ReservationCodec.command(record);
                 case PUT_QUEUE, DELETE_QUEUE, SET_POLICY, SET_GENERATOR -> settingCommand(record);
+                case REMOVE_NOTIFICATIONS ->
+                        new Command.RemoveNotifications(
+                                record.getAt(), record.getRemoveNotifications().getIdsList());
                 case FREE_MEMORY -> new Command.FreeMemory(record.getAt());
                 case STEP_CLOCK ->
                         new Command.StepClock(record.getAt(), record.getStepClock().getToAt());

@@ -315,7 +315,7 @@ final class ImageCodec {
                 record.getBookedAt());
     }
 
-    private static JobStateRecord encode(JobState state) {
+    static JobStateRecord encode(JobState state) {
         return switch (state) {
             case PENDING -> JobStateRecord.JOB_STATE_PENDING;
             case SCHEDULED -> JobStateRecord.JOB_STATE_SCHEDULED;
@@ -329,7 +329,7 @@ final class ImageCodec {
         };
     }
 
-    private static JobState decode(JobStateRecord state) throws MalformedException {
+    static JobState decode(JobStateRecord state) throws MalformedException {
         return switch (state) {
             case JOB_STATE_PENDING -> JobState.PENDING;
             case JOB_STATE_SCHEDULED -> JobState.SCHEDULED;

@@ -20,6 +20,7 @@ import io.stoker.model.NodeImage;
 import io.stoker.model.NodeLease;
 import io.stoker.model.NodeLocations;
 import io.stoker.model.NodeTestStatus;
+import io.stoker.model.PendingNotification;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Pool;
 import io.stoker.model.PowerBudget;
@@ -39,6 +40,7 @@ import io.stoker.model.UsageImage;
 import io.stoker.model.User;
 import io.stoker.model.UserSecret;
 import io.stoker.model.cost.Rate;
+import io.stoker.model.health.DeferredDrain;
 import io.stoker.model.health.NodeFaults;
 import io.stoker.model.usage.UsageEntry;
 import io.stoker.protocol.cost.CostCodec;
@@ -135,6 +137,10 @@ public final class SnapshotCodec {
             case UserSecret secret -> PieceRecord.newBuilder().setSecret(UserCodec.encode(secret));
             case NodeTestStatus test ->
                     PieceRecord.newBuilder().setNodeTest(NodeTestCodec.encode(test));
+            case PendingNotification one ->
+                    PieceRecord.newBuilder().setNotification(PendingCodec.encode(one));
+            case DeferredDrain one ->
+                    PieceRecord.newBuilder().setDeferredDrain(PendingCodec.encode(one));
             case NodeLocations all ->
                     PieceRecord.newBuilder().setTopology(TopologyCodec.encode(all));
             case IssuerUser user ->
@@ -416,6 +422,8 @@ public final class SnapshotCodec {
                 case USER -> resources.add(UserCodec.decode(piece.getUser()));
                 case SECRET -> resources.add(UserCodec.decode(piece.getSecret()));
                 case NODE_TEST -> resources.add(NodeTestCodec.decode(piece.getNodeTest()));
+                case NOTIFICATION -> resources.add(PendingCodec.decode(piece.getNotification()));
+                case DEFERRED_DRAIN -> resources.add(PendingCodec.decode(piece.getDeferredDrain()));
                 case TOPOLOGY -> resources.add(TopologyCodec.decode(piece.getTopology()));
                 case ISSUER_USER -> resources.add(IssuerUserCodec.decode(piece.getIssuerUser()));
                 case DECOMMISSION ->

@@ -1,10 +1,14 @@
 package io.stoker.protocol;
 
 import io.stoker.model.Command;
+import io.stoker.model.JobState;
 import io.stoker.model.NodeLocations;
 import io.stoker.model.NodeTestCommand;
 import io.stoker.model.NodeTestStatus;
+import io.stoker.model.PendingNotification;
 import io.stoker.model.Resource;
+import io.stoker.model.health.DeferredDrain;
+import io.stoker.model.reason.DrainSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +32,8 @@ final class NodeExamples {
     static final List<Resource> RESOURCES =
             List.of(
                     FILE,
+                    new PendingNotification(7, 8, 9, JobState.FAILED, 3, "exit code 3"),
+                    new DeferredDrain(2, DrainSource.HOOK, "prolog failed"),
                     WAITING.withState(NodeTestStatus.State.FAILED, "slow"),
                     WAITING.withResult(RESULT)
                             .withDueTest("b")
@@ -42,5 +48,6 @@ final class NodeExamples {
                 "ReportNodeTest",
                 new NodeTestCommand.ReportNodeTest(at, 2, 12, "timeout", OptionalDouble.of(1.5)));
         all.put("FreeMemory", new Command.FreeMemory(at));
+        all.put("RemoveNotifications", new Command.RemoveNotifications(at, List.of("a")));
     }
 }

@@ -64,7 +64,8 @@ final class RandomCommands extends RandomCluster {
             case 64 -> new SecretCommand.DeleteSecret(at, text(1, 9), text(0, 9), text(0, 9));
             case 58 ->
                     at % 2 == 0
-                            ? new Command.FreeMemory(at)
+                            ? Examples.commands()
+                                    .get(at % 4 == 0 ? "FreeMemory" : "RemoveNotifications")
                             : new Command.StepClock(at, at + draws.below(1_000_000));
             case 57 ->
                     new Command.SetNodeSelector(at, number(), text(0, 9), text(0, 30), text(0, 9));

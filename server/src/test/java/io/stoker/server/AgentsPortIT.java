@@ -125,8 +125,7 @@ class AgentsPortIT {
     }
 
     @Test
-    void aRefusedDrainIsRetriedOnceTheLimitAllowsIt() throws Exception {
-        var shell = controller.shell();
+    void aRefusedDrainIsRetriedByTheNextLeaderOnceTheLimitAllowsIt() throws Exception {
         List<Line> lines = List.of(new Line(node("n0")), new Line(node("n1")));
         var fault =
                 FaultSeen.newBuilder()
@@ -138,6 +137,11 @@ class AgentsPortIT {
         for (Line line : lines) {
             line.ask(FromAgent.newBuilder().setFault(fault), ToAgent::hasReportSeen);
         }
+        channel.shutdownNow();
+        controller.close();
+        open();
+        lines = List.of(new Line(node("n0")), new Line(node("n1")));
+        var shell = controller.shell();
         assertThat(shell.views().node(1).orElseThrow().drained()).isFalse();
 
         shell.propose(at -> new Command.UndrainNode(at, 0, "ada")).get();

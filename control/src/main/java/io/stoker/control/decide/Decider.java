@@ -114,6 +114,8 @@ public final class Decider {
             case ServiceCommand c -> ServiceDecisions.decide(state, c);
             case Command.StepClock _, Command.FreeMemory _ ->
                     Decision.done(List.of(), 0); // StateMachine carries them out.
+            case Command.RemoveNotifications c ->
+                    Decision.done(new Event.NotificationsRemoved(c.ids()));
             case Command.SetPolicy c -> setPolicy(c);
             case Command.SetGenerator c ->
                     Decision.done(new Event.GeneratorChanged(c.generator(), c.by()));

@@ -31,6 +31,7 @@ import io.stoker.model.TopologyEvent;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerState;
 import io.stoker.model.feature.KubeNodes;
+import io.stoker.model.health.DeferredDrain;
 import io.stoker.model.reason.DrainSource;
 import io.stoker.model.reason.LegacyCodes;
 import java.util.ArrayList;
@@ -303,7 +304,7 @@ final class NodeDecisions {
                 && (!node.outOfService() || Quarantine.exempt(state, node.drainSource()))
                 && !Quarantine.exempt(state, c.source())
                 && !Quarantine.mayDrain(state)) {
-            return Decision.nothing("automation has drained its share of the nodes");
+            return defer(state, c);
         }
         // Older controllers read the source from the reason, so an operator's must not imitate one.
         String reason =
@@ -320,11 +321,38 @@ final class NodeDecisions {
                 node.id());
     }
 
+    /// An agent reports a failed hook or a line of the kernel log only once.
+    private static Decision defer(ClusterState state, Command.DrainNode c) {
+        boolean covered =
+                state.deferredDrains().get(c.nodeId()) instanceof DeferredDrain old
+                        && (Repairs.needsPerson(old.source())
+                                || old.source().equals(c.source())
+                                || c.source().equals(DrainSource.HEALTH_CHECK));
+        return covered || state.featureLevel() < FeatureLevel.RELEASE_0_3
+                ? Decision.nothing("automation has drained its share of the nodes")
+                : Decision.done(
+                        List.of(new Event.DrainDeferred(c.nodeId(), c.reason(), c.source())),
+                        c.nodeId());
+    }
+
     static Decision undrain(ClusterState state, Command.UndrainNode c) {
         Node node = state.knownNode(c.nodeId());
         if (node == null) {
             return Decision.refused(new Rejection.UnknownNode("number " + c.nodeId()));
         }
+        Decision returned = returnNode(state, node, c);
+        if (!(state.deferredDrains().get(node.id()) instanceof DeferredDrain deferred)
+                || PoolDecisions.isPool(state, c.by())
+                || c.by().equals(Quarantine.ACTOR)
+                        && (node.outOfService() || Repairs.needsPerson(deferred.source()))) {
+            return returned;
+        }
+        var events = new ArrayList<>(returned.events());
+        events.add(new Event.DeferredDrainCancelled(node.id(), c.by()));
+        return Decision.done(events, node.id());
+    }
+
+    private static Decision returnNode(ClusterState state, Node node, Command.UndrainNode c) {
         if (state.featureLevel() >= FeatureLevel.SERVICES
                 && c.by().equals(Quarantine.ACTOR)
                 && (!Quarantine.automatic(node) || Repairs.needsPerson(node.drainSource()))) {

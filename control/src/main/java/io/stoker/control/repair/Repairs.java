@@ -8,10 +8,12 @@ import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeImage;
+import io.stoker.model.health.DeferredDrain;
 import io.stoker.model.health.NodeCheck;
 import io.stoker.model.reason.DrainSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// The commands that bring a node's drain and quarantines in line with its agent's verdict.
 public final class Repairs {
@@ -40,6 +42,7 @@ public final class Repairs {
         }
         boolean repairs = state.featureLevel() >= FeatureLevel.SERVICES;
         boolean mayReturn = repairs && check.problem().isEmpty() && check.checked();
+        retryDeferred(state, now, node, check).ifPresent(commands::add);
         if (!check.problem().isEmpty()) {
             commands.addAll(drainCommands(state, now, node, check, repairs));
         } else if (mayReturn && Quarantine.automatic(node) && ended(node.drainSource(), check)) {
@@ -96,12 +99,21 @@ public final class Repairs {
                 && faults.stream().allMatch(fault -> fault.openedAt() < now - gpu.resetMillisAgo());
     }
 
-    /// {@return whether a node is in service, and the limit allows automation to drain it}
-    public static boolean mayDrain(ClusterState state, int nodeId) {
-        return state.featureLevel() >= FeatureLevel.SERVICES
-                && state.node(nodeId) instanceof Node node
-                && !node.outOfService()
-                && Quarantine.mayDrain(state);
+    /// A deferred drain is cancelled by the verdict that would have ended it.
+    private static Optional<Command> retryDeferred(
+            ClusterState state, long now, Node node, NodeCheck check) {
+        if (node.outOfService()
+                || !(state.deferredDrains().get(node.id()) instanceof DeferredDrain one)) {
+            return Optional.empty();
+        }
+        if (check.problem().isEmpty() && check.checked() && ended(one.source(), check)) {
+            return Optional.of(new Command.UndrainNode(now, node.id(), Quarantine.ACTOR));
+        }
+        return Quarantine.mayDrain(state)
+                ? Optional.of(
+                        new Command.DrainNode(
+                                now, node.id(), Quarantine.ACTOR, one.reason(), one.source()))
+                : Optional.empty();
     }
 
     /// {@return the command by which automation drains a node}

@@ -326,11 +326,14 @@ public final class AgentProtocol {
     /// retried.
     public void checked(long now, NodeCheck check) {
         int id = nodeId;
-        if (controller.node(id).filter(node -> Repairs.mayNeed(node, check)).isPresent()) {
-            controller.read(state ->
-                    Repairs.of(state, now, id, check)
-                            .forEach(command -> controller.propose(_ -> command, (_, _) -> {})));
-        }
+        boolean needed =
+                controller.node(id).filter(node -> Repairs.mayNeed(node, check)).isPresent();
+        controller.read(state -> {
+            if (needed || state.deferredDrains().containsKey(id)) {
+                Repairs.of(state, now, id, check)
+                        .forEach(command -> controller.propose(_ -> command, (_, _) -> {}));
+            }
+        });
     }
 
     /// Notes an order that goes out on this stream.

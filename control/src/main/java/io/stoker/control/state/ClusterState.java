@@ -18,6 +18,7 @@ import io.stoker.model.NodeLocations;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeTestStatus;
+import io.stoker.model.PendingNotification;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationImage;
@@ -29,6 +30,7 @@ import io.stoker.model.StateImage.KeyImage;
 import io.stoker.model.Subject;
 import io.stoker.model.cost.Prices;
 import io.stoker.model.feature.JobQueues;
+import io.stoker.model.health.DeferredDrain;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.Endings;
 import io.stoker.scheduler.placement.EmptyCluster;
@@ -95,6 +97,8 @@ public final class ClusterState {
     final NodeTestTable nodeTests = new NodeTestTable();
     final TopologyTable topology = new TopologyTable();
     final LargeJobs largeJobs = new LargeJobs();
+    final NotificationTable notifications = new NotificationTable();
+    final DeferredDrainTable deferredDrains = new DeferredDrainTable();
     final WaitingCounts waiting = new WaitingCounts();
 
     /// Not part of the state: forks and simulations have none.
@@ -126,7 +130,9 @@ public final class ClusterState {
                     tokenUsage,
                     nodeTests,
                     topology,
-                    largeJobs);
+                    largeJobs,
+                    notifications,
+                    deferredDrains);
 
     Optional<SigningKey> signingKey = Optional.empty();
     int featureLevel = FeatureLevel.FIRST;
@@ -459,6 +465,14 @@ public final class ClusterState {
     /// {@return a node's description with the location that the topology file gives it}
     public NodeSpec locate(NodeSpec node) {
         return topology.get("") instanceof NodeLocations file ? file.locate(node) : node;
+    }
+
+    public Table<String, PendingNotification> notifications() {
+        return notifications;
+    }
+
+    public Table<Integer, DeferredDrain> deferredDrains() {
+        return deferredDrains;
     }
 
     public UserTable users() {

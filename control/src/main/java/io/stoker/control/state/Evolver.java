@@ -31,7 +31,10 @@ public final class Evolver {
     public static void evolve(ClusterState state, long at, Event event) {
         switch (event) {
             // The cases are tried in turn, so the most frequent comes first.
-            case Event.JobEvent e -> JobEvolver.evolve(state, at, e);
+            case Event.JobEvent e -> {
+                JobEvolver.evolve(state, at, e);
+                state.notifications.observe(state, at, e);
+            }
             case Event.NodeEvent e -> NodeEvolver.evolve(state, at, e);
             case Event.FaultOpened e -> state.faults.opened(state, at, e);
             case Event.FaultClosed e -> state.faults.closed(state, at, e);
@@ -70,6 +73,7 @@ public final class Evolver {
             case Event.KeyChanged e -> state.tokens.put(e.token().id(), e.token());
             case Event.TokenRevoked e -> state.tokens.remove(e.id());
             case Event.SigningKeySet e -> state.signingKey = Optional.of(e.key());
+            case Event.NotificationsRemoved e -> e.ids().forEach(state.notifications::remove);
             case Event.TimelineStarted e -> state.timelines.store(state, e.timeline());
             case Event.FeatureLevelRaised e -> state.setFeatureLevel(e.level());
             case Event.ReservationEvent e -> state.reservations.evolve(state, e);

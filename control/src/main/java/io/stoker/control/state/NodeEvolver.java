@@ -5,6 +5,7 @@ import io.stoker.model.Event;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeState;
 import io.stoker.model.SuspendedNode;
+import io.stoker.model.health.DeferredDrain;
 import io.stoker.model.reason.DrainSource;
 
 /// Applies the events of nodes, and keeps the free index in line with them.
@@ -31,7 +32,14 @@ final class NodeEvolver {
                 }
             }
             case Event.NodeLost e -> moveNode(state, at, e.nodeId(), NodeState.LOST, e.reason());
-            case Event.NodeDrained e -> setDrain(state, e.nodeId(), true, e.source(), e.reason());
+            case Event.NodeDrained e -> {
+                setDrain(state, e.nodeId(), true, e.source(), e.reason());
+                state.deferredDrains.drained(e);
+            }
+            case Event.DrainDeferred e ->
+                    state.deferredDrains.store(
+                            state, new DeferredDrain(e.nodeId(), e.source(), e.reason()));
+            case Event.DeferredDrainCancelled e -> state.deferredDrains.remove(e.nodeId());
             case Event.NodeUndrained e ->
                     setDrain(state, e.nodeId(), false, DrainSource.OPERATOR, "");
             case Event.NodeRemoved e -> removed(state, at, node(state, e.nodeId()));
@@ -71,6 +79,7 @@ final class NodeEvolver {
 
     private static void forgetNode(ClusterState state, Node node) {
         state.faultHistories.remove(node.id);
+        state.deferredDrains.remove(node.id);
         if (state.accountant != null) {
             state.accountant.nodeRemoved(node.id, node.spec.name());
         }

@@ -13,6 +13,8 @@ import io.stoker.model.reason.DrainSource;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RepairsTest {
     private static final NodeCheck FAILING =
@@ -125,5 +127,33 @@ class RepairsTest {
                 new Command.ReportFault(
                         t.now, 0, new FaultReport(FaultKind.GPU_ERROR, 0, true, "test")));
         assertThat(told(0, gpu("", 0)).faultyGpus()).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "HOOK,nothing,true",
+        "HOOK,check,false",
+        "KERNEL_LOG,check,true",
+        "KERNEL_LOG,disk,true",
+        "KERNEL_LOG,operator,false"
+    })
+    void aDeferredDrainLastsAsLongAsTheDrainWould(
+            String source, String meanwhile, boolean drained) {
+        cluster(2, FeatureLevel.RELEASE_0_3);
+        told(0, FAILING);
+        t.ask(Repairs.drain(t.now, 1, DrainSource.parse(source), "first"));
+        t.ask(Repairs.drain(t.now, 1, DrainSource.HOOK, "second"));
+        switch (meanwhile) {
+            case "check" -> told(1, new NodeCheck("", true, true, List.of()));
+            case "disk" -> told(1, new NodeCheck(NodeCheck.DISK_FULL, true, false, List.of()));
+            case "operator" -> t.ask(new Command.UndrainNode(t.now, 1, "ada"));
+            default -> {}
+        }
+        assertThat(told(1, PASSING).drained()).isFalse();
+
+        told(0, PASSING);
+
+        assertThat(told(1, PASSING).drainReason()).isEqualTo(drained ? "automatic: first" : "");
+        assertThat(t.state().deferredDrains().values()).isEmpty();
     }
 }

@@ -72,8 +72,6 @@ public final class ClusterProcess implements AutoCloseable {
         PortGuard guard =
                 parts.keep(PortGuard.open(settings, plan.data(), LocalNode.name(settings)));
         FirstPolicy.markIfNew(plan);
-        // Notifications include the controller's last events, and do not delay the next leader.
-        Parts closedAfterController = parts.keep(new Parts());
         ControllerProcess controller =
                 parts.keep(controller(guard, member(raft, wanted, agents), agents));
         controller.endpoint().advertise(guard::apiForNodes);
@@ -101,9 +99,7 @@ public final class ClusterProcess implements AutoCloseable {
                                 .toList(),
                         settings.text(Setting.NOTIFY_COMMAND));
         shell.notifyRules(notify);
-        if (!notify.equals(NotifyRules.NONE)) {
-            closedAfterController.keep(Notifier.start(shell));
-        }
+        Notifier notifier = parts.keep(Notifier.start(shell));
         Metrics metrics = parts.keep(Metrics.of(shell, Version.NUMBER));
         metrics.watchDisk(plan.data());
         controller.endpoint().register(metrics.registry());
@@ -204,6 +200,8 @@ public final class ClusterProcess implements AutoCloseable {
             RandomGenerator random = new SplittableRandom(shell.now());
             parts.keep(RealWork.start(shell, plan.data(), agents.toString(), url(), random));
         }
+        // Closed first, so that this controller still serves during its last notifications.
+        parts.keep(notifier);
     }
 
     private void serveLocalUsers(PortGuard guard) throws IOException {

@@ -1,5 +1,6 @@
 package io.stoker.model.interactive;
 
+import io.stoker.model.JobSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +65,13 @@ public record Notification(List<String> on, String webhook, String to) {
         } catch (IllegalArgumentException malformed) {
             return Optional.empty();
         }
+    }
+
+    /// {@return where a job wants this event sent} An array is reported as a whole.
+    public static Optional<Notification> of(JobSpec job, String event) {
+        return job.task().isPresent()
+                ? Optional.empty()
+                : of(job.environment()).filter(asked -> asked.wants(event));
     }
 
     public void addTo(Map<String, String> variables) {

@@ -4,6 +4,7 @@ import io.stoker.model.AttemptImage;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeTestStatus;
+import io.stoker.model.PendingNotification;
 import io.stoker.model.Replacement;
 import io.stoker.model.Roster;
 import io.stoker.model.Service;
@@ -37,6 +38,7 @@ public final class StoredMessages {
                             Map.entry(Replacement.class, Set.of("exit")),
                             Map.entry(NodeImage.class, Set.of("drainReason")),
                             Map.entry(NodeTestStatus.class, Set.of("message")),
+                            Map.entry(PendingNotification.class, Set.of("message")),
                             Map.entry(SuspendedNode.class, Set.of("node")),
                             Map.entry(Service.class, Set.of("status")),
                             Map.entry(ServiceStatus.class, Set.of("lastError", "rolloutError")))

@@ -114,6 +114,7 @@ final class CommandRules {
             case IssuerUserCommand.LinkIssuerUser _,
                     Command.StepClock _,
                     Command.FreeMemory _,
+                    Command.RemoveNotifications _,
                     UserCommand.SetUserGroups _,
                     RightSizeCommand _,
                     PodCommand _,

@@ -426,7 +426,6 @@ final class AgentSession implements StreamObserver<FromAgent> {
                     NodeCheckCodec.decode(message.getVerdict(), node.get().spec().gpus().size());
             shell.viewStore().drains().checked(id, check);
             protocol.checked(shell.now(), check);
-            shell.viewStore().drains().retry(id, new ShellController(shell));
         }
         HeartbeatSeen.Builder seen = HeartbeatSeen.newBuilder().setSequence(message.getSequence());
         tests.describe(node.get(), seen);
@@ -506,7 +505,8 @@ final class AgentSession implements StreamObserver<FromAgent> {
                         m.getInjected(),
                         NodeLimits.brief(m.getMessage()));
         DrainSource source = NodeCheckCodec.source(m.getSource(), m.getMessage());
-        if (AgentProtocol.drainsNode(report)) {
+        if (AgentProtocol.drainsNode(report)
+                && shell.views().featureLevel() < FeatureLevel.RELEASE_0_3) {
             shell.viewStore().drains().reported(protocol.nodeId(), source, report.message());
         }
         protocol.fault(m.getReport(), report, source);

@@ -1,12 +1,9 @@
 package io.stoker.server.notify;
 
-import io.stoker.model.Event;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
-import io.stoker.model.JobState;
+import io.stoker.model.PendingNotification;
 import io.stoker.server.http.Json;
-import io.stoker.server.view.Views;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// One event of a job, as a webhook gets it.
@@ -24,25 +21,9 @@ public record Message(
         @Nullable String at,
         String text) {
 
-    /// {@return the message for an event; empty for events that nobody is told of}
-    static Optional<Message> of(Views.Recorded recorded, JobImage job) {
-        String event =
-                switch (recorded.event()) {
-                    case Event.JobStarted _ -> "started";
-                    case Event.JobRequeued _ -> "requeued";
-                    case Event.JobFinished e ->
-                            e.state() == JobState.COMPLETED
-                                    ? "completed"
-                                    : e.state() == JobState.CANCELLED ? "cancelled" : "failed";
-                    default -> "";
-                };
-        if (event.isEmpty()) {
-            return Optional.empty();
-        }
-        Event.JobFinished end = recorded.event() instanceof Event.JobFinished e ? e : null;
-        String state =
-                end != null ? end.state().name() : event.equals("started") ? "RUNNING" : "PENDING";
-        String message = end == null ? "" : end.message();
+    static Message of(PendingNotification pending, JobImage job) {
+        String event = pending.event();
+        String message = pending.message();
         JobSpec spec = job.spec();
         // A subject line of a mail must stay one line, and chat servers read <...> as mentions.
         String text =
@@ -53,17 +34,16 @@ public record Message(
                                 event,
                                 message.isEmpty() ? "" : ": " + message)
                         .replaceAll("[\\p{Cc}<>]", " ");
-        return Optional.of(
-                new Message(
-                        event,
-                        job.id(),
-                        spec.name(),
-                        spec.user(),
-                        spec.queue(),
-                        state,
-                        end == null ? null : end.exitCode(),
-                        message,
-                        Json.time(recorded.at()),
-                        text));
+        return new Message(
+                event,
+                job.id(),
+                spec.name(),
+                spec.user(),
+                spec.queue(),
+                pending.state().name(),
+                pending.state().terminal() ? pending.exitCode() : null,
+                message,
+                Json.time(pending.at()),
+                text);
     }
 }

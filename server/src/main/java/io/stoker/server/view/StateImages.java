@@ -20,6 +20,7 @@ import io.stoker.model.Service;
 import io.stoker.model.StateImage;
 import io.stoker.model.Subject;
 import io.stoker.model.SuspendedNode;
+import io.stoker.model.health.DeferredDrain;
 import io.stoker.scheduler.running.QueueUse;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -214,6 +215,8 @@ final class StateImages {
                     .compute(Integer.toString(id), (_, _) -> state.suspended().get(id));
             ofKind(NodeTestStatus.KIND)
                     .compute(Integer.toString(id), (_, _) -> state.nodeTests().get(id));
+            ofKind(DeferredDrain.KIND)
+                    .compute(Integer.toString(id), (_, _) -> state.deferredDrains().get(id));
             Optional<NodeImage> image = state.nodeImage(id);
             if (image.isPresent()) {
                 show(image.get());

@@ -25,6 +25,9 @@ import io.stoker.model.StateImage;
 import io.stoker.model.Subject;
 import io.stoker.model.User;
 import io.stoker.model.UserSecret;
+import io.stoker.model.health.DeferredDrain;
+import io.stoker.model.health.Finding;
+import io.stoker.model.health.NodeCheck;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.history.HistoryReader;
@@ -87,7 +90,9 @@ public final class ViewStore implements Views {
 
     /// Takes one event. It is shown with the next [#flush], as is what it changed.
     public void publish(long atIndex, long at, Event event, ClusterState state) {
-        if (event instanceof ServiceEvent.LoadRecorded || event instanceof Event.TimelineStarted) {
+        if (event instanceof ServiceEvent.LoadRecorded
+                || event instanceof Event.TimelineStarted
+                || event instanceof Event.NotificationsRemoved) {
             return;
         }
         shown.touch(event, state);
@@ -337,7 +342,12 @@ public final class ViewStore implements Views {
 
     @Override
     public List<String> wantedDrains(int nodeId) {
-        return drains.of(nodeId);
+        List<String> reasons = new ArrayList<>(drains.of(nodeId));
+        if (shown.ofKind(DeferredDrain.KIND).get(Integer.toString(nodeId))
+                instanceof DeferredDrain one) {
+            reasons.add(Finding.line(one.reason(), NodeCheck.MAX_PROBLEM_CHARS));
+        }
+        return reasons;
     }
 
     /// Notes that a node spoke.

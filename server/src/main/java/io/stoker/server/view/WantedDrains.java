@@ -1,7 +1,6 @@
 package io.stoker.server.view;
 
 import io.stoker.control.repair.Repairs;
-import io.stoker.control.replica.AgentProtocol;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.NodeCheck;
 import io.stoker.model.reason.DrainSource;
@@ -10,14 +9,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/// Why agents want their nodes drained. The journal has no trace of a drain that the limit refused,
-/// so the leader keeps the reason here. Any thread may call.
+/// Why agents want their nodes drained, for display. From feature level 15 on, the state has the
+/// faults that are reported only once. Any thread may call.
 public final class WantedDrains {
-    private record Reported(DrainSource source, String problem) {
-        boolean needsOperator() {
-            return Repairs.needsPerson(source);
-        }
-    }
+    private record Reported(boolean needsOperator, String problem) {}
 
     private final Map<Integer, String> checked = new ConcurrentHashMap<>();
     private final Map<Integer, Reported> reported = new ConcurrentHashMap<>();
@@ -38,22 +33,10 @@ public final class WantedDrains {
     public void reported(int nodeId, DrainSource source, String problem) {
         reported.merge(
                 nodeId,
-                new Reported(source, Finding.line(problem, NodeCheck.MAX_PROBLEM_CHARS)),
+                new Reported(
+                        Repairs.needsPerson(source),
+                        Finding.line(problem, NodeCheck.MAX_PROBLEM_CHARS)),
                 (old, next) -> old.needsOperator() ? old : next);
-    }
-
-    /// Proposes a reported drain again, if the limit allows it by now.
-    public void retry(int nodeId, AgentProtocol.Controller controller) {
-        if (!reported.containsKey(nodeId)) {
-            return;
-        }
-        controller.read(state -> {
-            // Looked up again, because an operator may have undrained the node meanwhile.
-            if (reported.get(nodeId) instanceof Reported why && Repairs.mayDrain(state, nodeId)) {
-                controller.propose(
-                        at -> Repairs.drain(at, nodeId, why.source(), why.problem()), (_, _) -> {});
-            }
-        });
     }
 
     List<String> of(int nodeId) {

@@ -3,6 +3,9 @@ package io.stoker.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.PendingNotification;
 import io.stoker.model.Realm;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.TestWaits;
@@ -30,6 +33,7 @@ class NotifyTest {
 
     private final TestServer server = new TestServer();
     private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> ids = new LinkedBlockingQueue<>();
     private final CountDownLatch end = new CountDownLatch(1);
     private final AtomicInteger failures = new AtomicInteger(1);
     private final HttpServer hooks =
@@ -43,6 +47,7 @@ class NotifyTest {
                 call -> {
                     String path = call.getRequestURI().getPath();
                     try (call) {
+                        ids.add(call.getRequestHeaders().getFirst("Webhook-Id"));
                         if (path.equals("/hangs")) {
                             end.await();
                         }
@@ -106,12 +111,60 @@ class NotifyTest {
 
     @Test
     void anOrderlyStopSendsWhatWaits() throws InterruptedException {
+        raiseLevel();
         try (Notifier _ = notifier("")) {
             run("ada", "{'on':['started','failed'],'webhook':'http://%s/ada'}".formatted(host), 3);
             // The first call is refused, so its retry and the second notification wait.
             calls.take();
         }
+        assertThat(stored()).isEmpty();
         assertThat(calls).hasSize(2).last().asString().contains("\"event\":\"failed\"");
+    }
+
+    private void raiseLevel() {
+        server.cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.RELEASE_0_3));
+    }
+
+    private List<PendingNotification> stored() {
+        return server.cluster.controller().image().join().resources(PendingNotification.class);
+    }
+
+    @Test
+    void aNewLeaderRepeatsOnlyTheUnfinishedOnesInOrderAndWithTheirIds()
+            throws InterruptedException {
+        failures.set(0);
+        String hangs = "{'on':['started','ended'],'webhook':'http://%s/hangs'}".formatted(host);
+        raiseLevel();
+        try (Notifier _ = notifier("")) {
+            run("ada", "{'webhook':'http://%s/done'}".formatted(host), 0);
+            run("ada", hangs, 3);
+            String done = ids.take();
+            String interrupted = ids.take();
+            TestWaits.await().until(() -> stored().size() == 2);
+
+            server.cluster.controller().leading(true, 2);
+
+            assertThat(ids.take()).isEqualTo(interrupted);
+            end.countDown();
+            TestWaits.await().until(() -> stored().isEmpty());
+            assertThat(ids).doesNotContain(done);
+            assertThat(calls).filteredOn(call -> call.contains("\"exitCode\":3")).hasSize(1);
+        }
+    }
+
+    @Test
+    void anUpgradeARestoreAndALeaderWithoutSettingsLeaveNothingToSend() {
+        run("ada", "{'to':'ada'}", 0);
+        raiseLevel();
+        run("ada", "{'to':'ada'}", 0);
+        assertThat(stored()).extracting(PendingNotification::jobId).containsExactly(2L);
+
+        var restored = server.cluster.controller().image().join().forked(1, 1, 1);
+        assertThat(restored.resources(PendingNotification.class)).isEmpty();
+
+        try (Notifier _ = Notifier.start(server.cluster.controller())) {
+            TestWaits.await().until(() -> stored().isEmpty());
+        }
     }
 
     @Test

@@ -29,17 +29,12 @@ class RefusedRepairsTest {
             }
             for (int i = 0; i < 2; i++) {
                 int id = i;
-                api.cluster
-                        .controller()
-                        .viewStore()
-                        .drains()
-                        .reported(id, DrainSource.HOOK, "prolog failed");
                 api.cluster.ask(at -> Repairs.drain(at, id, DrainSource.HOOK, "prolog failed"));
             }
             api.settle();
             assertThat(health(api, "n0")).doesNotContain("REFUSED");
             assertThat(health(api, "n1"))
-                    .contains("DRAIN_REFUSED", "stoker drain n1`. prolog failed")
+                    .contains("DRAIN_REFUSED", "stoker drain n1`. automatic: prolog failed")
                     .doesNotContain("QUARANTINE_REFUSED");
             assertThat(health(api, "n2"))
                     .contains("QUARANTINE_REFUSED")

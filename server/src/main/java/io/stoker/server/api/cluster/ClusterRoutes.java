@@ -102,6 +102,7 @@ public final class ClusterRoutes implements ResourceApi {
 
     private static EventText describe(Event.ClusterEvent event) {
         return switch (event) {
+            case Event.NotificationsRemoved _ -> EventText.of("notifications were sent");
             case Event.TimelineStarted e ->
                     EventText.of("the journal is in timeline %d", e.timeline().number());
             case Event.FeatureLevelRaised e ->

@@ -52,6 +52,11 @@ final class NodeEvents {
                             .by(e.by())
                             .with("reason", e.reason())
                             .warning(true);
+            case Event.DrainDeferred e ->
+                    of("the drain of node %s waits for the limit: %s", node, e.reason())
+                            .warning(true);
+            case Event.DeferredDrainCancelled e ->
+                    of("%s cancelled the waiting drain of node %s", e.by(), node);
             case Event.NodeUndrained e ->
                     of("node %s was returned to service by %s", node, e.by()).by(e.by());
             case Event.ForeignUseChanged e ->

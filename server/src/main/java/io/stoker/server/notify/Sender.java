@@ -1,0 +1,162 @@
+package io.stoker.server.notify;
+
+import io.stoker.model.JobImage;
+import io.stoker.model.PendingNotification;
+import io.stoker.model.interactive.Notification;
+import io.stoker.server.http.Json;
+import io.stoker.server.view.NotifyRules;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Calls a notification's webhook and the operator's command, and logs their failures.
+final class Sender implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Sender.class);
+    private static final int ATTEMPTS = 3;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final NotifyRules rules;
+    // Redirects are not followed: they could lead to a host that is not allowed.
+    private final HttpClient http =
+            HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(TIMEOUT)
+                    .build();
+
+    Sender(NotifyRules rules) {
+        this.rules = rules;
+    }
+
+    void send(Notification asked, PendingNotification pending, JobImage job)
+            throws InterruptedException {
+        Message message = Message.of(pending, job);
+        String key = job.spec().environment().getOrDefault(Delivery.KEY_VARIABLE, "");
+        // Every leader derives the same id, by which a receiver recognizes a repetition.
+        UUID id =
+                UUID.nameUUIDFromBytes(
+                        (pending.id() + "@" + pending.at()).getBytes(StandardCharsets.UTF_8));
+        if (!asked.webhook().isEmpty()) {
+            warn(
+                    message,
+                    "webhook",
+                    rules.refuses(asked.webhook()).isPresent()
+                            ? "its host is not in notifyHosts"
+                            : post(
+                                    new Delivery(
+                                            id.toString(),
+                                            URI.create(asked.webhook()),
+                                            key,
+                                            Json.bytes(message))));
+        }
+        if (asked.webhook().isEmpty() || !asked.to().isEmpty()) {
+            warn(
+                    message,
+                    "command",
+                    rules.command().isEmpty()
+                            ? "notifyCommand is not set"
+                            : run(asked.to().isEmpty() ? message.user() : asked.to(), message));
+        }
+    }
+
+    private static void warn(Message message, String way, String failure) {
+        if (!failure.isEmpty()) {
+            LOG.warn(
+                    "job {}: \"{}\" was not sent by {}: {}",
+                    message.job(),
+                    message.event(),
+                    way,
+                    failure);
+        }
+    }
+
+    /// {@return why it failed; empty when it did not} The URL stays out of the log.
+    private String post(Delivery delivery) throws InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            long waitSeconds = (long) attempt * attempt;
+            HttpRequest request = delivery.request(Instant.now()).timeout(TIMEOUT).build();
+            String failure;
+            try {
+                // The body is not read, so it cannot be endless.
+                HttpResponse<InputStream> response =
+                        http.send(request, HttpResponse.BodyHandlers.ofInputStream());
+                response.body().close();
+                waitSeconds =
+                        Math.max(
+                                waitSeconds,
+                                Delivery.waitSeconds(
+                                        response.headers().firstValue("Retry-After").orElse(""),
+                                        Instant.now()));
+                failure = response.statusCode() / 100 == 2 ? "" : "status " + response.statusCode();
+                if (response.statusCode() < 500 && response.statusCode() != 429) {
+                    return failure;
+                }
+            } catch (IOException unreachable) {
+                failure = unreachable.getClass().getSimpleName();
+            }
+            if (attempt == ATTEMPTS) {
+                return failure;
+            }
+            Thread.sleep(1_000 * waitSeconds);
+        }
+    }
+
+    /// Users' text reaches the command only as variables and input.
+    private String run(String to, Message message) throws InterruptedException {
+        if (!to.matches(Notification.ADDRESSES)) {
+            return "the user's name is no address; set notify.to";
+        }
+        ProcessBuilder builder =
+                new ProcessBuilder("/bin/sh", "-c", rules.command(), "stoker-notify")
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .redirectError(ProcessBuilder.Redirect.DISCARD);
+        builder.environment()
+                .keySet()
+                .retainAll(Set.of("PATH", "HOME", "USER", "LOGNAME", "LANG", "TZ"));
+        builder.environment()
+                .putAll(
+                        Map.of(
+                                "STOKER_TO",
+                                to,
+                                "STOKER_SUBJECT",
+                                message.text(),
+                                "STOKER_EVENT",
+                                message.event(),
+                                "STOKER_JOB_ID",
+                                Long.toString(message.job())));
+        try {
+            Process process = builder.start();
+            try (OutputStream input = process.getOutputStream()) {
+                input.write(Json.bytes(message));
+                input.write('\n');
+            } catch (IOException unread) {
+                // The command need not read its input.
+            }
+            if (process.waitFor(TIMEOUT.multipliedBy(ATTEMPTS))) {
+                return process.exitValue() == 0 ? "" : "exit code " + process.exitValue();
+            }
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+            return "it timed out and was killed";
+        } catch (IOException failed) {
+            return String.valueOf(failed.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        http.shutdownNow();
+    }
+}
