@@ -30,6 +30,7 @@ public interface Check {
                 new QuietCheck(),
                 new SurvivorCheck(),
                 new ServiceCheck(),
+                new PausedGatewayCheck(),
                 new TokenUsageCheck(),
                 new RestartCheck());
     }

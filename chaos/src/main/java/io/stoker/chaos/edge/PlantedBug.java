@@ -390,6 +390,21 @@ public enum PlantedBug {
             "requests-stay-at-lost-node",
             gives("control.service.ServiceLoop", "running", "anyMatch", 1),
             gives("control.service.ServiceLoop", "running", "allMatch", 1)),
+    DEFERRED_DRAIN_LOST(
+            45,
+            "a drain that the limit refused is not retried",
+            "deferred-drain-lost",
+            givesNothing("control.repair.Repairs", "of", "retryDeferred")),
+    NOTIFICATION_LOST(
+            65,
+            "only the leader knows which notifications wait",
+            "notification-not-once",
+            skips("control.state.NotificationTable", "observe", "store")),
+    PAUSED_GATEWAY_IGNORED(
+            35,
+            "a drain does not wait for a paused gateway",
+            "paused-gateway-ignored",
+            gives("control.service.Gateways", "heard", "showsOpenRequests", 0)),
     LARGE_JOBS_KEPT(
             60,
             "ended jobs stay whatever their size",

@@ -87,11 +87,9 @@ final class OperatorSteps {
                     "secret" ->
                     new TeamSteps(client).run(step);
             case "access" -> access(step);
-            case "failover" -> {
-                cluster.failOver(
-                        state -> new Brain(scenario.brain(), ReplayCheck.throughSnapshot(state)));
-                agents.connect(cluster);
-            }
+            case "failover" -> failOver();
+            case "deferred-drain" -> new FailoverSteps(client, this::failOver).deferredDrain();
+            case "notification" -> new FailoverSteps(client, this::failOver).notification();
             case "witnesses" ->
                     client.state()
                             .nodes()
@@ -109,6 +107,11 @@ final class OperatorSteps {
             case String verb when SetUpSteps.VERBS.contains(verb) -> {}
             default -> temporary(step);
         }
+    }
+
+    private void failOver() {
+        cluster.failOver(state -> new Brain(scenario.brain(), ReplayCheck.throughSnapshot(state)));
+        agents.connect(cluster);
     }
 
     private void temporary(Step step) {

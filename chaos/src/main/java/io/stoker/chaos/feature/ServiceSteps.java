@@ -2,6 +2,7 @@ package io.stoker.chaos.feature;
 
 import static io.stoker.chaos.feature.Client.BY;
 
+import io.stoker.chaos.check.PausedGatewayCheck;
 import io.stoker.chaos.check.ServiceCheck;
 import io.stoker.chaos.script.Step;
 import io.stoker.control.Input;
@@ -34,6 +35,7 @@ record ServiceSteps(Client client, Service service) {
                     "eject",
                     "errors",
                     "widen",
+                    "pause-gateway",
                     "exit-worker",
                     "claim-names");
 
@@ -65,6 +67,7 @@ record ServiceSteps(Client client, Service service) {
                             List.of(
                                     new Answers(service.status().target(), 100, step.number(2)),
                                     new Answers(service.status().stable(), 100, step.number(3))));
+            case "pause-gateway" -> ready.ifPresent(this::pauseGateway);
             case "widen" -> widen();
             case "exit-worker" -> ready.ifPresent(this::exitWorker);
             default -> claimNames();
@@ -150,6 +153,21 @@ record ServiceSteps(Client client, Service service) {
         client.send(at ->
                 new Command.ReportWorkerExited(
                         at, one.jobId(), one.epoch(), 0, WorkerExit.SUCCESS));
+    }
+
+    /// A gateway goes silent with a request open at a replica, which is then cancelled.
+    private void pauseGateway(Replica one) {
+        var report =
+                new GatewayReport(
+                        PausedGatewayCheck.GATEWAY,
+                        Long.MAX_VALUE,
+                        List.of(one.epoch()),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of());
+        client.cluster().tell(new Input.GatewayReported(report));
+        client.send(at -> new Command.CancelJob(at, one.jobId(), BY, ""));
     }
 
     private void failProbe(Replica one) {

@@ -54,6 +54,11 @@ public final class ScriptDraw {
             script.steps.addAll(new SlurmDraw(script.draw).steps());
         }
         script.wideReplicas();
+        if (seed % 10 == 5) {
+            script.add(Feature.FAILOVERS, 1, "deferred-drain");
+            script.add(Feature.FAILOVERS, 1, "notification");
+            script.add(Feature.SERVICES, 1, "pause-gateway chat");
+        }
         if (seed % BULKY_EVERY == 0) {
             script.steps.add(new Step(SPAN_SECONDS / 2, "bulky big held: true; run: x"));
         }

@@ -17,12 +17,16 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.raft.Backup;
 import io.stoker.raft.api.JournalException;
 import io.stoker.spec.json.Json;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +39,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -136,6 +143,69 @@ class ThreeControllersIT {
         assertChargedOnce(job);
         assertNewestFeatureLevel();
         assertFollowerSaysItsAgeAndCanBeRemoved();
+    }
+
+    @Test
+    void readsThroughAFollowerSurviveAnElection() throws Exception {
+        start("c1");
+        node = Optional.of(startNode());
+        start("c2", "--join", controllers.getFirst().url());
+        start("c3", "--join", controllers.getFirst().url());
+        // Larger than all buffers on the way.
+        String job =
+                "/api/v1/jobs/" + run("big", "echo done; seq 9000000 > $STOKER_OUTPUT_DIR/all");
+        TestWaits.await()
+                .until(() -> client().get(job).at("status.state").text(), "COMPLETED"::equals);
+        LiveProcess frozen = leader();
+        String url = controllers.get((controllers.indexOf(frozen) + 1) % 3).url() + job;
+        String token = "Bearer " + client().token().orElseThrow();
+        Function<String, HttpRequest> get =
+                path ->
+                        HttpRequest.newBuilder(URI.create(url + path))
+                                .header("Authorization", token)
+                                .build();
+
+        try (HttpClient http = HttpClient.newHttpClient();
+                InputStream begun =
+                        http.send(get.apply("/outputs/download"), BodyHandlers.ofInputStream())
+                                .body()) {
+            var zip = new ZipInputStream(new BufferedInputStream(begun));
+            assertThat(zip.getNextEntry().getName()).isEqualTo("all");
+            frozen.signal("STOP");
+            var replies =
+                    Stream.of("/logs/download", "/logs", "/lines", "/outputs/download?path=missing")
+                            .map(path -> http.sendAsync(get.apply(path), BodyHandlers.ofString()))
+                            .toList();
+
+            assertThat(replies)
+                    .extracting(one -> one.join().statusCode())
+                    .containsExactly(200, 200, 200, 404);
+            assertThat(replies.subList(0, 3))
+                    .allSatisfy(one -> assertThat(one.join().body()).contains("done"));
+            assertThat(zip.transferTo(OutputStream.nullOutputStream())).isEqualTo(70_888_896);
+        } finally {
+            frozen.signal("CONT");
+        }
+    }
+
+    @Test
+    void aKilledLeadersNotificationIsSentAfterItsRestart() throws Exception {
+        Path mail = folder.resolve("mail");
+        // The first try lasts as long as its controller.
+        String command =
+                "if [ -e %1$s ]; then echo $STOKER_EVENT >> %1$s; else : > %1$s; while kill -0 $PPID; do sleep 0.2; done; fi";
+        start("c1", "--notify-command", command.formatted(mail));
+        Shell shell = shell(leader());
+        Files.writeString(
+                folder.resolve("job.yaml"), "{run: x, gpus: 0, held: true, notify: {to: ada}}");
+        assertThat(shell.run("submit", "job.yaml").code()).isZero();
+        assertThat(shell.run("cancel", "1").code()).isZero();
+        TestWaits.await().until(() -> Files.exists(mail));
+
+        controllers.getFirst().kill();
+        controllers.getFirst().restart();
+
+        TestWaits.await().untilAsserted(() -> assertThat(mail).hasContent("cancelled"));
     }
 
     private void assertNewestFeatureLevel() throws JournalException {
