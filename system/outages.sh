@@ -86,15 +86,22 @@ done
 submit finishes 0 "time: {limit: 15s}" && finishes=$job
 submit overruns 0 "time: {limit: 15s}" && overruns=$job
 crash controller
-touch "$work/finishes.end"
+touch "$work/finishes.end" "$work/second.end"
+await "an exit without a controller" gone second
+exited_at=$(date +%s)
+sleep 5
 await "the time limit without a controller" gone overruns
 start_controller
 await "the exit during the outage" job_is "$finishes" "COMPLETED 1"
 await "the timeout during the outage" job_is "$overruns" "TIMED_OUT 1"
 echo "ok: an exit and a time limit during an outage"
 
-touch "$work/second.end"
 await "a free GPU" job_is 2 "COMPLETED 1"
+cli job 2 -o json | jq -e --argjson by "$((exited_at + 3))" 'def seconds: .[:19] + "Z" | fromdate; .status |
+  (.finishedAt | seconds) <= $by and .gpuSeconds.held <= $by - (.submittedAt | seconds)' >/dev/null ||
+  fail "job 2 is charged for the outage after its exit"
+echo "ok: the charge ends at the exit"
+
 await_both_nodes
 sleep 3
 node=$(cut -d' ' -f2 "$work/first")

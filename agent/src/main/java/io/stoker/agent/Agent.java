@@ -359,6 +359,7 @@ public final class Agent implements AutoCloseable {
                 }
                 case AgentAction.RememberExit end -> {
                     journal.exit(end.key(), end.exit(), end.report());
+                    processes.exitTime(end.key()).record(0);
                     running.remove(end.key());
                     synchronized (ended) {
                         ended.put(end.key(), true);
@@ -581,7 +582,6 @@ public final class Agent implements AutoCloseable {
         }
     }
 
-    /// Hears workers.
     private final class Ears implements WorkerListener {
         @Override
         public void up(WorkerKey key, long pid) {

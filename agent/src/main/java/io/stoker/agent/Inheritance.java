@@ -8,6 +8,7 @@ import io.stoker.agent.notify.Voices;
 import io.stoker.agent.process.LeaseGuard;
 import io.stoker.agent.process.ProcessWorkers;
 import io.stoker.agent.workdir.Directories;
+import io.stoker.agent.workdir.ExitTime;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.WorkerExit;
@@ -41,6 +42,7 @@ record Inheritance(
     /// @param data the agent's directory
     Predecessor take(Path data, WitnessState witnesses) throws IOException {
         OptionalLong leaseLeftMillis = LeaseGuard.leftMillis(data);
+        long leaseReadAt = LeaseGuard.now();
         Map<WorkerKey, Boolean> unfinished = journal.started();
         Map<WorkerKey, Predecessor.Found> alive = new LinkedHashMap<>();
         long report = Math.max(journal.nextReport(), System.currentTimeMillis() * 1_000);
@@ -62,17 +64,26 @@ record Inheritance(
                 }
                 case ProcessWorkers.Found.Ended(WorkerExit exit) -> {
                     WorkerLimits limits = journal.limits().getOrDefault(key, WorkerLimits.NONE);
-                    for (CheckpointReport last : lastWords(key)) {
+                    List<CheckpointReport> unread = lastWords(key); long now = LeaseGuard.now(); for (CheckpointReport last : unread) {
                         // As the core has it: what was saved after the lease does not count.
                         if (leaseLeftMillis.isPresent()
-                                && last.agoMillis()
-                                        <= -leaseLeftMillis.getAsLong() - limits.extraMillis()) {
+                                && now - last.agoMillis()
+                                        >= leaseReadAt
+                                                + leaseLeftMillis.getAsLong()
+                                                + limits.extraMillis()) {
                             LOG.warn("ignored a checkpoint of {}: its lease was over", key);
                             continue;
                         }
                         journal.checkpoint(key, last, report++);
                         keep.accept(key, last);
                     }
+                    // What died with the agent or machine ran until the lease was last written.
+                    processes
+                            .exitTime(key)
+                            .record(
+                                    exit.cause() == Cause.NODE
+                                            ? ExitTime.ageMillis(data.resolve("lease"))
+                                            : 0);
                     boolean timedOut = LeaseGuard.timedOut(data, key);
                     journal.exit(
                             key,

@@ -119,6 +119,7 @@ final class Wire {
                                     .setCode(exited.exit().code())
                                     .setCause(exited.exit().cause().name())
                                     .setMessage(exited.exit().message())
+                                    .setAgoMillis(processes.exitTime(exited.key()).agoMillis())
                                     .setReport(exited.report()));
             case Message.GpuFault fault ->
                     out.setFault(

@@ -3,7 +3,10 @@ package io.stoker.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.agent.process.LeaseGuard;
 import io.grpc.ManagedChannel;
+import io.stoker.agent.workdir.ExitTime;
+import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
@@ -12,6 +15,7 @@ import io.stoker.protocol.proto.RunningWorker;
 import io.stoker.protocol.proto.WorkerExited;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,6 +123,59 @@ class AgentSurvivalTest {
 
         Processes.awaitGone(pid);
         Processes.awaitGone(Long.parseLong(Files.readString(left).strip()));
+        TestWaits.await().until(() -> exitTime().agoMillis() > 0);
+    }
+
+    private ExitTime exitTime() {
+        return new ExitTime(new WorkerDirectory(directory.resolve("workers/1.1.0")));
+    }
+
+    @Test
+    void theNextAgentKnowsWhenAWorkerExitedAndWhichCheckpointsCameWithinTheLease()
+            throws Exception {
+        FakeController controller = controller(600_000);
+        Process first = agentProcess(controller.listenOnLoopback());
+        controller.await("a heartbeat", FromAgent::hasHeartbeat);
+        Path go = directory.resolve("go");
+        controller.start(1, 1, 0, script("while [ ! -e " + go + " ]; do sleep 0.02; done"));
+        long pid = controller.awaitStarted(1, 1, 0).getPid();
+        TestWaits.await()
+                .until(() ->
+                        first.children()
+                                .anyMatch(one ->
+                                        one.info()
+                                                .commandLine()
+                                                .orElse("")
+                                                .contains("Enforces a node")));
+        TestWaits.await().until(() -> LeaseGuard.leftMillis(directory).orElse(0) > 100_000); first.destroyForcibly().waitFor();
+        Path worker = directory.resolve("workers/1.1.0");
+        for (String name : List.of("kept", "overwritten", "late")) {
+            Files.writeString(worker.resolve("work/" + name), name);
+        }
+        Path notify =
+                Files.writeString(
+                        worker.resolve("notify"),
+                        "checkpoint --step 1 --path kept\ncheckpoint --step 2 --path overwritten\n");
+        TestWaits.await()
+                .untilAsserted(() -> assertThat(worker.resolve("notify.seen")).isNotEmptyFile());
+        Files.createFile(go);
+        Processes.awaitGone(pid);
+        // The lease ends 0.7 s after the time in its file.
+        String uptime = Files.readString(Path.of("/proc/uptime")).split(" ")[0].replace(".", "");
+        Files.writeString(directory.resolve("lease"), "nobody " + (Long.parseLong(uptime) + 300) + "\n");
+        long ago = exitTime().agoMillis() + 4_500;
+        TestWaits.await().until(() -> exitTime().agoMillis() >= ago);
+        Files.writeString(worker.resolve("work/overwritten"), "again");
+        Files.writeString(notify, "checkpoint --step 3 --path late\n", StandardOpenOption.APPEND);
+        controller.forget();
+
+        agent(controller);
+
+        assertThat(controller.awaitExited(1, 1, 0).getAgoMillis()).isGreaterThanOrEqualTo(ago);
+        assertThat(controller.said())
+                .filteredOn(FromAgent::hasCheckpoint)
+                .extracting(said -> said.getCheckpoint().getReport().getPath())
+                .containsOnly(worker.resolve("work/kept").toString());
     }
 
     @Test
@@ -174,6 +231,9 @@ class AgentSurvivalTest {
         first.close();
         Path spec = directory.resolve("workers/1.1.0/spec");
         Files.writeString(spec, Files.readString(spec).replaceFirst("boot .*", "boot another"));
+        Path lease = Files.writeString(directory.resolve("lease"), "nobody 0\n");
+        Files.setLastModifiedTime(
+                lease, FileTime.fromMillis(System.currentTimeMillis() - 7_200_000));
         controller.forget();
 
         agent(controller);
@@ -182,6 +242,7 @@ class AgentSurvivalTest {
 
         assertThat(exited.getCause()).isEqualTo("NODE");
         assertThat(exited.getMessage()).contains("restarted");
+        assertThat(exited.getAgoMillis()).isGreaterThan(7_000_000);
     }
 
     @Test

@@ -19,7 +19,6 @@ import io.stoker.model.RunningWorker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// A controller's end of one agent's stream: [AgentProtocol] over a simulated wire.
@@ -28,10 +27,10 @@ final class AgentSession implements AgentProtocol.Agent {
     private static final long HEARTBEAT_MILLIS = 1_000;
 
     /// What the agent's shell adds to the messages of its core.
-    record Sender(
-            Hardware hardware, String incarnation, String lineage, BooleanSupplier diskFull) {}
+    record Sender(Hardware hardware, String incarnation, String lineage, Machine machine) {}
 
     private final Replica replica;
+    private final Machine machine;
     private final HealthReports health;
     private final AgentProtocol protocol;
     private final NodeSpec spec;
@@ -55,7 +54,8 @@ final class AgentSession implements AgentProtocol.Agent {
             Consumer<AgentInput> agent) {
         this.replica = replica;
         this.spec = sender.hardware().description();
-        this.health = new HealthReports(sender.diskFull(), sender.hardware());
+        this.health = new HealthReports(() -> sender.machine().diskFull, sender.hardware());
+        this.machine = sender.machine();
         this.incarnation = sender.incarnation();
         this.files = new Lineage.Claim(false, Lineage.parse(sender.lineage()), Lineage.parse(""));
         this.controllers = controllers;
@@ -86,7 +86,10 @@ final class AgentSession implements AgentProtocol.Agent {
                                             m.key().jobId(),
                                             m.key().epoch(),
                                             m.key().rank(),
-                                            m.exit()));
+                                            m.exit(),
+                                            AgentProtocol.exitAgoMillis(
+                                                    machine.exitAgoMillis(m.key()),
+                                                    replica.state().featureLevel())));
             case Message.Checkpoint m ->
                     protocol.report(
                             m.report(),

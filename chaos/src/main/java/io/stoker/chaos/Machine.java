@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /// A machine with its GPUs and the processes of its workers. They outlive the agent, and leave an
@@ -65,6 +66,8 @@ final class Machine {
     private final Map<WorkerKey, Work> live = new TreeMap<>();
     private final Map<WorkerKey, WorkerExit> exits = new TreeMap<>();
     private final Map<WorkerKey, Integer> saves = new TreeMap<>();
+    private final Map<WorkerKey, Long> exitedAt = new TreeMap<>();
+    private final LongSupplier clock;
     private long pauses;
     private Optional<Ears> ears = Optional.empty();
     private long nextWork = 1;
@@ -74,7 +77,8 @@ final class Machine {
 
     /// @param number of its node, as this world counts them
     /// @param kernel in which everything on it runs
-    Machine(int number, long seed, Program kernel, Watcher watcher) {
+    Machine(int number, long seed, Program kernel, LongSupplier clock, Watcher watcher) {
+        this.clock = clock;
         this.number = number;
         this.seed = seed;
         this.kernel = kernel;
@@ -97,6 +101,12 @@ final class Machine {
     /// {@return how a worker ended that does not run}
     WorkerExit exit(WorkerKey key) {
         return exits.getOrDefault(key, KILLED);
+    }
+
+    /// {@return the time since a worker's exit on this machine's clock, as `ExitTime` reads it}
+    long exitAgoMillis(WorkerKey key) {
+        long now = clock.getAsLong();
+        return now - exitedAt.getOrDefault(key, now);
     }
 
     /// Starts the process of a worker. Its course is drawn from its name: the same in every run.
@@ -235,6 +245,7 @@ final class Machine {
         }
         live.remove(work.key());
         exits.put(work.key(), exit);
+        exitedAt.put(work.key(), clock.getAsLong());
         watcher.ended(number, work.key());
         ears.ifPresent(one -> one.down(work.key(), exit));
     }

@@ -90,7 +90,7 @@ final class Node implements NodeAgent.Dial {
                         .build();
         this.hardware = new Hardware(spec);
         this.kernel = new Program(time);
-        this.machine = new Machine(number, trial.seed(), kernel, watcher);
+        this.machine = new Machine(number, trial.seed(), kernel, this::clock, watcher);
         this.names = IntStream.range(0, trial.controllers()).mapToObj(NodeAgent::nameOf).toList();
         startAgent();
         // Not in step with the leader's looks at leases.
@@ -247,10 +247,7 @@ final class Node implements NodeAgent.Dial {
                                         program,
                                         replica,
                                         new AgentSession.Sender(
-                                                hardware,
-                                                "disk",
-                                                memory.lineage,
-                                                () -> machine.diskFull),
+                                                hardware, "disk", memory.lineage, machine),
                                         names,
                                         ears));
         return stream;

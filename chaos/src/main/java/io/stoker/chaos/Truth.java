@@ -4,9 +4,12 @@ import static io.stoker.chaos.Violation.require;
 
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.chaos.history.Watched;
+import io.stoker.chaos.world.Timeline;
 import io.stoker.control.Effect;
 import io.stoker.control.check.Invariants;
+import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
 import io.stoker.model.Allocation;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
@@ -25,6 +28,9 @@ import java.util.TreeSet;
 final class Truth implements Machine.Watcher {
 
     private static final int FULL_CHECK = 100;
+
+    /// More than the fastest clock of a node.
+    private static final double MAX_CLOCK_RATE = 1.021;
 
     private record Process(int node, WorkerKey key, Allocation allocation) {}
 
@@ -52,8 +58,11 @@ final class Truth implements Machine.Watcher {
     private final TreeSet<WorkerKey> excused = new TreeSet<>();
 
     private final Diary diary;
+    private final Timeline time;
+    private final Map<WorkerKey, Long> exitedAt = new TreeMap<>();
 
-    Truth(Diary diary) {
+    Truth(Diary diary, Timeline time) {
+        this.time = time;
         this.diary = diary;
     }
 
@@ -98,6 +107,9 @@ final class Truth implements Machine.Watcher {
         for (Effect.Publish published : events) {
             Event event = published.event();
             diary.note(() -> index + " " + told(event));
+            if (event instanceof Event.AllocationReleased gone) {
+                requireChargeEndsAtExit(command, gone, state);
+            }
             follow(published.at(), event);
             placements.follow(event);
             replacements.follow(event);
@@ -161,7 +173,7 @@ final class Truth implements Machine.Watcher {
                         "I6: job %d releases rank %d twice",
                         gone.jobId(),
                         gone.rank());
-                heldMilliMillis += was.get().milli() * (at - was.get().since());
+                heldMilliMillis += was.get().milli() * (at - gone.agoMillis() - was.get().since());
                 requireHeld(key);
             }
             case Event.CheckpointReported report -> checkpoints.reported(report);
@@ -178,6 +190,27 @@ final class Truth implements Machine.Watcher {
                             end.jobId(),
                             0);
             default -> {}
+        }
+    }
+
+    private void requireChargeEndsAtExit(
+            Command command, Event.AllocationReleased gone, ClusterState state) {
+        var key = new WorkerKey(gone.jobId(), gone.epoch(), gone.rank());
+        require(
+                gone.agoMillis() <= MAX_CLOCK_RATE * (time.now() - exitedAt.getOrDefault(key, 0L)),
+                "I6: job %d is not charged for time in which rank %d ran",
+                gone.jobId(),
+                gone.rank());
+        if (command instanceof Command.ReportWorkerExited report
+                && held.get(key) instanceof Held was
+                && state.jobs().get(gone.jobId()) instanceof Job job
+                && job.attemptOf(gone.epoch()) instanceof Attempt attempt
+                && attempt.workers().size() == 1) {
+            require(
+                    gone.agoMillis() == Math.min(report.agoMillis(), lastAt - was.since()),
+                    "I6: the charge of job %d does not end at its exit, %d ms before the report",
+                    gone.jobId(),
+                    report.agoMillis());
         }
     }
 
@@ -266,6 +299,7 @@ final class Truth implements Machine.Watcher {
     public void ended(int node, WorkerKey key) {
         diary.note(() -> "node %d is rid of %s".formatted(node, key));
         processes.remove(key);
+        exitedAt.put(key, time.now());
         excused.remove(key);
     }
 

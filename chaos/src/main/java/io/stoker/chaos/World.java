@@ -55,7 +55,7 @@ public final class World implements Replica.Listener {
     private World(Trial trial, Optional<Consumer<String>> reader) {
         this.trial = trial;
         this.diary = reader.map(one -> Diary.readBy(time, one)).orElseGet(() -> Diary.unread(time));
-        this.truth = new Truth(diary);
+        this.truth = new Truth(diary, time);
         int hosts = trial.controllers() + trial.nodes();
         this.network = new Network(time, Draws.stream(trial.seed(), "network"), hosts);
         this.group =

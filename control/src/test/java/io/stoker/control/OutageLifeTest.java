@@ -13,6 +13,7 @@ import io.stoker.model.FaultReport;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.LaunchRules;
 import io.stoker.model.LostAfter;
 import io.stoker.model.NodeLease;
 import io.stoker.model.NodeSpec;
@@ -22,6 +23,7 @@ import io.stoker.model.Realm;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workload;
 import java.util.List;
 import java.util.Map;
@@ -214,5 +216,23 @@ class OutageLifeTest {
             assertThat(racks).hasSize(NodeLease.MAX_WITNESSES).doesNotContain(one.spec().rack());
             assertThat(racks.stream().distinct().count()).isGreaterThanOrEqualTo(4);
         }
+    }
+
+    @Test
+    void onlyTheNodeOfAScriptSaysWhetherItEndedInTime() {
+        t.joinReal("n1", 4, 0);
+        long job =
+                run(
+                        JOB.withWorkers(2)
+                                .withWorker(WorkerRequest.gpus(4))
+                                .withLaunch(new LaunchRules(LaunchRules.Launcher.BATCH, 0))
+                                .withTime(new TimeRules(60_000, 0, 0, 0)));
+        witnesses();
+        t = new Theatre(StateRestorer.restore(t.state().image()), t.now + 3_600_000);
+        t.pass(2_000);
+
+        t.exit(job, 0, WorkerExit.SUCCESS);
+
+        assertThat(t.stateOf(job)).isEqualTo(JobState.COMPLETED);
     }
 }

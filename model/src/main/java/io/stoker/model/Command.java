@@ -176,8 +176,15 @@ public sealed interface Command
     record ReviewPromises(long at) implements JobCommand {}
 
     /// Says that a worker ended. Reports may come late or twice, hence the epoch.
-    record ReportWorkerExited(long at, long jobId, long epoch, int rank, WorkerExit exit)
-            implements JobCommand {}
+    ///
+    /// @param agoMillis the time since the exit; 0 for a prompt report, or when it is not known
+    record ReportWorkerExited(
+            long at, long jobId, long epoch, int rank, WorkerExit exit, long agoMillis)
+            implements JobCommand {
+        public ReportWorkerExited(long at, long jobId, long epoch, int rank, WorkerExit exit) {
+            this(at, jobId, epoch, rank, exit, 0);
+        }
+    }
 
     /// Says what became of a checkpoint of one worker.
     ///

@@ -306,8 +306,13 @@ public sealed interface Event
     /// The last worker of the gang started.
     record JobStarted(long jobId, int attempt) implements JobEvent {}
 
-    /// One worker ended.
-    record WorkerExited(long jobId, long epoch, int rank, WorkerExit exit) implements JobEvent {}
+    /// One worker ended. After a late report, `agoMillis` backdates this and the events it causes.
+    record WorkerExited(long jobId, long epoch, int rank, WorkerExit exit, long agoMillis)
+            implements JobEvent {
+        public WorkerExited(long jobId, long epoch, int rank, WorkerExit exit) {
+            this(jobId, epoch, rank, exit, 0);
+        }
+    }
 
     /// A worker saved a checkpoint, or a part of one, or did not.
     ///
@@ -340,11 +345,21 @@ public sealed interface Event
 
     /// An attempt ended. Workers that still live are to be stopped; what they hold is released when
     /// they are gone.
-    record AttemptEnded(long jobId, int attempt, long epoch, Cause cause, String message)
-            implements JobEvent {}
+    record AttemptEnded(
+            long jobId, int attempt, long epoch, Cause cause, String message, long agoMillis)
+            implements JobEvent {
+        public AttemptEnded(long jobId, int attempt, long epoch, Cause cause, String message) {
+            this(jobId, attempt, epoch, cause, message, 0);
+        }
+    }
 
     /// What a worker held is free again.
-    record AllocationReleased(long jobId, long epoch, int rank) implements JobEvent {}
+    record AllocationReleased(long jobId, long epoch, int rank, long agoMillis)
+            implements JobEvent {
+        public AllocationReleased(long jobId, long epoch, int rank) {
+            this(jobId, epoch, rank, 0);
+        }
+    }
 
     /// A job went back to its queue.
     ///
@@ -361,8 +376,14 @@ public sealed interface Event
             Cause cause,
             int exitCode,
             String message,
-            CancelSource cancelSource)
+            CancelSource cancelSource,
+            long agoMillis)
             implements JobEvent {
+        public JobFinished(
+                long jobId, JobState state, Cause cause, int code, String text, CancelSource by) {
+            this(jobId, state, cause, code, text, by, 0);
+        }
+
         public JobFinished(long jobId, JobState state, Cause cause, int exitCode, String message) {
             this(jobId, state, cause, exitCode, message, CancelSource.OTHER);
         }

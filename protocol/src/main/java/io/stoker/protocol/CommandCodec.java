@@ -225,6 +225,7 @@ public final class CommandCodec {
             case Command.ReportWorkerExited c ->
                     record.setReportWorkerExited(
                             CommandRecord.ReportWorkerExited.newBuilder()
+                                    .setAgoMillis(c.agoMillis())
                                     .setJobId(c.jobId())
                                     .setEpoch(c.epoch())
                                     .setRank(c.rank())

@@ -94,7 +94,8 @@ final class NodeCommandCodec {
                         body.getJobId(),
                         body.getEpoch(),
                         body.getRank(),
-                        RecordCodec.decode(body.getExit()));
+                        RecordCodec.decode(body.getExit()),
+                        body.getAgoMillis());
             }
             case REGISTER_NODE -> registerNode(at, record.getRegisterNode());
             case SUSPECT_NODE -> new Command.SuspectNode(at, record.getSuspectNode().getNodeId());

@@ -90,6 +90,16 @@ final class SavedFiles {
         }
     }
 
+    /// {@return when a checkpoint's files last changed; [Long#MAX_VALUE] when that is not known}
+    static long changedAt(CheckpointReport saved, Places places) {
+        try {
+            return places.files()
+                    .access(() -> measure(Path.of(saved.path()).toRealPath(), 0).lastChanged());
+        } catch (IOException gone) {
+            return Long.MAX_VALUE;
+        }
+    }
+
     private static CheckpointReport failed(String why) {
         return CheckpointReport.without(Outcome.FAILED, why);
     }

@@ -134,13 +134,35 @@ final class Voice {
             }
             return !bytes.hasRemaining();
         }
-        String text = new String(bytes.array(), 0, end, StandardCharsets.UTF_8);
-        List<CheckpointReport> told = new ArrayList<>();
-        text.lines().filter(line -> !line.isBlank()).forEach(line -> take(line, now, told));
-        long ago = now - toldAt;
-        thinned(told).forEach(one -> checkpoints.add(ago > 0 ? one.withAgoMillis(ago) : one));
+        checkpoints.addAll(thinned(takeLines(bytes.array(), end, toldAt, now)));
         readTo += end;
         return !bytes.hasRemaining();
+    }
+
+    /// @param writtenAt when the file was last written
+    private List<CheckpointReport> takeLines(byte[] bytes, int end, long writtenAt, long now) {
+        List<CheckpointReport> told = new ArrayList<>();
+        SeenLines seen = null;
+        int from = 0;
+        for (int to = 0; to < end; to++) {
+            if (bytes[to] != '\n') {
+                continue;
+            }
+            String text = new String(bytes, from, to - from, StandardCharsets.UTF_8);
+            List<CheckpointReport> ofLine = new ArrayList<>();
+            text.lines().filter(line -> !line.isBlank()).forEach(line -> take(line, now, ofLine));
+            for (CheckpointReport one : ofLine) {
+                seen = seen == null ? new SeenLines(places.notifications()) : seen;
+                long at = seen.at(readTo + from, text).orElse(writtenAt);
+                if (at < writtenAt && one.saved()) {
+                    // A save after the lease may have overwritten these files.
+                    at = Math.max(at, SavedFiles.changedAt(one, places));
+                }
+                told.add(one.withAgoMillis(Math.max(0, now - Math.min(at, writtenAt))));
+            }
+            from = to + 1;
+        }
+        return told;
     }
 
     /// Each report becomes an entry of the cluster's journal. Of a flood, the newest for each part

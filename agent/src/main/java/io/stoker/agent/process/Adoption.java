@@ -5,6 +5,7 @@ import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.workdir.PartialInput;
+import io.stoker.agent.workdir.ExitTime;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
@@ -59,6 +60,7 @@ record Adoption(Path workers, Cgroups cgroups, Leftovers leftovers, String bootI
         }
         WorkerExit exit = Ends.of(directory, spec.get(), cell, Optional.empty());
         if (!leftovers.sweep(found, List.of()).isEmpty()) {
+            new ExitTime(directory).discard();
             return new Fate.Alive(found); // Its GPUs are in use until the last process is gone.
         }
         leftovers.remove(cell);

@@ -27,6 +27,7 @@ import io.stoker.agent.sandbox.ShortTmp;
 import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.Directories;
+import io.stoker.agent.workdir.ExitTime;
 import io.stoker.agent.workdir.GangFile;
 import io.stoker.agent.workdir.NoticeFile;
 import io.stoker.agent.workdir.WorkerDirectory;
@@ -321,6 +322,10 @@ public final class ProcessWorkers implements AutoCloseable {
         }
     }
 
+    public ExitTime exitTime(WorkerKey key) {
+        return new ExitTime(WorkerDirectory.of(directories.workers(), key));
+    }
+
     public BatchContainers containers() {
         return containers;
     }
@@ -476,6 +481,7 @@ public final class ProcessWorkers implements AutoCloseable {
             release(key, worker, exit);
             return;
         }
+        exitTime(key).discard();
         long next = Math.min(MAX_SWEEP_PAUSE_MILLIS, 2 * pauseMillis);
         if (next == MAX_SWEEP_PAUSE_MILLIS && pauseMillis < next) {
             LOG.warn(

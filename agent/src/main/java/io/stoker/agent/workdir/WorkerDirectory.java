@@ -34,6 +34,7 @@ import java.util.function.Function;
 /// | `stdout.log` | worker | stdout and stderr |
 /// | `stdout.times`, `stdout.gap` | agent | when it grew, what was dropped: see `agent.logs` |
 /// | `exit` | shim | the exit code and a line end |
+/// | `ended` | shim, guard, agent | when it exited: see [ExitTime] |
 /// | `code` | shim | the exit code during a stop, while other processes may still run |
 /// | `stage` | agent | the last stage of the stop that was signalled, and its deadline |
 /// | `cpu` | shim | processor time it used, as `times` prints it |
@@ -43,6 +44,7 @@ import java.util.function.Function;
 /// | `stopped` | agent, before it signals | the cause of the stop |
 /// | `notice` | agent | what is asked of it: a checkpoint, or its end |
 /// | `notify`, `progress` | worker | what it says about itself |
+/// | `notify.seen`, `notify.looked` | guard | when it saw which checkpoint reports; its last read |
 /// | `gang` | agent | its place in its gang, as [GangFile] says |
 /// | `rank`, `joined` | agent | under `retries.scope: worker`: its rank; that it has joined |
 /// | `spare`, `promoted` | agent | of a former warm spare: its old name; its new variables |

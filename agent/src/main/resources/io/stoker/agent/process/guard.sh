@@ -2,7 +2,8 @@
 # Enforces a node's lease and its workers' time limits while the agent is dead or frozen.
 # The file `lease` has "OWNER END", then "WORKER END TERM KILL" for each worker with its own times,
 # all in hundredths of a second since boot.
-data=$1 me=$2.$3 pause=0.5 mark="STOKER_NOTIFY=$1/workers/" end='' limits='' rounds=0
+data=$1 me=$2.$3 pause=0.5 mark="STOKER_NOTIFY=$1/workers/" end='' limits='' rounds=0 copier=''
+read -r boot </proc/sys/kernel/random/boot_id
 
 # Sets `state` to that of the agent PID.STARTTIME; fails when it is gone.
 lives() {
@@ -35,7 +36,8 @@ kill_workers() {
   for pid in "$data/workers/${1%/}"*/pid "$data/workers/${1%/}"*/steps/*/pid; do
     [ -e "${pid%pid}exit" ] && continue
     read -r shim _ <"$pid" || continue
-    grep -Fqs "$mark$1" "/proc/$shim/environ" && ! spared "$shim" && kill -KILL "-$shim"
+    grep -Fqs "$mark$1" "/proc/$shim/environ" && ! spared "$shim" && kill -KILL "-$shim" &&
+      { echo "$boot $seconds" >"${pid%pid}ended" & }
   done
   # Then those that left their groups, and what these started meanwhile.
   for _ in 1 2 3; do
@@ -43,6 +45,19 @@ kill_workers() {
   done
 }
 
+# Records when checkpoint reports were there, so that a later line cannot date them after the lease.
+# It runs in the background, because no worker's file may delay a kill.
+copy_reports() {
+  [ -n "$copier" ] && kill -0 "$copier" && return
+  for file in "$data"/workers/*/notify; do
+    # shellcheck disable=SC3013 # Every sh of Linux has -nt.
+    if [ ! -s "$file" ] || [ -e "${file%notify}ended" ] || [ "$file.looked" -nt "$file" ]; then continue; fi
+    touch "$file.looked" "$file.seen"
+    new=$(head -c 67108864 "$file" | grep -ab '^ *checkpoint ' | tail -n 256 | cut -b -8192 | grep -aFvxf "$file.seen") &&
+      printf '%s\n%s\n' "$new" "$(date +%s%3N)" >>"$file.seen"
+  done &
+  copier=$!
+}
 while sleep "$pause"; do
   if { read -r owner its_end && its_limits= && while read -r line; do
     its_limits="$its_limits $line"
@@ -57,17 +72,20 @@ while sleep "$pause"; do
   fi
   # A directory that was deleted or replaced leaves the last known times in force.
   [ -n "$end" ] || exit 0
-  read -r up _ </proc/uptime
-  up=${up%.*}${up#*.} pause=0.5 spare='' outlive='' due=''
+  read -r seconds _ </proc/uptime
+  up=${seconds%.*}${seconds#*.} pause=0.5 spare='' outlive='' due=''
   # shellcheck disable=SC2086 # The fields are meant to be split.
   set -- $end $limits
   # The agent is about to end them. Should it die first, half a second is too long.
   [ "$up" -ge "$1" ] && [ "$up" -lt "$(($1 + 100))" ] && pause=0.05
+  # An agent that hangs looks alive, but its lease runs out.
+  [ "$up" -ge "$(($1 - 200))" ] && copy_reports
   if lives "$me"; then
     [ "$state" = T ] || [ "$state" = t ] || continue
   elif [ $((rounds % 20)) = 0 ] && [ -z "$(processes '')" ]; then
     exit 0
   fi
+  copy_reports
   rounds=$((rounds + 1))
   shift
   while [ $# -ge 4 ]; do

@@ -27,6 +27,10 @@ public enum PlantedBug {
             1,
             "a repeated report of an exit counts again",
             gives("control.decide.AttemptDecisions", "exited", "exited", 0)),
+    OUTAGE_CHARGED(
+            1,
+            "a job is charged until its exit is reported",
+            gives("control.decide.LateExits", "backdate", "agoMillis", 0L)),
     RETRY_DROPPED(
             1,
             "a job that failed is not tried again",

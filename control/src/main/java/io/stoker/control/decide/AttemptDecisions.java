@@ -94,7 +94,7 @@ final class AttemptDecisions {
         }
         var events = new ArrayList<Event>(8);
         exit(state, c.at(), worker, c.exit(), events);
-        return Decision.done(events, job.id());
+        return Decision.done(LateExits.backdate(state, c, events), job.id());
     }
 
     /// Adds what follows from the end of one worker that had not ended before.
@@ -111,7 +111,7 @@ final class AttemptDecisions {
         }
         if (state.featureLevel() >= FeatureLevel.WITNESSES
                 && (reported.cause() == Cause.TIMEOUT || reported.cause() == Cause.DEADLINE)) {
-            stoppedByNode(worker, reported, events);
+            stoppedByNode(state, worker, reported, events);
             return;
         }
         WorkerExit exit = OwnWish.read(job, reported);
@@ -185,12 +185,18 @@ final class AttemptDecisions {
     }
 
     /// The worker's node enforced a time limit or a deadline while it had no leader.
-    private static void stoppedByNode(Worker worker, WorkerExit exit, List<Event> events) {
+    private static void stoppedByNode(
+            ClusterState state, Worker worker, WorkerExit exit, List<Event> events) {
         Job job = worker.job();
         long epoch = worker.attempt().epoch();
         boolean limit = exit.cause() == Cause.TIMEOUT;
         String message = limit ? overLimit(job) : "did not end before its deadline";
         events.add(new Event.WorkerExited(job.id(), epoch, worker.rank(), exit));
+        if (state.featureLevel() >= FeatureLevel.RELEASE_0_3
+                && worker.waitsForScript()
+                && worker.attempt().startedAt() != 0) {
+            return; // The script may have finished in time, which only its own node knows.
+        }
         events.addAll(JobEnds.endAttempt(job, worker.attempt(), exit.cause(), message));
         events.add(new Event.AllocationReleased(job.id(), epoch, worker.rank()));
         JobState end = limit ? JobState.TIMED_OUT : JobState.DEADLINE_MISSED;

@@ -62,7 +62,7 @@ public final class StateMachine {
             }
             decision =
                     command instanceof Command.CommitPlan plan
-                            ? withEnds(at, plan, withReplacements(at, place(at, plan)))
+                            ? withEnds(at, plan, withReplacements(at, plan, place(at, plan)))
                             : decide(at, command);
             decision = withNodeTests(at, decision);
         } catch (RuntimeException bug) {
@@ -92,7 +92,7 @@ public final class StateMachine {
             return freeMemory(at);
         }
         evolve(at, decision.events());
-        return withConsequences(at, withReplacements(at, withNodeTests(at, decision)));
+        return withConsequences(at, withReplacements(at, command, withNodeTests(at, decision)));
     }
 
     /// A victim that may not be requeued ends with the plan.
@@ -144,7 +144,7 @@ public final class StateMachine {
     }
 
     /// Applies what follows for open replacements from events that are applied already.
-    private Decision withReplacements(long at, Decision decision) {
+    private Decision withReplacements(long at, Command command, Decision decision) {
         List<Attempt> affected = ReplacementProgress.affected(state, decision.events());
         if (affected.isEmpty()) {
             return decision;
@@ -153,7 +153,7 @@ public final class StateMachine {
         for (Attempt attempt : affected) {
             List<Event> next;
             do {
-                next = ReplacementProgress.next(state, attempt);
+                next = LateExits.backdate(state, command, ReplacementProgress.next(state, attempt));
                 add(at, next, all);
             } while (!next.isEmpty());
         }

@@ -230,7 +230,7 @@ public final class TimerLoop implements Loop {
         boolean awaits = false;
         for (Worker worker : live.workers()) {
             int nodeId = worker.allocation().nodeId();
-            if (worker.state() == WorkerState.RUNNING) {
+            if (worker.state() == WorkerState.RUNNING && !worker.waitsForScript()) {
                 if (!state.leases().containsKey(nodeId) || contact.caughtUp(now, nodeId)) {
                     return false;
                 }

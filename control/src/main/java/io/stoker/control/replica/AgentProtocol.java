@@ -40,6 +40,9 @@ public final class AgentProtocol {
     /// How long a registration waits for an election: less than the agent waits for an answer.
     private static final long LEADER_TIMEOUT_MILLIS = 2_000;
 
+    /// A shorter delay between an exit and its report is the node's ordinary clean-up.
+    private static final long LATE_EXIT_MILLIS = 3_000;
+
     /// A registration.
     ///
     /// @param running all workers that the agent knows
@@ -293,6 +296,13 @@ public final class AgentProtocol {
                         agent.reportSeen(number, outcome);
                     }
                 });
+    }
+
+    /// {@return the age to journal for an exit that its agent reports with this age}
+    public static long exitAgoMillis(long reported, int featureLevel) {
+        return reported >= LATE_EXIT_MILLIS && featureLevel >= FeatureLevel.RELEASE_0_3
+                ? reported
+                : 0;
     }
 
     /// @param source of the drain, if the fault drains the node

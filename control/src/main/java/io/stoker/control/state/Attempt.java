@@ -117,7 +117,8 @@ public final class Attempt {
     private Stream<Replacement> unfinished() {
         return Stream.concat(
                 roster.open().stream(),
-                roster.closed().reversed().stream().takeWhile(one -> one.closedAt() == endedAt));
+                roster.closed().reversed().stream()
+                        .takeWhile(one -> !live() && one.closedAt() >= endedAt));
     }
 
     private List<Worker> byRank(Stream<Worker> some) {

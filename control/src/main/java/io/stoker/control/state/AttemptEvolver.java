@@ -40,9 +40,12 @@ final class AttemptEvolver {
         Attempt attempt = JobEvolver.live(job);
         Invariant.require(
                 attempt.epoch == e.epoch(), "I3: job %d epoch %d is not live", job.id, e.epoch());
-        attempt.endedAt = at;
+        attempt.endedAt = at - e.agoMillis();
+        if (e.agoMillis() > 0) {
+            limitToEnd(state, job, attempt);
+        }
         job.attemptEnded();
-        SavedWork.ended(job, attempt, at, e.cause());
+        SavedWork.ended(job, attempt, attempt.endedAt, e.cause());
         CheckpointEvolver.attemptEnded(job, attempt, at, e.cause());
         attempt.cause = e.cause();
         attempt.message = e.message();
@@ -53,12 +56,23 @@ final class AttemptEvolver {
             state.accountant.attemptEnded(job.id, attempt.image());
         }
         state.waits.refresh(job);
-        state.scheduling.running().ending(attempt.epoch, at);
+        state.scheduling.running().ending(attempt.epoch, attempt.endedAt);
         for (Worker worker : attempt.workers) {
             if (!worker.exited()) {
                 worker.state = WorkerState.STOPPING;
             }
         }
+    }
+
+    /// Starts and checkpoints have the time of their report, which may be after a backdated end.
+    private static void limitToEnd(ClusterState state, Job job, Attempt attempt) {
+        if (attempt.startedAt > attempt.endedAt) {
+            attempt.startedAt = attempt.endedAt;
+            job.firstStartedAt = Math.min(job.firstStartedAt, attempt.endedAt);
+            state.scheduling.running().started(attempt.epoch, attempt.startedAt);
+        }
+        long workedFrom = attempt.startedAt + job.spec.checkpoint().startMillis(job.keptMillis);
+        attempt.savedMillis = Math.clamp(attempt.endedAt - workedFrom, 0, attempt.savedMillis);
     }
 
     static void workerStarted(long at, Worker worker) {
@@ -80,7 +94,8 @@ final class AttemptEvolver {
 
     static void workerExited(ClusterState state, long at, Worker worker, Event.WorkerExited e) {
         worker.state = WorkerState.EXITED;
-        worker.exitedAt = at;
+        worker.exitedAt = at - e.agoMillis();
+        worker.startedAt = Math.min(worker.startedAt, worker.exitedAt);
         worker.exit = e.exit();
         if (!worker.left()) {
             worker.attempt.exited++;
@@ -88,8 +103,8 @@ final class AttemptEvolver {
         }
     }
 
-    static void released(ClusterState state, long at, Worker worker) {
-        Ledger.release(state, at, worker);
+    static void released(ClusterState state, long at, Worker worker, Event.AllocationReleased e) {
+        Ledger.release(state, at - e.agoMillis(), worker);
         state.waits.refresh(worker.job);
         JobEvolver.reindex(state, worker.job);
     }

@@ -44,7 +44,7 @@ final class JobEvolver {
                     AttemptEvolver.workerExited(state, at, worker(job, e.epoch(), e.rank()), e);
             case Event.AttemptEnded e -> AttemptEvolver.ended(state, at, job, e);
             case Event.AllocationReleased e ->
-                    AttemptEvolver.released(state, at, worker(job, e.epoch(), e.rank()));
+                    AttemptEvolver.released(state, at, worker(job, e.epoch(), e.rank()), e);
             case Event.JobFinished e -> finished(state, at, job, e);
             case Event.JobForgotten _ -> forgotten(state, job);
             case Event.JobRequeued e -> requeued(state, at, job, e);
@@ -255,7 +255,7 @@ final class JobEvolver {
         CheckpointEvolver.countStored(state, job, -1);
         state.waiting.count(job, -1);
         job.state = e.state();
-        job.finishedAt = at;
+        job.finishedAt = at - e.agoMillis();
         job.cause = e.cause();
         job.exitCode = e.exitCode();
         job.message = e.message();

@@ -33,7 +33,7 @@ final class Ledger {
         worker.holding = true;
     }
 
-    /// Gives back what a worker held, and books the time it held it.
+    /// Gives back what a worker held, and books its time until `at`, which may be in the past.
     static void release(ClusterState state, long at, Worker worker) {
         Invariant.require(
                 worker.holding, "I1: job %d rank %d released twice", worker.job.id, worker.rank());
@@ -42,6 +42,10 @@ final class Ledger {
         state.scheduling.running().released(worker.attempt.epoch, worker.allocation);
         nodeOf(state, worker).removeHolder(worker);
         meter(state, worker, -1);
+        if (at < state.lastAt) {
+            Holding unused = GpuPower.holding(worker.allocation, nodeOf(state, worker).spec, at);
+            state.scheduling.running().tenants().refund(worker.job.spec, worker.allocation, unused);
+        }
         worker.holding = false;
         worker.attempt.holding--;
         Job job = worker.job;
@@ -107,7 +111,7 @@ final class Ledger {
     }
 
     static Booking booking(Node node, Worker worker, long until, long wasted) {
-        long from = heldFrom(worker);
+        long from = worker.heldFrom();
         JobSpec spec = worker.job.spec;
         return new Booking(
                 spec.user(),
@@ -172,8 +176,8 @@ final class Ledger {
     private static GpuTime timeOf(ClusterState state, Job job, Worker worker, long releasedAt) {
         Attempt attempt = worker.attempt;
         long milli = worker.allocation.gpuMilli();
-        long heldFrom = heldFrom(worker);
-        long endedAt = endedAt(worker, releasedAt);
+        long heldFrom = worker.heldFrom();
+        long endedAt = Math.min(releasedAt, Math.max(heldFrom, endedAt(worker, releasedAt)));
         long ranFrom = Math.min(ranFrom(worker), endedAt);
         long startup = milli * (ranFrom - heldFrom);
         long run = milli * (endedAt - ranFrom);

@@ -1,6 +1,7 @@
 package io.stoker.control.state;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.LaunchRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
@@ -60,6 +61,23 @@ public final class Worker {
     /// {@return whether it came after its gang's start}
     public boolean late() {
         return joinedAt != 0;
+    }
+
+    /// {@return whether it only holds its place for the steps of a batch script on rank 0}
+    public boolean waitsForScript() {
+        return rank() != 0 && job.spec.launch().launcher() == LaunchRules.Launcher.BATCH;
+    }
+
+    public long heldFrom() {
+        return joinedAt == 0 ? attempt.placedAt : joinedAt;
+    }
+
+    public long exitedAt() {
+        return exitedAt;
+    }
+
+    public long leftAt() {
+        return leftAt;
     }
 
     WorkerImage image() {

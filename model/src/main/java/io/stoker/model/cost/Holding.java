@@ -4,4 +4,8 @@ package io.stoker.model.cost;
 ///
 /// @param gpuMilli thousandths of a GPU
 /// @param watts what they are estimated to draw together
-public record Holding(String gpuType, long gpuMilli, double watts, long fromAt) {}
+public record Holding(String gpuType, long gpuMilli, double watts, long fromAt) {
+    public Holding notBefore(long at) {
+        return new Holding(gpuType, gpuMilli, watts, Math.max(fromAt, at));
+    }
+}

@@ -29,6 +29,12 @@ public record Meter(
                 totalAt(prices, at));
     }
 
+    /// {@return this meter without what it has counted for a holding}
+    public Meter refund(Prices prices, Holding unused) {
+        Cost counted = prices.cost(unused.notBefore(startedAt), settledAt);
+        return new Meter(gpuType, gpuMilli, milliwatts, startedAt, settledAt, total.minus(counted));
+    }
+
     public Cost totalAt(Prices prices, long at) {
         return gpuMilli == 0 || at <= settledAt
                 ? total

@@ -457,6 +457,15 @@ public final class Tenants {
         eased(tenant);
     }
 
+    /// Takes back what a worker that was just released was charged since `unused` began.
+    public void refund(JobSpec job, Allocation worker, Holding unused) {
+        Tenant tenant = tenant(job.queue());
+        Held held = new Held();
+        held.add(job.realm(), worker, 1);
+        tenant.usage.refund(unused, held.amounts, tenant.spec, prices, halfLifeMillis);
+        tenant.meters.computeIfPresent(unused.gpuType(), (_, one) -> one.refund(prices, unused));
+    }
+
     /// {@return the queue as it was last set; of weight 1 and without limits when nobody set it}
     public QueueSpec spec(String queue) {
         Tenant tenant = find(queue);

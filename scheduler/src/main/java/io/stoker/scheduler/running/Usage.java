@@ -2,6 +2,7 @@ package io.stoker.scheduler.running;
 
 import io.stoker.model.QueueSpec;
 import io.stoker.model.UsageImage;
+import io.stoker.model.cost.Holding;
 import io.stoker.model.cost.Meter;
 import io.stoker.model.cost.Prices;
 import io.stoker.model.cost.QueueLimits;
@@ -124,6 +125,29 @@ final class Usage {
             sum += prices.cost(meter.holding(Math.max(at, began)), now).microDollars();
         }
         return sum;
+    }
+
+    /// Takes back what was counted for a holding; to be called after [#settle].
+    ///
+    /// @param held its amounts, in the order of the averages
+    void refund(Holding unused, long[] held, QueueSpec queue, Prices prices, long halfLifeMillis) {
+        long millis = at - unused.fromAt();
+        if (queue.hasBudget()) {
+            long inWindow = Math.min(millis, Math.floorMod(at, queue.budgetWindowMillis()));
+            spent = Math.max(0, spent - unused.gpuMilli() * inWindow);
+        }
+        if (queue.limits().hasBudget()) {
+            Holding inWindow = unused.notBefore(queue.limits().windowStart(at));
+            spentMicroDollars =
+                    Math.max(0, spentMicroDollars - prices.cost(inWindow, at).microDollars());
+        }
+        if (halfLifeMillis > 0) {
+            long factor = HalfLife.factor(millis, halfLifeMillis);
+            for (int i = 0; i < averages.length; i++) {
+                long amount = held[i] << SHIFT;
+                averages[i] = Math.max(0, averages[i] - amount + HalfLife.times(amount, factor));
+            }
+        }
     }
 
     void resetDollars() {

@@ -85,7 +85,11 @@ final class PrivateEvents {
                             e.jobId(), PrivateFields.hidden(e.spec()), e.pausedUntil());
             case Event.WorkerExited e ->
                     new Event.WorkerExited(
-                            e.jobId(), e.epoch(), e.rank(), PrivateFields.hidden(e.exit()));
+                            e.jobId(),
+                            e.epoch(),
+                            e.rank(),
+                            PrivateFields.hidden(e.exit()),
+                            e.agoMillis());
             case Event.CheckpointReported e -> withoutReport(e);
             case Event.AttemptEnded e -> withoutMessage(e);
             case Event.JobFinished e -> withoutMessage(e);
@@ -137,13 +141,20 @@ final class PrivateEvents {
 
     private Event withoutMessage(Event.AttemptEnded e) {
         String text = reasons.ofAttempt(all.job(e.jobId()), e.attempt(), e.cause(), e.message());
-        return new Event.AttemptEnded(e.jobId(), e.attempt(), e.epoch(), e.cause(), text);
+        return new Event.AttemptEnded(
+                e.jobId(), e.attempt(), e.epoch(), e.cause(), text, e.agoMillis());
     }
 
     private Event withoutMessage(Event.JobFinished e) {
         String text = reasons.ofJob(all.job(e.jobId()), e.cause(), e.message());
         return new Event.JobFinished(
-                e.jobId(), e.state(), e.cause(), e.exitCode(), text, e.cancelSource());
+                e.jobId(),
+                e.state(),
+                e.cause(),
+                e.exitCode(),
+                text,
+                e.cancelSource(),
+                e.agoMillis());
     }
 
     private static Event ofPods(PodEvent event) {

@@ -76,10 +76,11 @@ record WorkerReports(LiveShell shell, AgentProtocol protocol, Optional<Peer> pee
                         m.getCode(),
                         WordsCodec.cause(m.getCause()),
                         NodeLimits.brief(m.getMessage()));
+        long ago = AgentProtocol.exitAgoMillis(m.getAgoMillis(), shell.views().featureLevel());
         protocol.report(
                 m.getReport(),
                 at ->
                         new Command.ReportWorkerExited(
-                                at, m.getJobId(), m.getEpoch(), m.getRank(), exit));
+                                at, m.getJobId(), m.getEpoch(), m.getRank(), exit, ago));
     }
 }

@@ -129,10 +129,10 @@ final class JobMetrics implements Views.EventListener {
                     replaced(e.jobId(), e.replacement(), false);
             case Event.WorkerStarted e -> workerStarted(at, e);
             case Event.JobStarted e -> started(at, e.jobId());
-            case Event.AttemptEnded e -> attemptEnded(at, e);
-            case Event.AllocationReleased e -> released(at, e);
+            case Event.AttemptEnded e -> attemptEnded(at - e.agoMillis(), e);
+            case Event.AllocationReleased e -> released(at - e.agoMillis(), e);
             case Event.JobRequeued e -> requeued(at, e);
-            case Event.JobFinished e -> finished(at, e);
+            case Event.JobFinished e -> finished(at - e.agoMillis(), e);
             case Event.QueueDeleted e -> meters.removeQueue(e.name());
             case Event.NodeJoined _ -> moved("none", "up", "joined");
             case Event.NodeReturned _ -> moved("lost", "up", "returned");
@@ -392,8 +392,8 @@ final class JobMetrics implements Views.EventListener {
             return;
         }
         JobTrack job = attempt.job;
-
-        long ended = hold.endedAt(attempt, at);
+        long began = hold.heldFrom(attempt);
+        long ended = Math.min(at, Math.max(began, hold.endedAt(attempt, at)));
         long ran = hold.ranFrom(attempt, ended);
         countHeld(attempt, hold, ran, at);
         meters.badput.labelValues(job.queue, "draining").inc(gpuSeconds(hold, at - ended));
