@@ -80,7 +80,7 @@ public enum PlantedBug {
     CHARGED_TOO_LITTLE(
             1,
             "a millisecond of each allocation is not accounted",
-            new Edit("control.state.Ledger", "heldFrom", new Edit.OneMore("placedAt"))),
+            new Edit("control.state.Ledger", "timeOf", new Edit.OneMore("heldFrom"))),
     CLOCK_STEP_CHARGED(
             1,
             "a step of the clock counts as run time",
