@@ -64,7 +64,9 @@ record Inheritance(
                 }
                 case ProcessWorkers.Found.Ended(WorkerExit exit) -> {
                     WorkerLimits limits = journal.limits().getOrDefault(key, WorkerLimits.NONE);
-                    List<CheckpointReport> unread = lastWords(key); long now = LeaseGuard.now(); for (CheckpointReport last : unread) {
+                    List<CheckpointReport> unread = lastWords(key);
+                    long now = LeaseGuard.now();
+                    for (CheckpointReport last : unread) {
                         // As the core has it: what was saved after the lease does not count.
                         if (leaseLeftMillis.isPresent()
                                 && now - last.agoMillis()

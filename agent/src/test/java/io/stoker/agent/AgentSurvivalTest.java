@@ -3,8 +3,8 @@ package io.stoker.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.stoker.agent.process.LeaseGuard;
 import io.grpc.ManagedChannel;
+import io.stoker.agent.process.LeaseGuard;
 import io.stoker.agent.workdir.ExitTime;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
@@ -147,7 +147,8 @@ class AgentSurvivalTest {
                                                 .commandLine()
                                                 .orElse("")
                                                 .contains("Enforces a node")));
-        TestWaits.await().until(() -> LeaseGuard.leftMillis(directory).orElse(0) > 100_000); first.destroyForcibly().waitFor();
+        TestWaits.await().until(() -> LeaseGuard.leftMillis(directory).orElse(0) > 100_000);
+        first.destroyForcibly().waitFor();
         Path worker = directory.resolve("workers/1.1.0");
         for (String name : List.of("kept", "overwritten", "late")) {
             Files.writeString(worker.resolve("work/" + name), name);
@@ -162,7 +163,8 @@ class AgentSurvivalTest {
         Processes.awaitGone(pid);
         // The lease ends 0.7 s after the time in its file.
         String uptime = Files.readString(Path.of("/proc/uptime")).split(" ")[0].replace(".", "");
-        Files.writeString(directory.resolve("lease"), "nobody " + (Long.parseLong(uptime) + 300) + "\n");
+        Files.writeString(
+                directory.resolve("lease"), "nobody " + (Long.parseLong(uptime) + 300) + "\n");
         long ago = exitTime().agoMillis() + 4_500;
         TestWaits.await().until(() -> exitTime().agoMillis() >= ago);
         Files.writeString(worker.resolve("work/overwritten"), "again");

@@ -195,23 +195,30 @@ final class Truth implements Machine.Watcher {
 
     private void requireChargeEndsAtExit(
             Command command, Event.AllocationReleased gone, ClusterState state) {
-        var key = new WorkerKey(gone.jobId(), gone.epoch(), gone.rank());
+        if (!(command instanceof Command.ReportWorkerExited report)
+                || !(held.get(new WorkerKey(gone.jobId(), gone.epoch(), gone.rank()))
+                        instanceof Held was)
+                || !(state.jobs().get(gone.jobId()) instanceof Job job)
+                || !(job.attemptOf(gone.epoch()) instanceof Attempt attempt)) {
+            return;
+        }
+        // Cluster time jumps, so only the reported exit can be compared with the true time.
+        long trueAgo =
+                time.now()
+                        - exitedAt.getOrDefault(
+                                new WorkerKey(gone.jobId(), gone.epoch(), report.rank()), 0L);
         require(
-                gone.agoMillis() <= MAX_CLOCK_RATE * (time.now() - exitedAt.getOrDefault(key, 0L)),
+                gone.agoMillis() <= MAX_CLOCK_RATE * trueAgo
+                        && lastAt - gone.agoMillis() >= attempt.at(gone.rank()).exitedAt(),
                 "I6: job %d is not charged for time in which rank %d ran",
                 gone.jobId(),
                 gone.rank());
-        if (command instanceof Command.ReportWorkerExited report
-                && held.get(key) instanceof Held was
-                && state.jobs().get(gone.jobId()) instanceof Job job
-                && job.attemptOf(gone.epoch()) instanceof Attempt attempt
-                && attempt.workers().size() == 1) {
-            require(
-                    gone.agoMillis() == Math.min(report.agoMillis(), lastAt - was.since()),
-                    "I6: the charge of job %d does not end at its exit, %d ms before the report",
-                    gone.jobId(),
-                    report.agoMillis());
-        }
+        require(
+                attempt.workers().size() > 1
+                        || gone.agoMillis() == Math.min(report.agoMillis(), lastAt - was.since()),
+                "I6: the charge of job %d does not end at its exit, %d ms before the report",
+                gone.jobId(),
+                report.agoMillis());
     }
 
     private void requireHeld(WorkerKey key) {
