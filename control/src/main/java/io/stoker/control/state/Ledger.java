@@ -78,7 +78,7 @@ final class Ledger {
 
     /// Whether its work will be lost is not known yet, so that counts as useful.
     private static void bookSoFar(ClusterState state, long at, Worker worker) {
-        long held = worker.allocation.gpuMilli() * (at - heldFrom(worker));
+        long held = worker.allocation.gpuMilli() * (at - worker.heldFrom());
         long useful = worked(worker, at);
         worker.job.account =
                 worker.job.account.plus(new GpuTime(held, held - useful, useful, 0, 0));
@@ -215,11 +215,6 @@ final class Ledger {
             return worker.leftAt;
         }
         return worker.attempt.endedAt == 0 ? releasedAt : worker.attempt.endedAt;
-    }
-
-    private static long heldFrom(Worker worker) {
-        return Math.max(
-                worker.bookedAt, worker.joinedAt == 0 ? worker.attempt.placedAt : worker.joinedAt);
     }
 
     /// {@return since when it ran: with the whole gang, or since its own start when it joined

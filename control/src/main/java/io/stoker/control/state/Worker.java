@@ -69,7 +69,7 @@ public final class Worker {
     }
 
     public long heldFrom() {
-        return joinedAt == 0 ? attempt.placedAt : joinedAt;
+        return Math.max(bookedAt, joinedAt == 0 ? attempt.placedAt : joinedAt);
     }
 
     public long exitedAt() {
