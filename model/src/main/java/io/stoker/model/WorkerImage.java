@@ -12,7 +12,8 @@ import java.util.Optional;
 /// @param exit how it ended
 /// @param joinedAt when it joined its running gang, 0 for a worker of the gang's start
 /// @param leftAt when it left its gang, which shrank, 0 for a member
-/// @param bookedAt until when its time is booked already, because its charge changed; else 0
+/// @param bookedAt when its time was booked, if its charge changed or its exit was backdated; else
+///   0
 public record WorkerImage(
         Allocation allocation,
         WorkerState state,

@@ -56,6 +56,11 @@ final class Ledger {
         job.account = job.account.plus(held);
         ArrayEvolver.released(job, worker.attempt, held);
         book(state, worker, at, held.held() - held.useful());
+        if (at < state.lastAt
+                && !worker.attempt.live()
+                && state.featureLevel >= FeatureLevel.RELEASE_0_3) {
+            worker.bookedAt = state.lastAt;
+        }
         reportIfOver(state, job);
         if (job.array != null) {
             reportIfOver(state, job.array);

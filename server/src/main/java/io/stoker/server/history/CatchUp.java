@@ -68,6 +68,7 @@ final class CatchUp {
     private void book(JobImage job) {
         long first = Long.MAX_VALUE;
         long last = 0;
+        long lastBooked = 0;
         for (AttemptImage attempt : job.attempts()) {
             for (WorkerImage worker : attempt.workers()) {
                 if (!worker.holding()) {
@@ -77,17 +78,18 @@ final class CatchUp {
                                     Math.max(
                                             worker.exitedAt(),
                                             worker.member() ? attempt.endedAt() : worker.leftAt()));
-                    first = Math.min(first, at);
+                    first = Math.min(first, firstBookedAt(attempt, worker, at));
+                    lastBooked = Math.max(lastBooked, Math.max(at, worker.bookedAt()));
                     last = Math.max(last, at);
                 }
             }
         }
-        if (last <= stored.at()) {
+        if (lastBooked <= stored.at()) {
             return;
         }
         AttemptImage oldest = job.attempts().getFirst();
         if (first <= stored.at() || oldest.number() > 1 && job.submittedAt() <= stored.at()) {
-            missingUntil = Math.max(missingUntil, last);
+            missingUntil = Math.max(missingUntil, lastBooked);
             return;
         }
         WorkerImage worker = oldest.workers().getFirst();
@@ -119,5 +121,11 @@ final class CatchUp {
                         true,
                         oldest.number() > 1 || !worker.holding()),
                 at -> whole.share(millis == 0 ? 1 : (double) (at - from) / millis));
+    }
+
+    /// A backdated exit was booked after its release; a changed charge in parts, at unknown times.
+    private static long firstBookedAt(AttemptImage attempt, WorkerImage worker, long releasedAt) {
+        boolean inParts = worker.bookedAt() != 0 && worker.bookedAt() <= releasedAt;
+        return inParts ? attempt.placedAt() : Math.max(releasedAt, worker.bookedAt());
     }
 }
