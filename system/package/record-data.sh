@@ -20,6 +20,8 @@ sed -i '/^tls:/d' .config/stoker/config.yaml
 "$here/../kubernetes/control-plane" "$work/plane" up
 kube() { kubectl --kubeconfig "$work/plane/admin.conf" "$@" >/dev/null; }
 controller_flags=(--kubeconfig "$work/plane/admin.conf" --kube-binding direct --gateway 127.0.0.1:8003)
+# The notification of a cancelled job still waits at the backup.
+controller_flags+=(--notify-command "! grep -q cancelled || sleep 25")
 as_ada() { "${environment[@]}" "STOKER_TOKEN=$(<ada.token)" "$stoker" "$@"; }
 submit() { as_ada submit - --parsable <<<"$1"; }
 agent() {
@@ -115,7 +117,8 @@ echo "-- job 8: a script in a partition, requeued after its end and renamed; job
 as_ada compat slurm -- sbatch --wait -p short -A nlp -t 5 -o /dev/null --wrap true
 as_ada compat slurm -- scontrol requeuehold 8
 as_ada compat slurm -- scontrol update JobId=8 JobName=renamed
-submit '{name: forced, queue: default, gpus: 0, run: "stoker-notify progress --step 3 --loss 1.25; sleep 600"}'
+submit '{name: forced, queue: default, gpus: 0, notify: {to: ada, on: [started, ended]},
+  run: "stoker-notify progress --step 3 --loss 1.25; sleep 600"}'
 await "the stored loss" prints loss zcat controller/curves.json.gz
 cli cancel --force 9
 # shellcheck disable=SC2016 # The job's shell expands it.
@@ -127,7 +130,10 @@ stop controller
 mv controller first
 cli restore cluster.backup --data-dir controller
 start_controller
-later=$(submit '{name: later, queue: nlp, run: [echo, after the restore]}')
+later=$(submit '{name: later, queue: nlp, run: "echo after the restore; until [ -e /run/end ]; do sleep 0.1; done"}')
+await "its start" job_is "$later" "RUNNING 1"
+# Its exit is reported late.
+kill -STOP "${pids[n1]}" && touch /run/end && sleep 3.5 && kill -CONT "${pids[n1]}"
 as_ada wait "$later"
 stop n1
 stop controller
