@@ -14,15 +14,15 @@ class LevelFifteenDataIT extends LevelFourteenDataIT {
         return new Recording(
                 "0.3.0",
                 15,
-                150,
-                "f97b857277b6",
+                145,
+                "660a60aaacce",
                 96,
-                "5beec550eb93",
+                "d7ed2fc5f899",
                 "10 jobs, 3 nodes and 3 queues",
                 "1013",
                 "[0-9.]+ +[0-9.]+",
                 "8",
-                ",0.003499,6.2,0.001050,");
+                ",0.003554,8.4,0.001066,");
     }
 
     @Override
