@@ -72,7 +72,11 @@ class AggregatorIT {
 
             awaitCarried(cluster);
 
-            assertThat(metric(cluster, "stoker_aggregators")).isEqualTo(1);
+            // A pause of two heartbeats starts another handover, during which the gauge is 0.
+            double aggregators =
+                    TestWaits.await()
+                            .until(() -> metric(cluster, "stoker_aggregators"), count -> count > 0);
+            assertThat(aggregators).isEqualTo(1);
             Shell shell = new Shell(folder).set("STOKER_SERVER", cluster.url());
             assertThat(shell.run("nodes").out().lines())
                     .filteredOn(line -> line.contains("n3") || line.contains("n4"))
