@@ -17,7 +17,7 @@ import java.util.Map;
 /// heap. Such a gang takes little memory while it waits, so the heap's use does not show it in
 /// time. The fleet itself bounds all other workers.
 final class SmallWorkers {
-    /// Three eighths of the heap, at 3 KiB for a running worker.
+    /// Half of the heap, for workers that each keep eight attempts with their exit messages.
     private static final int HEAP_BYTES_PER_WORKER = 8 << 10;
 
     private static final long COUNT_MILLIS = 1_000;
