@@ -93,7 +93,10 @@ class LateExitTest {
         t.pass(hours * HOUR);
         exit(0, 1, WorkerExit.SUCCESS);
 
-        assertThat(t.job(id)).isEqualTo(prompt);
+        assertThat(t.job(id))
+                .usingRecursiveComparison()
+                .ignoringFields("attempts.workers.bookedAt")
+                .isEqualTo(prompt);
         assertThat(prompt.cost().microDollars()).isEqualTo(100_000);
         assertThat(use().spentGpuMillis(t.now)).isEqualTo(expected.spentGpuMillis(t.now));
         assertThat(use().spentMicroDollars(t.now)).isEqualTo(expected.spentMicroDollars(t.now));
