@@ -104,7 +104,7 @@ class PreemptionFaultsTest {
     /// comes, and nobody is stopped more often than others came.
     @Seeded
     @ParameterizedTest
-    @ValueSource(ints = {14_543, 14_544, 14_549, 14_564})
+    @ValueSource(ints = {14_543, 14_544, 14_549, 14_564, 563_634_526})
     void queuesThatBorrowFromEachOtherDoNotTakeTurnsForEver(int seed) {
         for (int node = 0; node < 3; node++) {
             t.joinReal("n" + node, 8, 0);

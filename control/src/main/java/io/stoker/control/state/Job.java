@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// One job of the state. Changed by [Evolver] alone.
 public final class Job {
 
+    private static final int THRASHING_ATTEMPTS = 4;
+    private static final long THRASHING_MILLIS = 600_000;
+
     /// Ended attempts that are kept for people to look at; older ones are dropped once nothing of
     /// theirs is held any more.
     public static final int ATTEMPTS_KEPT = 8;
@@ -195,7 +198,22 @@ public final class Job {
     }
 
     Progress progress() {
-        return Progress.of(account, keptMillis, firstStartedAt, lastEndedAt());
+        return Progress.of(account, keptMillis, firstStartedAt, lastEndedAt())
+                .withThrashing(thrashing());
+    }
+
+    private boolean thrashing() {
+        long shortMillis = spec.preemption().minRunMillis() + THRASHING_MILLIS;
+        return attempts.size() >= THRASHING_ATTEMPTS
+                && attempts.reversed().stream()
+                                .filter(one -> one.endedAt != 0)
+                                .takeWhile(one ->
+                                        one.cause == Cause.PREEMPTED
+                                                && (one.startedAt == 0
+                                                        || one.endedAt - one.startedAt
+                                                                <= shortMillis))
+                                .count()
+                        >= THRASHING_ATTEMPTS;
     }
 
     /// {@return when its last attempt ended, 0 before}

@@ -97,6 +97,11 @@ public record PendingJob(
                 priority,
                 queuedAt,
                 avoidNodes,
-                new Progress(ran.attainedGpuMillis(), before + saved, ran.firstStartedAt(), now));
+                new Progress(
+                        ran.attainedGpuMillis(),
+                        before + saved,
+                        ran.firstStartedAt(),
+                        now,
+                        progress.thrashing()));
     }
 }

@@ -11,7 +11,16 @@ import io.stoker.model.JobImage;
 /// @param keptMillis run time that a next attempt need not repeat, thanks to checkpoints
 /// @param firstStartedAt when it first ran, epoch ms; 0 before
 /// @param endedAt when its last attempt ended, epoch ms; 0 before
-public record Progress(long attainedGpuMillis, long keptMillis, long firstStartedAt, long endedAt) {
+/// @param thrashing whether its last attempts were all preempted soon after they began
+public record Progress(
+        long attainedGpuMillis,
+        long keptMillis,
+        long firstStartedAt,
+        long endedAt,
+        boolean thrashing) {
+    public Progress(long attainedGpuMillis, long keptMillis, long firstStartedAt, long endedAt) {
+        this(attainedGpuMillis, keptMillis, firstStartedAt, endedAt, false);
+    }
 
     /// Never ran.
     public static final Progress NONE = new Progress(0, 0, 0, 0);
@@ -42,5 +51,11 @@ public record Progress(long attainedGpuMillis, long keptMillis, long firstStarte
                 keptMillis + ran,
                 firstStartedAt == 0 ? startedAt : firstStartedAt,
                 untilAt);
+    }
+
+    public Progress withThrashing(boolean value) {
+        return value == thrashing
+                ? this
+                : new Progress(attainedGpuMillis, keptMillis, firstStartedAt, endedAt, value);
     }
 }

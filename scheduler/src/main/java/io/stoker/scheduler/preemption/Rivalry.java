@@ -300,7 +300,11 @@ final class Rivalry {
         }
         long borrowed = quotas.get().borrowedWith(wanted.spec());
         for (RunningGang gang : running.ofQueue(wanted.spec().queue())) {
-            if (borrowed <= 0 || gang.job().priority() > mostPriority(wanted)) {
+            // Lower gangs that stay can still make it a borrower, so a thrashing job counts on
+            // none.
+            if (borrowed <= 0
+                    || wanted.progress().thrashing()
+                    || gang.job().priority() > mostPriority(wanted)) {
                 break;
             }
             borrowed -= yieldsInQueue(gang, wanted) ? quotas.get().counted(gang) : 0;
