@@ -153,6 +153,7 @@ public final class ProgressOracle {
                 }
                 Set<String> closed = promisedToOthers(other);
                 closed.addAll(kept);
+                closed.addAll(reservedAfterWindows(other));
                 if (cluster.excluding(closed).fits(other)) {
                     continue;
                 }
