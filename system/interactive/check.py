@@ -227,7 +227,7 @@ def check_idle() -> None:
     assert "idle" in output("logs", job)
 
 
-def start(folder: str, name: str, agents: str, *words: str) -> tuple[subprocess.Popen[bytes], str]:
+def start(folder: str, name: str, *words: str, agents: str = "") -> tuple[subprocess.Popen[bytes], str]:
     http = free_port()
     ports = [
         "--http",
@@ -235,7 +235,7 @@ def start(folder: str, name: str, agents: str, *words: str) -> tuple[subprocess.
         "--raft",
         f"127.0.0.1:{free_port()}",
         "--agents",
-        agents,
+        agents or f"127.0.0.1:{free_port()}",
     ]
     with open(f"{folder}/{name}.log", "wb") as log:
         process = subprocess.Popen(
@@ -250,7 +250,7 @@ def start(folder: str, name: str, agents: str, *words: str) -> tuple[subprocess.
 def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         agents = f"127.0.0.1:{free_port()}"
-        leader, url = start(folder, "one", agents, "up", "--gpus", "2", "--gateway", "off")
+        leader, url = start(folder, "one", "up", "--gpus", "2", "--gateway", "off", agents=agents)
         processes = [leader]
         try:
             until("the controller is ready", lambda: fetch(url + "/readyz") and os.path.exists(f"{folder}/one/token"))
@@ -269,8 +269,7 @@ def main() -> None:
             check_lost_input(agents, folder)
             print("passed: check_lost_input", flush=True)
             output("drain", "lost")
-            agents = f"127.0.0.1:{free_port()}"
-            follower, os.environ["STOKER_SERVER"] = start(folder, "two", agents, "controller", "--join", url)
+            follower, os.environ["STOKER_SERVER"] = start(folder, "two", "controller", "--join", url)
             processes.insert(0, follower)
             until("the follower is ready", lambda: fetch(os.environ["STOKER_SERVER"] + "/readyz"))
             check_terminal()
