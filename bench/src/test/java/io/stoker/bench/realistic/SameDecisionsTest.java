@@ -27,6 +27,8 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 /// The scheduler's indexes only save work. `same-decisions.txt` holds, for seeded overloaded
 /// queues, a digest of when each job started and ended under a scheduler that tried every job in
 /// turn and every promise at every time.
+///
+/// Runs that a later rule changes are recorded with the indexed scheduler.
 class SameDecisionsTest {
     private static final List<String> ORDERS = List.of("priority", "multifactor", "fair");
     private static final List<String> PLACEMENTS = List.of("best-fit", "spread", "gpu-packing");
