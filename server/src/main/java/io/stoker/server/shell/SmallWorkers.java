@@ -13,12 +13,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Bounds the gangs whose workers are so small that the fleet has room for more of them than the
-/// heap. Such a gang takes little memory while it waits, so the heap's use does not show it in
+/// Bounds the gangs and arrays whose workers are so small that the fleet has room for more of them
+/// than the heap. They take little memory while they wait, so the heap's use does not show them in
 /// time. The fleet itself bounds all other workers.
 final class SmallWorkers {
     /// Half of the heap, for workers that each keep eight attempts with their exit messages.
     private static final int HEAP_BYTES_PER_WORKER = 8 << 10;
+
+    /// Large arrays are common, so only those are refused whose first attempts would fill the heap.
+    private static final int TASKS_PER_WORKER = 4;
 
     private static final long COUNT_MILLIS = 1_000;
 
@@ -37,7 +40,7 @@ final class SmallWorkers {
 
     /// @throws OverloadedException if the heap could not hold these jobs' workers beside the others
     void require(long now, List<JobSpec> jobs, ClusterState state, boolean dryRun) {
-        if (jobs.stream().allMatch(job -> size(job) == 1)) {
+        if (jobs.stream().allMatch(job -> size(job) == 1 && job.array().isEmpty())) {
             return;
         }
         measureFleet(now, state);
@@ -50,7 +53,7 @@ final class SmallWorkers {
         boolean holdsLittle = held.getOrDefault(user, 0L) + added <= maxWorkers / 256;
         if (total + added > maxWorkers + (holdsLittle ? maxWorkers / 16 : 0)) {
             throw new OverloadedException(
-                    "workers: the controller's memory holds %d workers of so few resources, and unfinished gangs would have %d; ask for fewer and larger workers, throttle an array, wait until some have ended, or start it with a larger STOKER_HEAP"
+                    "workers: the controller's memory holds %d workers of so few resources, and unfinished gangs and arrays would count as %d; ask for fewer and larger workers, throttle an array, wait until some have ended, or start it with a larger STOKER_HEAP"
                             .formatted(maxWorkers, total + added));
         }
         if (!dryRun) {
@@ -63,28 +66,34 @@ final class SmallWorkers {
     }
 
     private long workers(JobSpec job) {
-        if (size(job) == 1 || job.task().isPresent()) {
+        if (job.task().isPresent()) {
             return 0;
+        }
+        int tasks = job.array().map(SmallWorkers::concurrentTasks).orElse(1);
+        if (size(job) == 1) {
+            return fleetHolds(maxWorkers * TASKS_PER_WORKER, job.worker())
+                    ? tasks / TASKS_PER_WORKER
+                    : 0;
         }
         long each =
                 job.roles().stream()
-                        .filter(role -> isSmall(role.worker()))
+                        .filter(role -> fleetHolds(maxWorkers, role.worker()))
                         .mapToLong(Role::workers)
                         .sum();
-        if (job.roles().isEmpty() && isSmall(job.worker())) {
+        if (job.roles().isEmpty() && fleetHolds(maxWorkers, job.worker())) {
             each = size(job);
         }
-        return each * job.array().map(SmallWorkers::concurrentTasks).orElse(1);
+        return each * tasks;
     }
 
     private static int concurrentTasks(ArrayRules array) {
         return array.throttle() > 0 ? Math.min(array.throttle(), array.count()) : array.count();
     }
 
-    private boolean isSmall(WorkerRequest worker) {
-        return worker.cpuMilli() <= cpuMilli / maxWorkers
-                && worker.gpus().totalMilli() <= gpuMilli / maxWorkers
-                && worker.memoryMib() <= memoryMib / maxWorkers;
+    private boolean fleetHolds(long count, WorkerRequest worker) {
+        return worker.cpuMilli() <= cpuMilli / count
+                && worker.gpus().totalMilli() <= gpuMilli / count
+                && worker.memoryMib() <= memoryMib / count;
     }
 
     private void measureFleet(long now, ClusterState state) {

@@ -161,4 +161,26 @@ class HeapRoomTest {
         ask(4_000, new Command.CancelJob(4_000, 51, "ada", ""));
         submit.accept(6_000L, small.withWorkers(90_000));
     }
+
+    @Test
+    void anArrayIsRefusedOnlyIfItsRunningTasksWouldFillTheHeap() {
+        liveBytes = 0;
+        NodeSpec node = NodeSpec.simulated("n", 8, "H100").withCapacity(1_000_000, 1 << 20);
+        ask(2_000, new Command.RegisterNode(2_000, node, "boot", List.of()));
+        BiConsumer<Integer, String> submit =
+                (cpuMilli, tasks) -> {
+                    JobSpec array =
+                            JobSpec.named("x")
+                                    .withWorker(new WorkerRequest(GpuRequest.NONE, cpuMilli, 0))
+                                    .withArray(ArrayRules.parse(tasks));
+                    ask(2_000, new Command.SubmitJob(2_000, array, Optional.empty()));
+                };
+
+        assertThatThrownBy(() -> submit.accept(1, "1-1000000"))
+                .hasMessageContainingAll("250000", "throttle");
+        submit.accept(2, "1-1000000");
+        submit.accept(1, "1-1000000%1000");
+        submit.accept(1, "1-500000");
+        assertThatThrownBy(() -> submit.accept(1, "1-40000")).hasMessageContaining("135250");
+    }
 }
