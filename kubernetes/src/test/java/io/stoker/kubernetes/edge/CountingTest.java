@@ -135,6 +135,21 @@ class CountingTest {
         assertThat(cluster.nodesOf("own")).hasSize(kept);
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, 8, 3000", "8, 4, 1000"})
+    void aQuotaCountsTheNodeShareOfAResizedPod(int before, int after, long extraGpuMilli) {
+        cluster.node("a", "cpu: 16, nvidia.com/gpu: 8");
+        cluster.pods("own", 1, "nvidia.com/gpu: 1, cpu: " + before, "");
+        var state = cluster.state();
+        String queue = state.queueOf(1).orElseThrow();
+        var unusable = state.scheduling().running().unusable(state.free());
+        assertThat(unusable.of(queue).extra()).isEqualTo(before * 500L - 1_000);
+
+        resize(after);
+
+        assertThat(unusable.of(queue).extra()).isEqualTo(extraGpuMilli);
+    }
+
     @Test
     void aNodeWithPodsGetsItsBlockLater() {
         cluster.node("a", "nvidia.com/gpu: 1");

@@ -123,8 +123,8 @@ public final class NodeShares {
         return lastMaximum;
     }
 
-    /// {@return what a gang makes unusable where it stands} It is never above [#most]: a job that
-    /// reclaimed within its quota would otherwise be reclaimed in turn.
+    /// {@return what a gang makes unusable where it stands} It is above [#most] only if a pod has
+    /// grown: a job that reclaimed within its quota would otherwise be reclaimed in turn.
     public long held(JobSpec job, List<Allocation> workers) {
         Level level = job.topology().exclusive().orElse(null);
         var closed = new BitSet();
@@ -147,7 +147,18 @@ public final class NodeShares {
                 extra += (closed.get(node) ? 0 : close(level, node, closed)) - worker.gpuMilli();
             }
         }
-        return extra <= 0 ? 0 : Math.min(extra, most(job, workers.size()));
+        if (extra <= 0) {
+            return 0;
+        }
+        boolean grown =
+                job.workload().standsForPods()
+                        && workers.stream().anyMatch(worker -> hasGrown(job, worker));
+        return grown ? extra : Math.min(extra, most(job, workers.size()));
+    }
+
+    private static boolean hasGrown(JobSpec job, Allocation worker) {
+        WorkerRequest asked = job.workerOf(worker.rank());
+        return worker.cpuMilli() > asked.cpuMilli() || worker.memoryMib() > asked.memoryMib();
     }
 
     /// {@return the GPUs of a node's domain, whose nodes are added to the set}
