@@ -8,7 +8,6 @@ import io.stoker.agent.container.ImagePulls;
 import io.stoker.agent.core.AgentAction;
 import io.stoker.agent.core.AgentCore;
 import io.stoker.agent.core.AgentInput;
-import io.stoker.agent.core.Recent;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
 import io.stoker.agent.gpu.GpuReport;
@@ -44,7 +43,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -65,7 +63,6 @@ public final class Agent implements AutoCloseable {
     private static final long LONGEST_WAIT_MILLIS = 60_000;
     private static final int MOST_AT_ONCE = 1_000;
     private static final long ANY_STREAM = 0;
-    private static final int MOST_REMEMBERED_ENDS = 50_000;
     private static final long PREPARE_STOP_MILLIS = 3_000;
     private static final long LINGER_MILLIS = 250;
     private static final long SHUTDOWN_GRACE_MILLIS = 5_000;
@@ -104,8 +101,8 @@ public final class Agent implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final BlockingQueue<Heard> heard = new LinkedBlockingQueue<>();
     private volatile boolean registered;
-    private final Set<WorkerKey> running = ConcurrentHashMap.newKeySet();
-    private final Recent<WorkerKey, Boolean> ended = new Recent<>(MOST_REMEMBERED_ENDS);
+    private final KnownWorkers known = new KnownWorkers();
+    private final Set<WorkerKey> running = known.running();
     private volatile boolean closing;
     private volatile boolean readyToStop;
     private volatile boolean refusesStarts;
@@ -173,8 +170,7 @@ public final class Agent implements AutoCloseable {
         this.foreignFiles = new ForeignFiles(directory.path(), directories, checkpoints);
         Inheritance inheritance =
                 new Inheritance(journal, processes, directories, voices, this::hear, this::keep);
-        journal.ends().keySet().forEach(key -> ended.put(key, true));
-        Predicate<WorkerKey> known = key -> running.contains(key) || endedHere(key);
+        journal.ends().keySet().forEach(known::ended);
 
         this.oldFiles =
                 new OldFiles(
@@ -209,8 +205,8 @@ public final class Agent implements AutoCloseable {
         this.requests =
                 new SideRequests(
                         link,
-                        new LogPieces(directories.workers(), known),
-                        new LogLineReads(directories.workers(), known),
+                        new LogPieces(directories.workers(), known::contains),
+                        new LogLineReads(directories.workers(), known::contains),
                         slurm,
                         tunnels,
                         pulls,
@@ -360,10 +356,7 @@ public final class Agent implements AutoCloseable {
                 case AgentAction.RememberExit end -> {
                     journal.exit(end.key(), end.exit(), end.report());
                     processes.exitTime(end.key()).record(0);
-                    running.remove(end.key());
-                    synchronized (ended) {
-                        ended.put(end.key(), true);
-                    }
+                    known.ended(end.key());
                 }
                 case AgentAction.RememberCheckpoint one -> {
                     journal.checkpoint(one.key(), one.checkpoint(), one.report());
@@ -462,9 +455,7 @@ public final class Agent implements AutoCloseable {
     private void forget(Fork fork) {
         journal.forget(fork);
         progress.drop(key -> key.beyond(fork));
-        synchronized (ended) {
-            ended.oldestFirst().keySet().removeIf(key -> key.beyond(fork));
-        }
+        known.forget(fork);
     }
 
     private void say(FromAgent message) {
@@ -479,12 +470,6 @@ public final class Agent implements AutoCloseable {
 
     private void tell(AgentInput input) {
         heard.add(new Heard(ANY_STREAM, input));
-    }
-
-    private boolean endedHere(WorkerKey key) {
-        synchronized (ended) {
-            return ended.contains(key);
-        }
     }
 
     private static long now() {
