@@ -96,4 +96,17 @@ class LeaseGuardTest {
         assertThat(exitCode(unknown)).isEqualTo(137);
         assertThat(known.isAlive()).isTrue();
     }
+
+    @Test
+    void aScriptGetsTermBeforeItsChildEnds() throws Exception {
+        // The other children keep the guard busy, should it begin with the youngest process.
+        Process script =
+                worker(
+                        "1.1.0",
+                        "for _ in $(seq 200); do sleep 60 & done; sh -c 'echo; exec sleep 60'; exit 0");
+
+        guard("%1$s\n1.1.0 %1$s 0 %1$s".formatted(NEVER));
+
+        assertThat(exitCode(script)).isEqualTo(143);
+    }
 }
