@@ -2,6 +2,7 @@ package io.stoker.scheduler;
 
 import static io.stoker.model.Realm.SIMULATED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.Draws;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 
 /// Limits and quotas of queues and limits of users over long seeded histories: no start ever goes
 /// over one, and nobody who is within all of them and fits is kept waiting.
@@ -58,6 +60,12 @@ class LimitsPropertyTest {
         if (Seeds.areFixed()) {
             assertThat(nextId).isGreaterThan(300);
         }
+    }
+
+    /// In this run a limit is lifted while the cluster gets its first quota or loses its last.
+    @Test
+    void aLiftedLimitWakesItsJobsWhenQuotasComeOrGo() {
+        limitsHoldAndNobodyWaitsForNothing(1_899_460_650);
     }
 
     private void define(QueueSpec queue) {

@@ -160,7 +160,7 @@ public final class Tenants {
     private final TreeMap<Long, Integer> tasksOf = new TreeMap<>();
     private long version;
 
-    /// Grows with each change that may help the jobs of any queue.
+    /// The `version` of the last change that may help the jobs of any queue.
     private long sharedVersion;
 
     private int withQuota;
@@ -242,7 +242,7 @@ public final class Tenants {
             tenant.usage.resetDollars();
         }
         tenant.spec = spec;
-        sharedVersion++;
+        sharedVersion = ++version;
         tenant.held.changed();
         tenant.byUser.values().forEach(Held::changed);
         quotaLayout = null;
@@ -259,7 +259,7 @@ public final class Tenants {
         if (tenant != null) {
             withLimit -= hasLimit(tenant.spec) ? 1 : 0;
             withQuota -= tenant.spec.hasQuota() ? 1 : 0;
-            version++;
+            sharedVersion = ++version;
         }
     }
 
@@ -554,7 +554,7 @@ public final class Tenants {
     /// {@return the same for one queue; with quotas, what one queue gives back helps others}
     public long version(String queue) {
         Tenant tenant = find(queue);
-        return anyQuota() ? version : sharedVersion + (tenant == null ? 0 : tenant.version);
+        return anyQuota() ? version : Math.max(sharedVersion, tenant == null ? 0 : tenant.version);
     }
 
     private void holdInLayout(String queue, long gpuMilli) {
@@ -565,9 +565,8 @@ public final class Tenants {
 
     /// A queue with guests may hold back the jobs of any queue.
     private void eased(Tenant tenant) {
-        sharedVersion += tenant.hasGuests ? 1 : 0;
-        tenant.version++;
-        version++;
+        tenant.version = ++version;
+        sharedVersion = tenant.hasGuests ? version : sharedVersion;
     }
 
     private @Nullable Tenant find(String queue) {
