@@ -21,6 +21,7 @@ import io.stoker.model.Plan;
 import io.stoker.model.PodEvent;
 import io.stoker.model.Rejection;
 import io.stoker.model.feature.NoRequeue;
+import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.placement.PlaceShape;
 import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.rule.Rules;
@@ -139,6 +140,11 @@ public final class ClaimDecisions {
                     || !mayClaim(job, victims, draining)
                     || job.liveAttempt() != null && endsWhenStopped(state, job)) {
                 return stale(claim.jobId(), "it does not wait for a place");
+            }
+            if (state.featureLevel() >= FeatureLevel.RELEASE_0_3
+                    && PodJob.neverPreempts(job.spec())
+                    && group.evictions().stream().anyMatch(one -> one.forJobId() == job.id())) {
+                return stale(job.id(), "its pods do not preempt any more");
             }
             Run run = Run.claim(job.pending(), state.lastAt(), 0);
             runs.put(run, claim.workers());
