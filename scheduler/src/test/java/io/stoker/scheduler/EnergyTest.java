@@ -22,9 +22,13 @@ import io.stoker.scheduler.state.Policies;
 import io.stoker.testing.SeededRange;
 import io.stoker.testing.Seeds;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The energy and the intelligent placement, and power budgets under all placements.
@@ -206,5 +210,27 @@ class EnergyTest {
 
     private long drawn(Level level, String domain) {
         return Math.ceilDiv(free.drawnMilliwatts(level, domain).orElseThrow(), 1_000);
+    }
+
+    /// The budget has room for eight busy A100, but not for four of them beside four H100.
+    @ParameterizedTest
+    @CsvSource({"best-fit, false, 0", "stoker, false, 0", "best-fit, true, 0", "best-fit, true, 1"})
+    void aGangTakesTheGpusOnWhichItFitsTheBudget(String placement, boolean inOneRack, int shift) {
+        List<String> types = Arrays.asList("H100", "H100", "A100", "A100");
+        Collections.rotate(types, shift);
+        for (int node = 0; node < types.size(); node++) {
+            free.addNode(node, NodeSpec.simulated("n" + node, 4, types.get(node)).in("b1", "r1"));
+        }
+        free.budget(new PowerBudget(Level.RACK, "b1/r1", 4_400));
+        JobSpec gang =
+                spec(2, WorkerRequest.gpus(4))
+                        .withTopology(
+                                TopologyRules.NONE.toBuilder()
+                                        .required(Optional.of(Level.RACK).filter(_ -> inOneRack))
+                                        .build());
+
+        assertThat(place(placement, gang))
+                .extracting(worker -> types.get(worker.nodeId()))
+                .containsExactly("A100", "A100");
     }
 }

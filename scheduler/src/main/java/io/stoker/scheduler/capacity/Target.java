@@ -2,8 +2,10 @@ package io.stoker.scheduler.capacity;
 
 import io.stoker.model.GpuRequest;
 import io.stoker.model.Realm;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.IntConsumer;
 
 /// The pools that workers with one GPU request may use, best preference first. It stays right as
@@ -86,6 +88,22 @@ public final class Target {
             }
         }
         return count;
+    }
+
+    /// {@return its pools by the power that a GPU of such a worker adds, lowest first}
+    public List<List<NodePool>> tiersByPower(int statedWatts) {
+        var byPower = new TreeMap<Long, List<NodePool>>();
+        for (NodeClass each : classes) {
+            for (NodePool pool : each.pools()) {
+                if (tiers.stream().anyMatch(tier -> tier.contains(pool))) {
+                    long adds =
+                            each.loadMilliwatts(
+                                    Long.lowestOneBit(pool.mask()), gpus.milliEach(), statedWatts);
+                    byPower.computeIfAbsent(adds, _ -> new ArrayList<>()).add(pool);
+                }
+            }
+        }
+        return List.copyOf(byPower.values());
     }
 
     /// {@return nodes whose budgets admit not one such worker}

@@ -166,7 +166,13 @@ public final class Placer {
                 }
             }
         }
-        return placeAvoiding(gang, target.tiers());
+        Outcome outcome = placeAvoiding(gang, target.tiers());
+        if (outcome.fitted() == wanted || outcome.fitted() == 0 || !power.hasBlocked()) {
+            return outcome;
+        }
+        // The first workers may have used up a budget that holds the whole gang on other GPUs.
+        List<List<NodePool>> byPower = target.tiersByPower(gang.worker().powerWatts());
+        return byPower.size() > 1 ? placeAvoiding(gang, byPower) : outcome;
     }
 
     /// Takes places for as many workers of a gang as fit, up to `most`, wherever they stand.

@@ -71,21 +71,25 @@ final class PowerGate {
         return adds == null ? pool.find(fit, request) : free.power().find(pool, fit, request, adds);
     }
 
-    /// {@return whether places that were taken break a budget; its nodes are left out then}
+    /// {@return whether places that were taken break a budget} Its nodes that are like the one
+    /// where a worker adds most are left out then.
     boolean breaks(List<Allocation> workers) {
         if (!free.power().active()) {
             return false;
         }
+        long maxAdds = 0;
+        int node = -1;
         for (Allocation worker : workers) {
             long adds = free.milliwattsOf(worker);
-            Optional<PowerTree.Account> broken =
-                    adds == 0 ? Optional.empty() : free.power().broken(worker.nodeId());
-            if (broken.isPresent()) {
-                leaveOut(broken.get(), worker.nodeId(), adds);
-                return true;
+            if (adds > maxAdds && free.power().broken(worker.nodeId()).isPresent()) {
+                maxAdds = adds;
+                node = worker.nodeId();
             }
         }
-        return false;
+        if (node >= 0) {
+            leaveOut(free.power().broken(node).orElseThrow(), node, maxAdds);
+        }
+        return node >= 0;
     }
 
     private void leaveOut(PowerTree.Account account, int node, long adds) {
@@ -98,6 +102,10 @@ final class PowerGate {
                 hidden.set(member);
             }
         }
+    }
+
+    boolean hasBlocked() {
+        return why.isPresent();
     }
 
     /// {@return whether the node is left out}
