@@ -7,6 +7,7 @@ import io.stoker.model.Service.Trigger;
 import io.stoker.model.ServiceStatus;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Turns measured load into a number of replicas: up at once, down to the peak of the cooldown.
 /// Load is compared with the desired replicas, so those that are still starting count.
@@ -147,7 +148,13 @@ final class ReactiveRule {
     ///
     /// @param blind whether the metric stays low until the replicas are full
     private int withRoom(Service service, boolean blind) {
-        double room = service.settings(service.routed().number()).route().maxConcurrency();
+        // Removing the last old replica ends a rollout, so the new revision's limit counts too.
+        double room =
+                Stream.of(service.routed(), service.target())
+                        .mapToInt(one -> service.settings(one.number()).route().maxConcurrency())
+                        .filter(limit -> limit > 0)
+                        .min()
+                        .orElse(0);
         if (room == 0 && blind && overloadedOpen > 0) {
             room = Math.max(1, overloadedOpen * (1 - rules.tolerance()));
         }
