@@ -176,7 +176,7 @@ final class JobTrial {
             }
         }
 
-        shape.setLimitedAt(cycle.state.running().tenants().version(shape.key().queue()));
+        shape.setLimitedAt(cycle.state.running().tenants().version(head.job().spec()));
         rest(demand, shape, reason, Shape.Rest.LIMITED);
         Optional<Tenants.Held> full = heldAtLimit(head.job(), reason);
         // A learned order, or a queue's own, ranks by all shapes in line.

@@ -180,7 +180,7 @@ public final class Demand extends IndexedHeap.Item<Demand> {
             return;
         }
         for (Shape shape : List.copyOf(limited.items())) {
-            if (all || shape.limitedAt != tenants.version(shape.key.queue())) {
+            if (all || shape.limitedAt != tenants.version(shape.jobs.first().job.spec())) {
                 move(shape, Shape.Rest.READY);
             }
         }

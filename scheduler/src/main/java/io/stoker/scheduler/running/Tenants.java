@@ -136,7 +136,6 @@ public final class Tenants {
         private long version;
         private final Usage usage = new Usage();
         private long checkpointBytes;
-        private boolean hasGuests;
         private final TreeMap<String, Meter> meters = new TreeMap<>();
 
         private Tenant(QueueSpec spec) {
@@ -408,7 +407,6 @@ public final class Tenants {
             Held user = ofUser(tenant, job.user());
             user.jobs += sign;
             tenant.raiseBounds(user);
-            tenant.hasGuests |= !queue.equals(job.queue());
             if (sign < 0) {
                 eased(tenant);
             }
@@ -551,10 +549,16 @@ public final class Tenants {
         return version;
     }
 
-    /// {@return the same for one queue; with quotas, what one queue gives back helps others}
-    public long version(String queue) {
-        Tenant tenant = find(queue);
-        return anyQuota() ? version : Math.max(sharedVersion, tenant == null ? 0 : tenant.version);
+    /// {@return the same for a job's queues; with quotas, what one queue gives back helps others}
+    public long version(JobSpec job) {
+        if (anyQuota()) {
+            return version;
+        }
+        long latest = sharedVersion;
+        for (String queue : JobQueues.of(job)) {
+            latest = Math.max(latest, find(queue) instanceof Tenant tenant ? tenant.version : 0);
+        }
+        return latest;
     }
 
     private void holdInLayout(String queue, long gpuMilli) {
@@ -563,10 +567,8 @@ public final class Tenants {
         }
     }
 
-    /// A queue with guests may hold back the jobs of any queue.
     private void eased(Tenant tenant) {
         tenant.version = ++version;
-        sharedVersion = tenant.hasGuests ? version : sharedVersion;
     }
 
     private @Nullable Tenant find(String queue) {
