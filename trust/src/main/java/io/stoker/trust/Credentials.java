@@ -218,6 +218,14 @@ public final class Credentials {
                 <= 0;
     }
 
+    /// {@return false for a new certificate from another rotation than the one that is followed
+    /// here} This member lacks its link, so other controllers would refuse it.
+    public boolean canPresent(byte[] certificate) throws IOException {
+        Trust known = trust();
+        return !known.rotating()
+                || known.issued(List.of(Certificates.decode("the new certificate", certificate)));
+    }
+
     /// Takes over revocations that somebody passed on, unless they say less than is known here.
     ///
     /// @throws UntrustedException when the cluster's authority did not sign them
@@ -240,7 +248,8 @@ public final class Credentials {
         Trust next = Rollover.after(known, Certificates.parse("authorities", published));
         if (!next.authorities().equals(known.authorities())) {
             Revocations.read(revocations, next.authorities());
-            Rollover.store(common, known, next, revocations);
+            Rollover.store(
+                    common, known, Rollover.keepingLinkOf(certificate(), known, next), revocations);
             loaded = load();
         }
     }

@@ -77,6 +77,17 @@ final class Rollover {
                 told.stream().filter(one -> !signed(one, one)).limit(MAX_LINKS).toList());
     }
 
+    /// {@return the new trust with the link that a member's certificate needs} Of two rotations
+    /// that began at once the later one wins, and a node may still hold a certificate of the other.
+    static Trust keepingLinkOf(X509Certificate member, Trust before, Trust after) {
+        Stream<X509Certificate> own = before.links().stream().filter(link -> signed(link, member));
+        return new Trust(
+                after.authorities(),
+                after.revocations(),
+                after.signedRevocations(),
+                Stream.concat(after.links().stream(), own).distinct().toList());
+    }
+
     private static List<X509Certificate> authorityCertificates(List<X509Certificate> presented) {
         return presented.stream()
                 .limit(MAX_PRESENTED)

@@ -107,8 +107,11 @@ public final class Joining {
                                             RenewRequest.newBuilder()
                                                     .setKey(proof(pair, name))
                                                     .build()));
-            Credentials.keep(
-                    places.own(), pair.getPrivate(), membership.getCertificate().toByteArray());
+            byte[] certificate = membership.getCertificate().toByteArray();
+            if (!credentials.canPresent(certificate)) {
+                throw new IOException("the controller follows another rotation of the authority");
+            }
+            Credentials.keep(places.own(), pair.getPrivate(), certificate);
             credentials.reload();
         } catch (GeneralSecurityException missing) {
             throw new IOException("this Java cannot make keys on P-256: " + missing, missing);

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Rotations with absences, restarts and lost replies. Keys, files and certificate checks are real;
@@ -35,23 +36,8 @@ class RotationTest {
 
     @SeededRange(last = 2)
     void locksNobodyOutAndFinishesWhenAllAreBack(long seed) throws Exception {
-        random = new SplittableRandom(seed);
-        Authority first = Authority.open(folder.resolve("c1/ca"), CLOCK);
+        Authority first = createCluster(seed);
         X509Certificate old = first.certificate();
-        for (String name : List.of("c1", "c2", "c3")) {
-            Authority.copyTo(
-                    folder.resolve(name + "/ca"),
-                    first.keyText(),
-                    List.of(old.getEncoded()),
-                    first.revocations());
-            controllers.add(new Controller(name));
-        }
-        members.addAll(controllers);
-        for (String name : NODES) {
-            Credentials.keepTrust(
-                    folder.resolve(name + "/ca"), List.of(old.getEncoded()), first.revocations());
-            members.add(new Node(name));
-        }
         any(controllers).files.ask(RotationFiles.Request.START);
         for (int i = 0; i < 60; i++) {
             Member member = any(members);
@@ -83,6 +69,55 @@ class RotationTest {
         }
     }
 
+    /// In this run a controller that was away begins a second rotation, and a node's renewal is
+    /// lost.
+    @Test
+    void aCertificateOfAReplacedRotationAdmitsItsNode() throws Exception {
+        locksNobodyOutAndFinishesWhenAllAreBack(1_048_938_011);
+    }
+
+    @Test
+    void aNodeTakesNoCertificateOfAReplacedRotation() throws Exception {
+        createCluster(1);
+        Authority replaced = controllers.getFirst().authority;
+        Authority winner = controllers.getLast().authority;
+        replaced.rotate();
+        winner.rotate();
+        Member node = members.getLast();
+        node.credentials.follow(winner.trust().publishedPem(), winner.trust().signedRevocations());
+
+        node.certify(replaced, true);
+        node.restart();
+        node.connect(controllers.getLast());
+        assertThat(node.credentials.renewalDue()).isTrue();
+
+        node.certify(winner, true);
+        node.restart();
+        assertThat(node.credentials.renewalDue()).isFalse();
+    }
+
+    private Authority createCluster(long seed) throws Exception {
+        random = new SplittableRandom(seed);
+        Authority first = Authority.open(folder.resolve("c1/ca"), CLOCK);
+        for (String name : List.of("c1", "c2", "c3")) {
+            Authority.copyTo(
+                    folder.resolve(name + "/ca"),
+                    first.keyText(),
+                    List.of(first.certificate().getEncoded()),
+                    first.revocations());
+            controllers.add(new Controller(name));
+        }
+        members.addAll(controllers);
+        for (String name : NODES) {
+            Credentials.keepTrust(
+                    folder.resolve(name + "/ca"),
+                    List.of(first.certificate().getEncoded()),
+                    first.revocations());
+            members.add(new Node(name));
+        }
+        return first;
+    }
+
     private <T> T any(List<T> all) {
         return all.get(random.nextInt(all.size()));
     }
@@ -111,7 +146,7 @@ class RotationTest {
         void certify(Authority by, boolean received) throws IOException, GeneralSecurityException {
             KeyPair pair = Credentials.newKey();
             X509Certificate issued = by.issue(holder, pair.getPublic(), List.of());
-            if (received) {
+            if (received && (credentials == null || credentials.canPresent(issued.getEncoded()))) {
                 Credentials.keep(data, pair.getPrivate(), issued);
             }
         }
