@@ -133,6 +133,7 @@ final class WorkerSizes {
                         .findFirst();
         // A worker that is stopping cannot change, but its pod is soon gone.
         if (charge.isEmpty()
+                && !awaitsBind(node, slot)
                 && users.stream().allMatch(open -> open.user().worker().attempt().live())) {
             return true;
         }
@@ -149,6 +150,20 @@ final class WorkerSizes {
             gang.keepsClaims = true;
         }
         return false;
+    }
+
+    /// {@return whether a pod that was placed without a charge for these claims is being bound}
+    private boolean awaitsBind(Node node, Slot slot) {
+        // A gang that keeps claims binds no pods, so it is not waited for.
+        return slot.tracked() instanceof Tracked ended
+                && !ended.pod.requests().claims().isEmpty()
+                && node.holders().stream()
+                        .filter(other -> other.job() != slot.worker().job())
+                        .flatMap(this::unbound)
+                        .anyMatch(user ->
+                                mayShare(slot, user)
+                                        && user.tracked().gang instanceof Gang gang
+                                        && !gang.keepsClaims);
     }
 
     /// A new leader does not know the claims of a deleted pod.

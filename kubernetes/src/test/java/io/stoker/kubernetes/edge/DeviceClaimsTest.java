@@ -445,6 +445,12 @@ class DeviceClaimsTest {
         }
     }
 
+    /// In this run one plan preempts the pod that is charged for a claim, and places another user.
+    @Test
+    void aClaimStaysChargedWhileItsNextUserIsBeingBound() {
+        theClaimsInUseAreChargedOnceAndStayWithinTheLimit(757_655_796);
+    }
+
     /// {@return how many claims bound pods use}
     private long reserveClaims() {
         long used = 0;
