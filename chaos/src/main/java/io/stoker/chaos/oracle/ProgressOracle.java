@@ -6,6 +6,7 @@ import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.Level;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Promise;
 import io.stoker.model.QueueSpec;
@@ -247,11 +248,27 @@ public final class ProgressOracle {
                         places.addAll(promise.place());
                     }
                 });
-        Set<String> names = new TreeSet<>();
+        Set<String> names = claimedDomains();
         places.forEach(place ->
                 cluster.state()
                         .nodeImage(place.nodeId())
                         .ifPresent(node -> names.add(node.spec().name())));
+        return names;
+    }
+
+    /// The kept place of an exclusive job closes its whole domains.
+    private Set<String> claimedDomains() {
+        Set<String> names = new TreeSet<>();
+        var free = cluster.state().free();
+        for (var claim : cluster.state().scheduling().claims().all()) {
+            if (claim.job().spec().topology().exclusive().orElse(null) instanceof Level level) {
+                for (Allocation place : claim.workers()) {
+                    for (int node : free.domains().around(level, place.nodeId())) {
+                        free.spec(node).ifPresent(spec -> names.add(spec.name()));
+                    }
+                }
+            }
+        }
         return names;
     }
 }
