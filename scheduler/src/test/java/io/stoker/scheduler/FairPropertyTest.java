@@ -8,7 +8,7 @@ import io.stoker.testing.SeededRange;
 import java.util.Arrays;
 
 /// What Ghodsi et al. (NSDI 2011, section 3) prove of dominant resource fairness, on random
-/// instances. Tasks are whole, so each bound leaves one task of slack, of whichever queue.
+/// instances. Tasks are whole, so a bound may leave one task of slack, of whichever queue.
 class FairPropertyTest {
 
     private static final int RESOURCES = 3;
@@ -17,8 +17,9 @@ class FairPropertyTest {
     /// Progressive filling until no queue that wants more fits.
     ///
     /// @param demand what each queue's task takes of each resource
+    /// @param leftovers whether others go on after the first task that does not fit
     /// @return tasks of each queue
-    private static long[] fill(long[][] demand, int[] weights) {
+    private static long[] fill(long[][] demand, int[] weights, boolean leftovers) {
         FairTree tree = new FairTree(CAPACITY, CAPACITY, CAPACITY);
         long[] free = {CAPACITY, CAPACITY, CAPACITY};
         long[] tasks = new long[demand.length];
@@ -31,6 +32,9 @@ class FairPropertyTest {
             boolean fits = true;
             for (int r = 0; r < RESOURCES; r++) {
                 fits &= demand[queue][r] <= free[r];
+            }
+            if (!fits && !leftovers) {
+                break;
             }
             if (!fits) {
                 tree.queued("q" + queue, -1);
@@ -70,7 +74,7 @@ class FairPropertyTest {
             for (int i = 0; i < queues; i++) {
                 weights[i] = 1 + draws.below(4);
             }
-            long[] tasks = fill(demand, weights);
+            long[] tasks = fill(demand, weights, true);
             long all = Arrays.stream(weights).sum();
             long largest = Arrays.stream(demand).mapToLong(each -> dominant(each)).max().orElse(0);
             for (int queue = 0; queue < queues; queue++) {
@@ -82,7 +86,8 @@ class FairPropertyTest {
         }
     }
 
-    /// Asking for more than its tasks need gets nobody more tasks.
+    /// Asking for more than its tasks need gets nobody more tasks. That does not hold for the
+    /// leftovers of a full resource, which may be several small tasks.
     @SeededRange(last = 4)
     void strategyProofness(long seed) {
         Draws draws = Draws.stream(seed, "lies");
@@ -92,14 +97,14 @@ class FairPropertyTest {
             int[] weights = new int[queues];
             Arrays.fill(weights, 1);
             int liar = draws.below(queues);
-            long honest = fill(demand, weights)[liar];
+            long honest = fill(demand, weights, false)[liar];
             long[] truth = demand[liar].clone();
             for (int r = 0; r < RESOURCES; r++) {
                 demand[liar][r] += draws.below(6);
             }
-            assertThat(fill(demand, weights)[liar])
+            assertThat(fill(demand, weights, false)[liar])
                     .as("truth %s, lie %s", Arrays.toString(truth), Arrays.toString(demand[liar]))
-                    .isLessThanOrEqualTo(honest + 1);
+                    .isLessThanOrEqualTo(honest);
         }
     }
 
