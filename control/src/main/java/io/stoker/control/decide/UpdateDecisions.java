@@ -127,7 +127,7 @@ final class UpdateDecisions {
         JobSpec old = job.spec();
         JobSpec spec;
         try {
-            spec = changed(old, amend);
+            spec = JobChanges.apply(old, amend);
         } catch (IllegalArgumentException unfit) {
             return refusal("%s", String.valueOf(unfit.getMessage()));
         }
@@ -169,19 +169,6 @@ final class UpdateDecisions {
                 ? refusal.or(() ->
                         JobAdmission.refusesAgain(state, JobAdmission.withDefaults(state, spec)))
                 : refusal;
-    }
-
-    private static JobSpec changed(JobSpec job, Command.AmendJob amend) {
-        Command.UpdateJob c = amend.update();
-        JobSpec old = JobChanges.apply(job, amend.changes());
-        return old.toBuilder()
-                .time(
-                        c.limitMillis().isPresent()
-                                ? old.time().withLimitMillis(c.limitMillis().getAsLong())
-                                : old.time())
-                .priority(c.priority().orElse(old.priority()))
-                .queue(c.queue().orElse(old.queue()))
-                .build();
     }
 
     /// Lets a batch script that has ended run again; of an array, each ended task that has a

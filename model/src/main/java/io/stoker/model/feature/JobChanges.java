@@ -2,6 +2,7 @@ package io.stoker.model.feature;
 
 import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;
+import io.stoker.model.Command;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
@@ -50,6 +51,20 @@ public final class JobChanges {
             changed = apply(changed, change.getKey(), change.getValue());
         }
         return changed;
+    }
+
+    /// The same, with the time limit, priority and queue of the command.
+    public static JobSpec apply(JobSpec job, Command.AmendJob amend) {
+        Command.UpdateJob c = amend.update();
+        JobSpec old = apply(job, amend.changes());
+        return old.toBuilder()
+                .time(
+                        c.limitMillis().isPresent()
+                                ? old.time().withLimitMillis(c.limitMillis().getAsLong())
+                                : old.time())
+                .priority(c.priority().orElse(old.priority()))
+                .queue(c.queue().orElse(old.queue()))
+                .build();
     }
 
     private static JobSpec apply(JobSpec job, String key, String value) {

@@ -6,6 +6,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.server.port.Controller.OverloadedException;
 import io.stoker.server.view.HeapUse;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -101,7 +102,16 @@ final class HeapRoom {
     /// @throws OverloadedException for a command that adds jobs while there is no room
     void require(long now, Command command, ClusterState state, boolean dryRun) {
         List<JobSpec> jobs = HeapShares.added(command, state);
-        smallWorkers.require(now, jobs, state, dryRun);
+        switch (command) {
+            case Command.AmendJob amend -> smallWorkers.require(now, amend, state, dryRun);
+            case Command.UpdateJob update ->
+                    smallWorkers.require(
+                            now,
+                            new Command.AmendJob(update, Collections.emptySortedMap()),
+                            state,
+                            dryRun);
+            default -> smallWorkers.require(now, jobs, state, dryRun);
+        }
         if (jobs.isEmpty() || !full(now, state) || shares.admit(jobs, dryRun)) {
             return;
         }

@@ -1,13 +1,18 @@
 package io.stoker.server.shell;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
 import io.stoker.model.ArrayRules;
+import io.stoker.model.Command;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.Role;
 import io.stoker.model.User;
 import io.stoker.model.WorkerRequest;
+import io.stoker.model.feature.JobChanges;
+import io.stoker.model.feature.JobQueues;
 import io.stoker.server.port.Controller.OverloadedException;
 import java.util.HashMap;
 import java.util.List;
@@ -44,12 +49,36 @@ final class SmallWorkers {
             return;
         }
         measureFleet(now, state);
-        long added = jobs.stream().mapToLong(this::workers).sum();
-        if (added == 0) {
+        admit(
+                now,
+                jobs.getFirst(),
+                jobs.stream().mapToLong(job -> workers(job, state)).sum(),
+                state,
+                dryRun);
+    }
+
+    /// The same for the workers that an update adds.
+    void require(long now, Command.AmendJob amend, ClusterState state, boolean dryRun) {
+        if (!(state.jobs().get(amend.update().jobId()) instanceof Job job)
+                || job.state().terminal()) {
+            return;
+        }
+        JobSpec changed;
+        try {
+            changed = JobChanges.apply(job.spec(), amend);
+        } catch (IllegalArgumentException unfit) {
+            return; // The decider refuses it, with the reason.
+        }
+        measureFleet(now, state);
+        admit(now, changed, workers(changed, state) - workers(job.spec(), state), state, dryRun);
+    }
+
+    private void admit(long now, JobSpec job, long added, ClusterState state, boolean dryRun) {
+        if (added <= 0) {
             return;
         }
         count(now, state);
-        String user = User.hostOf(jobs.getFirst().user());
+        String user = User.hostOf(job.user());
         boolean holdsLittle = held.getOrDefault(user, 0L) + added <= maxWorkers / 256;
         if (total + added > maxWorkers + (holdsLittle ? maxWorkers / 16 : 0)) {
             throw new OverloadedException(
@@ -65,11 +94,11 @@ final class SmallWorkers {
         return Math.max(job.places(), job.elastic().maxWorkers());
     }
 
-    private long workers(JobSpec job) {
+    private long workers(JobSpec job, ClusterState state) {
         if (job.task().isPresent()) {
             return 0;
         }
-        int tasks = job.array().map(SmallWorkers::concurrentTasks).orElse(1);
+        long tasks = job.array().map(array -> concurrentTasks(job, array, state)).orElse(1L);
         if (size(job) == 1) {
             return fleetHolds(maxWorkers * TASKS_PER_WORKER, job.worker())
                     ? tasks / TASKS_PER_WORKER
@@ -86,8 +115,26 @@ final class SmallWorkers {
         return each * tasks;
     }
 
-    private static int concurrentTasks(ArrayRules array) {
-        return array.throttle() > 0 ? Math.min(array.throttle(), array.count()) : array.count();
+    private static long concurrentTasks(JobSpec job, ArrayRules array, ClusterState state) {
+        long tasks = within(array.count(), array.throttle(), 1);
+        for (String name : JobQueues.of(job)) {
+            if (state.queues().get(name) instanceof QueueSpec queue) {
+                long gpuMilli = job.gpuMilliOf(job.leastWorkers());
+                tasks = within(tasks, queue.maxJobsRunning(), 1);
+                tasks = within(tasks, queue.maxJobsPerUser(), 1);
+                tasks = within(tasks, queue.maxGpuMilli(), gpuMilli);
+                tasks = within(tasks, queue.maxGpuMilliPerUser(), gpuMilli);
+                if (name.equals(job.queue())) {
+                    tasks = within(tasks, queue.limits().maxMemoryMib(), job.worker().memoryMib());
+                }
+            }
+        }
+        return tasks;
+    }
+
+    /// @param limit 0 for none
+    private static long within(long tasks, long limit, long perTask) {
+        return limit > 0 && perTask > 0 ? Math.min(tasks, limit / perTask) : tasks;
     }
 
     private boolean fleetHolds(long count, WorkerRequest worker) {
@@ -116,7 +163,7 @@ final class SmallWorkers {
             state.jobs()
                     .forEach(job -> {
                         if (!job.state().terminal()) {
-                            add(User.hostOf(job.spec().user()), workers(job.spec()));
+                            add(User.hostOf(job.spec().user()), workers(job.spec(), state));
                         }
                     });
         }

@@ -11,14 +11,22 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.QueueSpec;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceSpec;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workload;
+import io.stoker.model.cost.QueueLimits;
+import io.stoker.model.feature.JobChanges;
 import io.stoker.server.port.Controller;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -182,5 +190,67 @@ class HeapRoomTest {
         submit.accept(1, "1-1000000%1000");
         submit.accept(1, "1-500000");
         assertThatThrownBy(() -> submit.accept(1, "1-40000")).hasMessageContaining("135250");
+    }
+
+    @Test
+    void aQueuesLimitCountsAsAThrottle() {
+        var queue = new QueueSpec("small", false);
+        for (QueueSpec limited :
+                List.of(
+                        queue.withLimits(0, 100),
+                        queue.withUserLimits(0, 100),
+                        queue.withLimits(1_000, 0),
+                        queue.withUserLimits(1_000, 0),
+                        queue.toBuilder()
+                                .limits(QueueLimits.NONE.withAmounts(100, 0, 0))
+                                .build())) {
+            ask(2_000, new Command.PutQueue(2_000, limited, "ada"));
+            long id = submitTiny("1-1000000", "small");
+
+            assertThatThrownBy(() -> ask(2_000, move(id, "default")))
+                    .hasMessageContaining("throttle");
+        }
+    }
+
+    @Test
+    void anUpdateCannotLiftAThrottleThatTheHeapNeeds() {
+        long id = submitTiny("1-1000000%500000", "default");
+        Consumer<String> throttle =
+                tasks ->
+                        ask(
+                                2_000,
+                                new Command.AmendJob(
+                                        move(id, "default"),
+                                        new TreeMap<>(Map.of(JobChanges.THROTTLE, tasks))));
+
+        assertThatThrownBy(() -> throttle.accept("0")).hasMessageContaining("250000");
+        throttle.accept("520000");
+        throttle.accept("10");
+        assertThat(machine.state().jobs().get(id).spec().array().orElseThrow().throttle())
+                .isEqualTo(10);
+    }
+
+    private static Command.UpdateJob move(long id, String queue) {
+        return new Command.UpdateJob(
+                2_000, id, OptionalLong.empty(), OptionalInt.empty(), Optional.of(queue), "ada");
+    }
+
+    private long submitTiny(String tasks, String queue) {
+        liveBytes = 0;
+        ask(2_000, new Command.RaiseFeatureLevel(2_000, FeatureLevel.NEWEST));
+        for (int i = 0; i < 70; i++) {
+            ask(
+                    2_000,
+                    new Command.RegisterNode(
+                            2_000, NodeSpec.simulated("n" + i, 8, "H100"), "boot", List.of()));
+        }
+        long id = machine.state().nextJobId();
+        JobSpec array =
+                JobSpec.named("x")
+                        .withQueue(queue)
+                        .withWorker(new WorkerRequest(new GpuRequest(1, 1, 0, List.of()), 1, 1))
+                        .withArray(ArrayRules.parse(tasks));
+        ask(2_000, new Command.SubmitJob(2_000, array, Optional.empty()));
+        return id;
     }
 }
