@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -80,14 +81,27 @@ class KeycloakIT {
                         "lab",
                         "--ca",
                         data.resolve("ca/ca.pem").toString());
-        TestWaits.await()
-                .until(() -> login.err().toString().contains("Waiting") || login.end().isDone());
-        var url = Pattern.compile("Open (\\S+) and confirm").matcher(login.err().toString());
-        assertThat(url.find()).as(login.err().toString()).isTrue();
-        try (Page page = page(url.group(1))) {
-            signIn(page, user);
-            page.click("[name=" + button + "]");
-            return login.end().join();
+        // Keycloak can use up a code and fail if a poll arrives during the approval. The command
+        // then shows another.
+        var prompt = Pattern.compile("Open (\\S+) and confirm");
+        for (int shown = 0; ; shown++) {
+            int confirmed = shown;
+            Supplier<Optional<String>> url =
+                    () ->
+                            prompt.matcher(login.err().toString())
+                                    .results()
+                                    .skip(confirmed)
+                                    .map(one -> one.group(1))
+                                    .findFirst();
+            TestWaits.await().until(() -> login.end().isDone() || url.get().isPresent());
+            if (login.end().isDone()) {
+                return login.end().join();
+            }
+            try (Page page = page(url.get().orElseThrow())) {
+                signIn(page, user);
+                page.click("[name=" + button + "]");
+                page.waitForURL(address -> address.contains("/device/status"));
+            }
         }
     }
 
@@ -133,6 +147,8 @@ class KeycloakIT {
     void aRefusedLoginSaysWhyAndStoresNothing() {
         assertThat(login(new Shell(home), "ada", "cancel").err()).contains("denied");
         assertThat(login(new Shell(home), "bob", "accept").err()).contains("bob is in no group");
+        assertThat(login(new Shell(home), "no-offline", "accept").err())
+                .contains("Offline tokens not allowed", "oidc.scopes");
         assertThat(home.resolve("home/.config/stoker/clusters.yaml")).doesNotExist();
     }
 

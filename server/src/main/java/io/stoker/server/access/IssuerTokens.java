@@ -4,6 +4,9 @@ import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.KeySourceException;
+import com.nimbusds.jose.jwk.JWKMatcher;
+import com.nimbusds.jose.jwk.JWKSelector;
+import com.nimbusds.jose.jwk.source.JWKSource;
 import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
 import com.nimbusds.jose.proc.BadJOSEException;
 import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
@@ -56,7 +59,7 @@ final class IssuerTokens {
     private final LongSupplier now;
     private final Names names;
     private final Map<String, Seen> seen = new ConcurrentHashMap<>();
-    private volatile Optional<DefaultJWTProcessor<SecurityContext>> processor = Optional.empty();
+    private volatile Optional<Verifier> verifier = Optional.empty();
 
     /// Chooses the user name of a verified person, and records their groups.
     interface Names {
@@ -64,6 +67,9 @@ final class IssuerTokens {
     }
 
     private record Seen(Identity identity, long until) {}
+
+    private record Verifier(
+            JWKSource<SecurityContext> keys, DefaultJWTProcessor<SecurityContext> processor) {}
 
     /// @param now the time, epoch ms
     IssuerTokens(IssuerConfig config, LongSupplier now, Names names) {
@@ -86,7 +92,7 @@ final class IssuerTokens {
             return new Tokens.Known(known.identity());
         }
         try {
-            Identity who = identity(processor().process(text, null));
+            Identity who = identity(verifier().processor().process(text, null));
             if (seen.size() >= MOST_KNOWN) {
                 seen.values().removeIf(one -> one.until() <= at);
             }
@@ -108,6 +114,14 @@ final class IssuerTokens {
                             .formatted(config.issuer(), config.audience(), wrong.getMessage()));
         } catch (NotAllowedException | IllegalArgumentException no) {
             return new Tokens.Refused(Tokens.Reason.UNKNOWN, String.valueOf(no.getMessage()));
+        }
+    }
+
+    void loadKeys() throws IOException {
+        try {
+            verifier().keys().get(new JWKSelector(new JWKMatcher.Builder().build()), null);
+        } catch (KeySourceException | ParseException unreadable) {
+            throw new IOException(unreadable.getMessage(), unreadable);
         }
     }
 
@@ -142,9 +156,9 @@ final class IssuerTokens {
     }
 
     /// Made when the first token comes: a controller starts without its issuer.
-    private DefaultJWTProcessor<SecurityContext> processor() throws IOException, ParseException {
-        if (processor.isPresent()) {
-            return processor.get();
+    private Verifier verifier() throws IOException, ParseException {
+        if (verifier.isPresent()) {
+            return verifier.get();
         }
         var fetch = new DefaultResourceRetriever(FETCH_MILLIS, FETCH_MILLIS, MOST_BYTES);
         String issuer = config.issuer().toString();
@@ -164,9 +178,8 @@ final class IssuerTokens {
                         new JOSEObjectType("application/at+jwt"),
                         new JOSEObjectType("application/jwt"),
                         null));
-        made.setJWSKeySelector(
-                new JWSVerificationKeySelector<>(
-                        ALGORITHMS, JWKSourceBuilder.create(keys.toURL(), fetch).build()));
+        JWKSource<SecurityContext> source = JWKSourceBuilder.create(keys.toURL(), fetch).build();
+        made.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, source));
         var claims =
                 new DefaultJWTClaimsVerifier<SecurityContext>(
                         config.audience(),
@@ -179,7 +192,7 @@ final class IssuerTokens {
                 };
         claims.setMaxClockSkew(SKEW_SECONDS);
         made.setJWTClaimsSetVerifier(claims);
-        processor = Optional.of(made);
-        return made;
+        verifier = Optional.of(new Verifier(source, made));
+        return verifier.get();
     }
 }

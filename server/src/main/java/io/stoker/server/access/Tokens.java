@@ -4,6 +4,7 @@ import io.stoker.model.AccessToken;
 import io.stoker.model.key.TokenScope;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.AccessBook;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Instant;
@@ -91,6 +92,14 @@ public final class Tokens {
     /// has had a leader}
     public Optional<String> ofLogin(String issued) {
         return LoginTokens.of(controller.views().access(), issued);
+    }
+
+    /// {@return whether [#ofLogin] makes tokens}
+    ///
+    /// @throws IOException if the issuer's keys are neither cached nor can be fetched
+    public boolean readyForLogin() throws IOException {
+        issuer.orElseThrow().loadKeys();
+        return controller.views().access().signingKey().isPresent();
     }
 
     static String disabledText(String user) {

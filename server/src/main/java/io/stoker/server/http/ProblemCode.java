@@ -30,6 +30,14 @@ public enum ProblemCode {
     SIGN_IN_PENDING(400, "The sign-in is not confirmed yet", "Ask again after the interval."),
     SIGN_IN_SLOW_DOWN(400, "The issuer is asked too often", "Add 5 seconds to the interval."),
     SIGN_IN_REFUSED(401, "The sign-in was refused", "Sign in again, such as with `stoker login`."),
+    SIGN_IN_ENDED(
+            401,
+            "The code or refresh token is no longer valid",
+            "Sign in again, such as with `stoker login`."),
+    ISSUER_REFUSED(
+            403,
+            "The issuer refused the client or its scopes",
+            "An administrator checks `oidc.clientId`, `oidc.scopes`, and the client and user at the issuer."),
     ISSUER_UNAVAILABLE(
             502,
             "The OpenID Connect issuer cannot be used",

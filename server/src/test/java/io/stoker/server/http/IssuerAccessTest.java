@@ -33,6 +33,7 @@ import java.net.URI;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -175,7 +176,6 @@ class IssuerAccessTest {
                 issuer,
                 "/.well-known/openid-configuration",
                 "{\"jwks_uri\":\"%s/keys\",\"token_endpoint\":\"%1$s/token\"}".formatted(url));
-        serve(issuer, "/keys", new JWKSet(own).toString());
         issuer.start();
         var config =
                 new IssuerConfig(
@@ -200,6 +200,20 @@ class IssuerAccessTest {
                                     .expirationTime(expiry)
                                     .build(),
                             own);
+            var used = new AtomicBoolean();
+            issuer.createContext(
+                    "/token",
+                    exchange -> {
+                        used.set(true);
+                        exchange.close();
+                    });
+            assertThat(door.post("", "/api/v1/oidc/tokens", "{\"refreshToken\":\"kept\"}").status())
+                    .isEqualTo(502);
+            assertThat(used)
+                    .as("the refresh token, while the issuer's keys cannot be read")
+                    .isFalse();
+            issuer.removeContext("/token");
+            serve(issuer, "/keys", new JWKSet(own).toString());
             serve(
                     issuer,
                     "/token",

@@ -17,6 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 record DeviceLogin(Oidc oidc, Session session) {
     private static final int SLOW_DOWN_SECONDS = 5;
     private static final long MAX_WAIT_SECONDS = 3_600;
+    private static final int MAX_CODES = 3;
 
     /// {@return the tokens; empty when the cluster has no issuer, or the user pastes a token}
     Optional<OidcToken> run() throws IOException {
@@ -33,21 +34,14 @@ record DeviceLogin(Oidc oidc, Session session) {
             session.say("warning: " + failed.getMessage());
             return Optional.empty();
         }
-        return HiddenInput.withoutEcho(
-                session,
-                () -> {
-                    session.say(
-                            "Open %s and confirm the code %s."
-                                    .formatted(code.verificationUrl(), code.userCode()));
-                    session.say(
-                            HiddenInput.isTerminal(session)
-                                    ? "Waiting; or paste a token."
-                                    : "Waiting.");
-                    return await(code);
-                });
+        return HiddenInput.withoutEcho(session, () -> await(code, 1));
     }
 
-    private Optional<OidcToken> await(OidcDeviceCode code) {
+    private Optional<OidcToken> await(OidcDeviceCode code, int number) {
+        session.say(
+                "Open %s and confirm the code %s."
+                        .formatted(code.verificationUrl(), code.userCode()));
+        session.say(HiddenInput.isTerminal(session) ? "Waiting; or paste a token." : "Waiting.");
         long end = after(Math.min(code.expiresInSeconds(), MAX_WAIT_SECONDS));
         long interval = Math.max(1, code.intervalSeconds());
         Optional<ClientException> unanswered = Optional.empty();
@@ -55,15 +49,18 @@ record DeviceLogin(Oidc oidc, Session session) {
             if (pastedWithin(interval)) {
                 return Optional.empty();
             }
-            unanswered = Optional.empty();
             try {
                 return Optional.of(oidc.finish(code));
             } catch (ClientException failed) {
-                if (failed.code().equals("sign_in_slow_down")) {
+                if (failed.code().equals("sign_in_pending")) {
+                    unanswered = Optional.empty();
+                } else if (failed.code().equals("sign_in_slow_down")) {
                     interval += SLOW_DOWN_SECONDS;
                 } else if (failed.kind().unanswered()) {
                     unanswered = Optional.of(failed);
-                } else if (!failed.code().equals("sign_in_pending")) {
+                } else if (failed.code().equals("sign_in_ended") && unanswered.isPresent()) {
+                    return replaceCode(unanswered.get(), number);
+                } else {
                     throw failed;
                 }
             }
@@ -74,6 +71,18 @@ record DeviceLogin(Oidc oidc, Session session) {
         throw new CliFailure(
                 ExitCode.NOT_ALLOWED,
                 "the code expired before it was confirmed; run `stoker login` again");
+    }
+
+    /// A failed request can use up the code: its reply is lost, or it reaches Keycloak during the
+    /// approval.
+    private Optional<OidcToken> replaceCode(ClientException cause, int number) {
+        if (number == MAX_CODES) {
+            throw cause;
+        }
+        session.say(
+                "warning: the code is no longer valid after a failed request: "
+                        + String.valueOf(cause.getMessage()).lines().findFirst().orElse(""));
+        return await(oidc.start(), number + 1);
     }
 
     private boolean pastedWithin(long seconds) {

@@ -27,6 +27,8 @@ final class OidcClient {
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final int MAX_REPLY_BYTES = 1 << 20;
     private static final long DISCOVERY_MILLIS = 60_000;
+    private static final List<String> TEMPORARY =
+            List.of("server_error", "temporarily_unavailable");
 
     /// Callers have no token yet, and must not occupy the controller or flood the issuer.
     private final Semaphore calls = new Semaphore(16);
@@ -101,6 +103,15 @@ final class OidcClient {
 
     /// @param form empty for a GET
     private Map<String, Object> call(URI url, String form) {
+        return limited(url, () -> exchange(url, form));
+    }
+
+    interface Call<T> {
+        T run() throws IOException;
+    }
+
+    /// Runs a call to the issuer within the limit on concurrent calls.
+    <T> T limited(URI url, Call<T> call) {
         if (!calls.tryAcquire()) {
             throw new ProblemException(
                     new Problem(
@@ -111,7 +122,7 @@ final class OidcClient {
                             1));
         }
         try {
-            return exchange(url, form);
+            return call.run();
         } catch (IOException broken) {
             throw unavailable("%s does not answer: %s".formatted(url, broken));
         } finally {
@@ -144,7 +155,7 @@ final class OidcClient {
             if (status == 200 && !fields.containsKey("error")) {
                 return fields;
             }
-            throw refusal(url, fields);
+            throw refusal(url, status, fields);
         } catch (ParseException notJson) {
             throw unavailable(
                     "%s: expected JSON, found another answer with status %d"
@@ -153,7 +164,7 @@ final class OidcClient {
     }
 
     /// The codes are those of RFC 6749, 5.2 and RFC 8628, 3.5.
-    private ProblemException refusal(URI url, Map<String, Object> fields) {
+    private ProblemException refusal(URI url, int status, Map<String, Object> fields) {
         String error = String.valueOf(fields.get("error"));
         String said =
                 fields.get("error_description") instanceof String text
@@ -172,10 +183,13 @@ final class OidcClient {
                     problem(ProblemCode.SIGN_IN_REFUSED, "the sign-in was denied at the issuer");
             case "invalid_grant" ->
                     problem(
-                            ProblemCode.SIGN_IN_REFUSED,
+                            ProblemCode.SIGN_IN_ENDED,
                             "the sign-in has ended at the issuer (%s)".formatted(said));
+            case String _ when status >= 404 || TEMPORARY.contains(error) ->
+                    unavailable("%s failed with status %d (%s)".formatted(url, status, said));
             default ->
-                    unavailable(
+                    problem(
+                            ProblemCode.ISSUER_REFUSED,
                             "%s refused the public client %s with the scopes '%s' (%s)"
                                     .formatted(url, config.clientId(), config.scopes(), said));
         };

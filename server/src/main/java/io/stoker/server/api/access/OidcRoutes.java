@@ -135,7 +135,10 @@ public final class OidcRoutes implements ResourceApi {
                                         fields.text("code").orElse(null),
                                         fields.text("verifier").orElse(null),
                                         fields.text("redirectUri").orElse(null)));
-        Map<String, Object> answer = client().post("token_endpoint", form(grant));
+        OidcClient issuer = client();
+        Map<String, String> form = form(grant);
+        requireReady(issuer);
+        Map<String, Object> answer = issuer.post("token_endpoint", form);
         // An issuer that does not rotate refresh tokens sends none.
         String refreshToken =
                 grant.code() != null
@@ -143,6 +146,13 @@ public final class OidcRoutes implements ResourceApi {
                         : text(answer, "refresh_token").orElse(grant.refreshToken());
         return Reply.json(new OidcToken(V1, "OidcToken", accepted(answer), refreshToken))
                 .with("Cache-Control", "no-store");
+    }
+
+    /// A grant may work only once, so it is sent only when the answer can be verified and signed.
+    private void requireReady(OidcClient issuer) {
+        if (!issuer.limited(issuer.config().issuer(), tokens::readyForLogin)) {
+            throw OidcClient.problem(ProblemCode.NO_LEADER, "the cluster has had no leader yet");
+        }
     }
 
     private static Map<String, String> form(OidcGrant grant) {
@@ -181,12 +191,7 @@ public final class OidcRoutes implements ResourceApi {
         for (String name : List.of("access_token", "id_token")) {
             Optional<String> issued = text(answer, name);
             if (issued.isPresent()) {
-                String token =
-                        tokens.ofLogin(issued.get())
-                                .orElseThrow(() ->
-                                        OidcClient.problem(
-                                                ProblemCode.NO_LEADER,
-                                                "the cluster has had no leader yet"));
+                String token = tokens.ofLogin(issued.get()).orElseThrow();
                 if (!(tokens.identify(token) instanceof Tokens.Refused(_, String message))) {
                     return token;
                 }
