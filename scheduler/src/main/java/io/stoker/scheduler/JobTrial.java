@@ -236,6 +236,12 @@ final class JobTrial {
         guard.leave();
         List<Allocation> workers =
                 outcome.workers().isEmpty() ? takePromised(run, head) : outcome.workers();
+        if (workers.isEmpty()
+                && room != TimeGuard.Room.OPEN
+                && cycle.rules.refuses(run).isEmpty()
+                && guard.relocatesFor(head)) {
+            workers = takePromised(run, head);
+        }
         if (!workers.isEmpty()) {
             cycle.start(head.job(), workers);
             guard.placed(head, workers);

@@ -184,6 +184,13 @@ class BackfillPropertyTest {
         underConservativePromisesOnlyMoveForwardAndAreKept(552946461);
     }
 
+    /// In the first run promises get other places. In the second that fails, and they keep theirs.
+    @Test
+    void underConservativeARelocationDelaysNoPromise() {
+        underConservativePromisesOnlyMoveForwardAndAreKept(109);
+        underConservativePromisesOnlyMoveForwardAndAreKept(49);
+    }
+
     @SeededRange(last = 12)
     void underConservativePromisesOnlyMoveForwardAndAreKept(long seed) {
         Draws draws = Draws.stream(seed, "backfill");

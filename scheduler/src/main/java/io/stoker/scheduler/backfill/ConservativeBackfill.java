@@ -170,12 +170,27 @@ final class ConservativeBackfill implements TimeGuard {
             Optional<QueuedJob> waiting = room.queue().queued(promise.jobId());
             boolean started =
                     waiting.isEmpty() && room.running().ofJob(promise.jobId()).isPresent();
-            if (waiting.isEmpty() || !mayStart(waiting.get(), promise)) {
+            if (waiting.isEmpty()
+                    || !mayStart(waiting.get(), promise)
+                    || isStillLimited(waiting.get())) {
                 promises.drop(room.realm(), promise.jobId());
                 leftRoom |= !started;
             }
         }
         return leftRoom;
+    }
+
+    /// A limited shape that is woken for another try is `READY` until its turn.
+    private boolean isStillLimited(QueuedJob job) {
+        if (job.shape().rest() != Shape.Rest.READY || !room.running().tenants().anyLimit()) {
+            return false;
+        }
+        Run smallest = Run.start(job.job(), room.now()).withPlaces(job.job().spec().leastWorkers());
+        return room.view()
+                .rules()
+                .refuses(smallest)
+                .filter(reason -> reason.code().equals(job.shape().reason().code()))
+                .isPresent();
     }
 
     private boolean mayStart(QueuedJob job, Promise promise) {
@@ -228,6 +243,16 @@ final class ConservativeBackfill implements TimeGuard {
                 .filter(promise -> promise.startAt() <= room.now() || early && isNextPlace(promise))
                 .map(Promise::place)
                 .orElse(List.of());
+    }
+
+    @Override
+    public boolean relocatesFor(QueuedJob job) {
+        if (head.isPresent() || !(plan().table() instanceof PlaceTimetable places)) {
+            return false;
+        }
+        List<Promise> changed = places.relocateFor(job);
+        changed.forEach(promise -> promises.make(room.realm(), promise));
+        return !changed.isEmpty();
     }
 
     @Override

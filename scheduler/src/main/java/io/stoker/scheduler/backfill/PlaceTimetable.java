@@ -194,6 +194,57 @@ final class PlaceTimetable implements Timetable {
         return new StartSweep(guardRoom, ends, job, others).firstBefore(until);
     }
 
+    /// Jobs that each fit now block each other if each is promised a part of what is free.
+    ///
+    /// @return the job's promise for now, and the others' for their times; empty if one would be
+    ///   late, and nothing has changed then
+    List<Promise> relocateFor(QueuedJob job) {
+        if (!(promises.get(job.job().jobId()) instanceof Promise own)
+                || !(place(job, now).orElse(null) instanceof Promise wanted)) {
+            return List.of();
+        }
+        var nodes = new BitSet();
+        wanted.place().forEach(worker -> nodes.set(worker.nodeId()));
+        List<Promise> old = new ArrayList<>(List.of(own));
+        promises.values().stream()
+                .filter(other -> other != own && other.overlaps(now, wanted.endAt()))
+                .filter(other ->
+                        other.place().stream()
+                                .anyMatch(worker ->
+                                        nodes.get(worker.nodeId())
+                                                && SetAside.holdsAnything(free, worker)))
+                .filter(other -> place(jobOf(other), now).isPresent())
+                .sorted(Promise.BY_START)
+                .forEach(old::add);
+        if (old.size() == 1) {
+            return List.of();
+        }
+        old.forEach(this::remove);
+        List<Promise> made = new ArrayList<>();
+        for (Promise promise : old) {
+            Optional<Promise> found =
+                    promise == own ? besidePromises(job, now) : atSameTime(promise);
+            if (found.isEmpty()) {
+                made.forEach(this::remove);
+                old.forEach(this::add);
+                return List.of();
+            }
+            add(found.get());
+            made.add(found.get());
+        }
+        return made;
+    }
+
+    private Optional<Promise> atSameTime(Promise old) {
+        QueuedJob job = jobOf(old);
+        return atEachTime(job, new long[] {old.startAt()}, Long.MAX_VALUE)
+                .filter(found -> guardRoom.mayReserve(job, found.startAt(), found.place()));
+    }
+
+    private QueuedJob jobOf(Promise promise) {
+        return guardRoom.queue().queued(promise.jobId()).orElseThrow();
+    }
+
     private Optional<Promise> inGaps(
             QueuedJob job, @Nullable Promise own, Gaps index, long[] tried) {
         for (long at : tried) {
@@ -238,12 +289,17 @@ final class PlaceTimetable implements Timetable {
         int next = 0;
         for (int i = 0; i < all.length && all[i] < until && found.isEmpty(); i++) {
             next = ends.vacateUntil(free, next, all[i]);
-            int mark = free.mark();
-            holdOverlapping(job, all[i], new ArrayList<>());
-            found = place(job, all[i]);
-            free.rollback(mark);
+            found = besidePromises(job, all[i]);
         }
         free.rollback(start);
+        return found;
+    }
+
+    private Optional<Promise> besidePromises(QueuedJob job, long at) {
+        int mark = free.mark();
+        holdOverlapping(job, at, new ArrayList<>());
+        Optional<Promise> found = place(job, at);
+        free.rollback(mark);
         return found;
     }
 

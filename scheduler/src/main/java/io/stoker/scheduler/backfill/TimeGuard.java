@@ -42,6 +42,13 @@ public sealed interface TimeGuard permits NoGuard, EasyBackfill, ConservativeBac
     /// Taken where the placement finds nothing better}
     List<Allocation> promisedPlace(QueuedJob job);
 
+    /// Gives later promises other places at the same times, if the job can then start now.
+    ///
+    /// @return whether its [#promisedPlace] is now due
+    default boolean relocatesFor(QueuedJob job) {
+        return false;
+    }
+
     /// The job found a place in this cycle.
     void placed(QueuedJob job, List<Allocation> workers);
 
