@@ -21,11 +21,12 @@ import io.stoker.model.RunningWorker;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerState;
 import io.stoker.model.feature.JobFeature;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -45,9 +46,9 @@ public final class DispatchLoop implements Loop {
     private final StopGate gate;
     private final ImexClaims channels = new ImexClaims();
 
-    /// Soft: orders of late, in the order they were sent. Whether one was answered is read off the
-    /// state when its time comes, so that answering costs nothing here.
-    private final ArrayDeque<Sent> sent = new ArrayDeque<>();
+    /// Soft: each worker's last order, in the order they were sent. Whether one was answered is
+    /// read off the state when its time comes, so that answering costs nothing here.
+    private final SequencedMap<Worker, Sent> sent = new LinkedHashMap<>();
 
     /// Soft: stops from a registration, sent again once the agent's stream is open. Agents before
     /// feature level 3 register without stopping their [Strays] first.
@@ -314,13 +315,7 @@ public final class DispatchLoop implements Loop {
         Node node = state.node(nodeId);
         Optional.ofNullable(strayStops.remove(nodeId)).ifPresent(all -> all.forEach(actions::send));
         if (node != null) {
-            if (node.holders().stream()
-                    .anyMatch(one ->
-                            one.state() == WorkerState.ORDERED
-                                    || one.state() == WorkerState.STOPPING)) {
-                // Otherwise each reconnect would add one more repetition of these orders.
-                sent.removeIf(order -> order.worker().allocation().nodeId() == nodeId);
-            }
+
             resend(now, node, state, actions);
             if (state.featureLevel() >= FeatureLevel.TEAMS) {
                 for (Worker worker : node.holders()) {
@@ -407,8 +402,9 @@ public final class DispatchLoop implements Loop {
         long sentBefore = now - config.repeatOrderMillis();
         Musters musters = new Musters(state);
         while (!sent.isEmpty()
-                && (sent.getFirst().at() <= sentBefore || !sent.getFirst().unanswered())) {
-            Sent next = sent.removeFirst();
+                && (sent.firstEntry().getValue().at() <= sentBefore
+                        || !sent.firstEntry().getValue().unanswered())) {
+            Sent next = sent.pollFirstEntry().getValue();
             Worker worker = next.worker();
             if (next.unanswered() && worker.state() == WorkerState.ORDERED) {
                 start(now, worker, musters.of(worker.attempt()), state, actions);
@@ -417,7 +413,7 @@ public final class DispatchLoop implements Loop {
             }
         }
         if (!sent.isEmpty()) {
-            actions.wakeAt(sent.getFirst().at() + config.repeatOrderMillis());
+            actions.wakeAt(sent.firstEntry().getValue().at() + config.repeatOrderMillis());
         }
     }
 
@@ -494,6 +490,6 @@ public final class DispatchLoop implements Loop {
         if (sent.isEmpty()) {
             actions.wakeAt(now + config.repeatOrderMillis());
         }
-        sent.addLast(new Sent(worker, worker.state(), now));
+        sent.putLast(worker, new Sent(worker, worker.state(), now));
     }
 }
