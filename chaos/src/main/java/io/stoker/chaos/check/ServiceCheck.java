@@ -49,6 +49,11 @@ public final class ServiceCheck implements Check {
             checkedAt = now;
             check(now, state);
         }
+        // The step sends one report, which a leader may not live to judge. A gateway would send
+        // more.
+        if (input instanceof Input.Lead) {
+            badCanaries.clear();
+        }
         if (input instanceof Input.GatewayReported(GatewayReport report)) {
             ejected.addAll(report.ejected());
             for (GatewayReport.Load load : report.loads()) {
