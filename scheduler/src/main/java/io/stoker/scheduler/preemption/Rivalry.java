@@ -1,6 +1,7 @@
 package io.stoker.scheduler.preemption;
 
 import io.stoker.model.Eviction;
+import io.stoker.model.JobSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.capacity.FreeIndex;
@@ -173,10 +174,14 @@ final class Rivalry {
         if (borrowing.isEmpty()) {
             return false;
         }
+        // Waiting for a minimum run time is quicker than a stop that takes an hour or more.
+        boolean quickerSoon =
+                borrowing.stream().flatMap(Collection::stream).anyMatch(this::mayStopSoon);
         List<RunningGang> borrowers =
                 borrowing.stream()
                         .flatMap(Collection::stream)
                         .filter(this::mayStop)
+                        .filter(one -> !(quickerSoon && Tenants.takesLongToStop(one.job().spec())))
                         .sorted(GangOrder.FIRST_TO_GIVE)
                         .toList();
         if (borrowers.size() == reclaimable.size()) {
@@ -191,6 +196,14 @@ final class Rivalry {
         reclaimable.clear();
         reclaimable.addAll(others);
         return true;
+    }
+
+    private boolean mayStopSoon(RunningGang gang) {
+        JobSpec job = gang.job().spec();
+        return gang.mayStopAt() > now
+                && gang.live()
+                && !Tenants.isProtected(job)
+                && !Tenants.isSlowToStop(job);
     }
 
     /// Gangs that take long to stop are left to [#reclaimByNode].
