@@ -204,7 +204,10 @@ public final class Preemption {
     }
 
     /// What was found after this cycle took something holds only if it is carried out.
-    private void remember(Shape shape, Exclusions excluded, long untilAt) {
+    private void remember(Shape shape, Exclusions excluded, long retryAt) {
+        // A gang whose `preferredFor` is over accepts other places.
+        long relaxesAt = shape.key().waitsUntil(shape.head().job(), now);
+        long untilAt = relaxesAt == 0 ? retryAt : Math.min(retryAt, relaxesAt);
         shape.setSearched(
                 claims.isEmpty()
                         ? Optional.of(memory(shape, excluded, untilAt))
