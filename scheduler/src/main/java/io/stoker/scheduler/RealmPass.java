@@ -75,7 +75,9 @@ final class RealmPass {
         }
         Optional<Reasons.Blocked> behindHead = behindHead();
         behindHead.ifPresent(cycle.blocked::add);
-        guard.end(behindHead, !cycle.goesOn());
+        // A victim's minimum run time ends without any change that would end the quiet cycles.
+        boolean awaitsVictim = cycle.preemption.filter(by -> by.againAt() != 0).isPresent();
+        guard.end(behindHead, !cycle.goesOn() && !awaitsVictim);
     }
 
     private Optional<Reasons.Blocked> behindHead() {

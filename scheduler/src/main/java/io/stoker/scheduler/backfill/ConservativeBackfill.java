@@ -44,6 +44,7 @@ final class ConservativeBackfill implements TimeGuard {
     private final Promises.Stamp stamp;
     private final boolean quiet;
     private final int depth;
+    private final boolean preemptionOn;
     private Optional<Plan> plan = Optional.empty();
     private Optional<QueuedJob> head = Optional.empty();
     private int heard;
@@ -51,7 +52,8 @@ final class ConservativeBackfill implements TimeGuard {
     private boolean resumed;
 
     /// @param depth how many jobs are promised a start; 0 for the default
-    ConservativeBackfill(GuardRoom room, int depth) {
+    ConservativeBackfill(GuardRoom room, int depth, boolean preemptionOn) {
+        this.preemptionOn = preemptionOn;
         this.depth = depth;
         this.room = room;
         this.promises = room.queue().promises();
@@ -89,7 +91,8 @@ final class ConservativeBackfill implements TimeGuard {
         ExpectedEnds ends = new ExpectedEnds(room.running(), room.realm(), room.now());
         Optional<Slots> slots = Slots.of(room);
         Timetable table =
-                slots.<Timetable>map(exact -> new SlotTimetable(exact, ends, room.now()))
+                slots.<Timetable>map(
+                                exact -> new SlotTimetable(exact, ends, room.now(), preemptionOn))
                         .orElseGet(() -> new PlaceTimetable(room, ends));
         boolean unforeseen =
                 promises.rebase(
@@ -215,7 +218,9 @@ final class ConservativeBackfill implements TimeGuard {
                 own.isPresent()
                         && !forward()
                         && own.get().startAt() > room.now()
-                        && !isNextPlace(own.get());
+                        && !isNextPlace(own.get())
+                        // A search for victims that failed may succeed later.
+                        && !(preemptionOn && job.shape().searched().isPresent());
         // A promise is for the whole gang under the rules of that time: it may fit earlier without
         // unforeseen room.
         return waits && room.view().isPlain() && !job.shape().key().elastic().active()
@@ -247,7 +252,11 @@ final class ConservativeBackfill implements TimeGuard {
 
     @Override
     public boolean relocatesFor(QueuedJob job) {
-        if (head.isPresent() || !(plan().table() instanceof PlaceTimetable places)) {
+        // Each try costs a search, so only the first in line and the earliest promise get one.
+        List<Promise> all = promises.all(room.realm());
+        boolean first =
+                head.isEmpty() || !all.isEmpty() && all.getFirst().jobId() == job.job().jobId();
+        if (!first || !(plan().table() instanceof PlaceTimetable places)) {
             return false;
         }
         List<Promise> changed = places.relocateFor(job);

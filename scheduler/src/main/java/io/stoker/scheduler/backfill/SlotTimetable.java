@@ -12,11 +12,15 @@ import java.util.Optional;
 final class SlotTimetable implements Timetable {
 
     private final long now;
+    private final Slots counted;
+    private final boolean preempts;
     private long[] at = new long[64];
     private long[] free = new long[64];
     private int size = 1;
 
-    SlotTimetable(Slots slots, ExpectedEnds ends, long now) {
+    SlotTimetable(Slots slots, ExpectedEnds ends, long now, boolean preempts) {
+        this.counted = slots;
+        this.preempts = preempts;
         this.now = now;
         at[0] = now;
         free[0] = slots.free();
@@ -130,7 +134,10 @@ final class SlotTimetable implements Timetable {
     @Override
     public TimeGuard.Room hold(QueuedJob job, Optional<Promise> own) {
         own.ifPresent(this::remove);
-        boolean fits = fits(0, ConservativeBackfill.endOf(job, now), job.shape().key().workers());
+        int workers = job.shape().key().workers();
+        // Victims may give the rest, if the slots that are free are promised to nobody.
+        long needed = preempts ? Math.min(workers, counted.free()) : workers;
+        boolean fits = fits(0, ConservativeBackfill.endOf(job, now), needed);
         own.ifPresent(this::add);
         return fits ? TimeGuard.Room.OPEN : TimeGuard.Room.NONE;
     }

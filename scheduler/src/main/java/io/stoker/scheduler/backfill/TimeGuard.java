@@ -42,7 +42,7 @@ public sealed interface TimeGuard permits NoGuard, EasyBackfill, ConservativeBac
     /// Taken where the placement finds nothing better}
     List<Allocation> promisedPlace(QueuedJob job);
 
-    /// Gives later promises other places at the same times, if the job can then start now.
+    /// Gives other promises new places at the same times, if the job can then start now.
     ///
     /// @return whether its [#promisedPlace] is now due
     default boolean relocatesFor(QueuedJob job) {
@@ -78,7 +78,7 @@ public sealed interface TimeGuard permits NoGuard, EasyBackfill, ConservativeBac
     /// Ends the realm's pass, unless it was [#quiet].
     ///
     /// @param blocked who had to wait for whom
-    /// @param complete whether each job had its turn
+    /// @param complete whether each job had its turn, and time alone will change none of them
     void end(Optional<Reasons.Blocked> blocked, boolean complete);
 
     /// The pass jumps to where the last one ran out of budget.
@@ -126,7 +126,9 @@ public sealed interface TimeGuard permits NoGuard, EasyBackfill, ConservativeBac
     static TimeGuard of(PolicySpec policy, GuardRoom room) {
         return switch (policy.backfill()) {
             case "easy" -> new EasyBackfill(room);
-            case "conservative" -> new ConservativeBackfill(room, policy.backfillDepth());
+            case "conservative" ->
+                    new ConservativeBackfill(
+                            room, policy.backfillDepth(), !policy.preemption().equals("off"));
             default -> new NoGuard();
         };
     }
