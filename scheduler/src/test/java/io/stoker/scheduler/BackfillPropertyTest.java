@@ -40,10 +40,14 @@ class BackfillPropertyTest {
     }
 
     private static List<PendingJob> jobs(Draws draws, boolean single) {
+        return jobs(draws, single, 1);
+    }
+
+    private static List<PendingJob> jobs(Draws draws, boolean single, long unitMillis) {
         List<PendingJob> jobs = new ArrayList<>();
         long at = 0;
         for (int id = 1; id <= 40; id++) {
-            at += draws.below(6);
+            at += unitMillis * draws.below(6);
             JobSpec spec = Clusters.spec(1 + draws.below(4), 1);
             if (!single) {
                 spec =
@@ -56,7 +60,7 @@ class BackfillPropertyTest {
                     spec = spec.withTopology(TopologyRules.NONE.withRequired(Level.RACK));
                 }
             }
-            spec = spec.withTime(new TimeRules(0, 0, 0, 1 + draws.below(20)));
+            spec = spec.withTime(new TimeRules(0, 0, 0, unitMillis * (1 + draws.below(20))));
             jobs.add(new PendingJob(id, spec, 0, at, List.of()));
         }
         return jobs;
@@ -184,11 +188,17 @@ class BackfillPropertyTest {
         underConservativePromisesOnlyMoveForwardAndAreKept(552946461);
     }
 
-    /// In the first run promises get other places. In the second that fails, and they keep theirs.
-    @Test
-    void underConservativeARelocationDelaysNoPromise() {
-        underConservativePromisesOnlyMoveForwardAndAreKept(109);
-        underConservativePromisesOnlyMoveForwardAndAreKept(49);
+    /// Promises are relocated only while no job ends for minutes, and in few runs.
+    @SeededRange(last = 2)
+    void underConservativeARelocationDelaysNoPromise(long seed) {
+        Draws draws = Draws.stream(seed, "relocation");
+        int promised = 0;
+        for (int run = 0; run < 50; run++) {
+            promised +=
+                    countKeptPromises(
+                            new Rehearsal(nodes(draws, false)), jobs(draws, false, 600_000), 50);
+        }
+        assertThat(promised).isPositive();
     }
 
     @SeededRange(last = 12)
@@ -200,6 +210,13 @@ class BackfillPropertyTest {
     }
 
     private static void checkConservative(Rehearsal rehearsal, List<PendingJob> jobs, int percent) {
+        int promised = countKeptPromises(rehearsal, jobs, percent);
+        if (Seeds.areFixed()) {
+            assertThat(promised).isPositive();
+        }
+    }
+
+    private static int countKeptPromises(Rehearsal rehearsal, List<PendingJob> jobs, int percent) {
         Map<Long, Long> promised = new LinkedHashMap<>();
         rehearsal.run(
                 jobs,
@@ -229,9 +246,7 @@ class BackfillPropertyTest {
                         }
                     }
                 });
-        if (Seeds.areFixed()) {
-            assertThat(promised).isNotEmpty();
-        }
         assertThat(rehearsal.state.pending().promises().broken()).isZero();
+        return promised.size();
     }
 }

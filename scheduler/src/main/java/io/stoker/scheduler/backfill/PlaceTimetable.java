@@ -31,6 +31,12 @@ import org.jspecify.annotations.Nullable;
 /// For workers of whole GPUs, [Gaps] tells at which of them and on which nodes there may be room,
 /// and only those nodes are tried out. For others the whole cluster is, at each time.
 final class PlaceTimetable implements Timetable {
+    /// A relocation that fails is tried in each cycle, so its cost must not grow with the gangs.
+    private static final int MAX_RELOCATED_WORKERS = 16;
+
+    /// Where a gang ends sooner, promises soon move forward without a relocation.
+    private static final long MIN_STALL_MILLIS = 180_000;
+
     private final GuardRoom guardRoom;
     private final FreeIndex free;
     private final ExpectedEnds ends;
@@ -199,7 +205,9 @@ final class PlaceTimetable implements Timetable {
     /// @return the job's promise for now, and the others' for their times; empty if one would be
     ///   late, and nothing has changed then
     List<Promise> relocateFor(QueuedJob job) {
-        if (!(promises.get(job.job().jobId()) instanceof Promise own)
+        if (ends.has(0) && ends.at(0) - now < MIN_STALL_MILLIS
+                || !(promises.get(job.job().jobId()) instanceof Promise own)
+                || own.workers() >= MAX_RELOCATED_WORKERS
                 || !(place(job, now).orElse(null) instanceof Promise wanted)) {
             return List.of();
         }
@@ -216,14 +224,14 @@ final class PlaceTimetable implements Timetable {
                 .filter(other -> place(jobOf(other), now).isPresent())
                 .sorted(Promise.BY_START)
                 .forEach(old::add);
-        if (old.size() == 1) {
+        if (old.size() == 1
+                || old.stream().mapToInt(Promise::workers).sum() > MAX_RELOCATED_WORKERS) {
             return List.of();
         }
         old.forEach(this::remove);
         List<Promise> made = new ArrayList<>();
         for (Promise promise : old) {
-            Optional<Promise> found =
-                    promise == own ? besidePromises(job, now) : atSameTime(promise);
+            Optional<Promise> found = promise == own ? startNow(job) : atSameTime(promise);
             if (found.isEmpty()) {
                 made.forEach(this::remove);
                 old.forEach(this::add);
@@ -235,9 +243,22 @@ final class PlaceTimetable implements Timetable {
         return made;
     }
 
+    /// Unlike a promise for now, it counts on no gang that is overdue.
+    private Optional<Promise> startNow(QueuedJob job) {
+        Optional<Promise> found =
+                hold(job, Optional.empty()) == TimeGuard.Room.TOO_LITTLE
+                        ? Optional.empty()
+                        : place(job, now);
+        release();
+        return found;
+    }
+
     private Optional<Promise> atSameTime(Promise old) {
         QueuedJob job = jobOf(old);
-        return atEachTime(job, new long[] {old.startAt()}, Long.MAX_VALUE)
+        long at = old.startAt();
+        return gaps(job.shape())
+                .map(index -> inGaps(job, null, index, index.times(job, at, at, null)))
+                .orElseGet(() -> atEachTime(job, new long[] {at}, Long.MAX_VALUE))
                 .filter(found -> guardRoom.mayReserve(job, found.startAt(), found.place()));
     }
 
@@ -289,17 +310,12 @@ final class PlaceTimetable implements Timetable {
         int next = 0;
         for (int i = 0; i < all.length && all[i] < until && found.isEmpty(); i++) {
             next = ends.vacateUntil(free, next, all[i]);
-            found = besidePromises(job, all[i]);
+            int mark = free.mark();
+            holdOverlapping(job, all[i], new ArrayList<>());
+            found = place(job, all[i]);
+            free.rollback(mark);
         }
         free.rollback(start);
-        return found;
-    }
-
-    private Optional<Promise> besidePromises(QueuedJob job, long at) {
-        int mark = free.mark();
-        holdOverlapping(job, at, new ArrayList<>());
-        Optional<Promise> found = place(job, at);
-        free.rollback(mark);
         return found;
     }
 
