@@ -129,6 +129,18 @@ def leader() -> str:
     return str(re.findall(r"(\w+) +leader", cluster.cli("controllers"))[0])
 
 
+def interrupt(job: int, stopped: int, killed: int) -> None:
+    """Reads the log, because the last step's record need not show an interruption, such as one during a save."""
+
+    def interruptions() -> set[str]:
+        return set(re.findall(r"pid \d+ step \d+ was interrupted", cluster.cli("logs", job)))
+
+    before = interruptions()
+    send(SIGSTOP, stopped)
+    send(SIGKILL, killed)
+    until("the interruption", lambda: bool(interruptions() - before))
+
+
 def thirty_faults() -> None:
     cluster.add_controller()
     cluster.add_controller()
@@ -149,9 +161,7 @@ def thirty_faults() -> None:
                     pause(run)
             elif kind == "recovery":
                 # The second rank never comes to the meeting that follows the first one's failure.
-                send(SIGSTOP, second.pid)
-                send(SIGKILL, first.pid)
-                until("the interruption", lambda: run.steps()[-1].loss is None)
+                interrupt(run.job.id, stopped=second.pid, killed=first.pid)
                 send(SIGKILL, second.pid)
             else:
                 send(SIGKILL, *(victim.pid for victim in victims))
