@@ -1,7 +1,9 @@
 """Empty machines on the test host, each with its own network, /etc, /opt and /var/lib. They share the home folders."""
 
 import re
+import signal
 import subprocess
+import time
 from pathlib import Path
 
 from cluster import TOP, shell
@@ -88,5 +90,11 @@ def start(machine: str, *flags: str) -> None:
 
 
 def stop(machine: str) -> None:
-    daemons[machine].terminate()
-    daemons.pop(machine).wait()
+    daemon = daemons.pop(machine)
+    daemon.terminate()
+    try:
+        daemon.wait(timeout=90)  # The default of systemd.
+    except subprocess.TimeoutExpired:
+        daemon.send_signal(signal.SIGQUIT)
+        time.sleep(5)  # For the JVM's thread dump.
+        raise AssertionError(f"{machine} did not stop:\n{(TOP / f'{machine}.out').read_text()}") from None
