@@ -32,6 +32,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -336,6 +337,8 @@ final class JournalMachine extends BaseStateMachine {
     public void close() throws IOException {
         follow();
         taker.close();
+        // Ratis closes the log next, also when it stops by itself.
+        CacheEviction.stop(log());
         super.close();
     }
 
@@ -358,10 +361,14 @@ final class JournalMachine extends BaseStateMachine {
         }
     }
 
+    private RaftLog log() throws IOException {
+        return getServer().join().getDivision(getGroupId()).getRaftLog();
+    }
+
     /// Lets go of the log up to an entry.
     private void purge(long index) {
         try {
-            getServer().join().getDivision(getGroupId()).getRaftLog().purge(index).join();
+            log().purge(index).join();
         } catch (IOException closed) {
             throw new UncheckedIOException(closed);
         }
