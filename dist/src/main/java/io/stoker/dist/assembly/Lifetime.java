@@ -4,6 +4,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.dist.logging.Logging;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
@@ -15,6 +16,9 @@ public final class Lifetime {
     /// Time that a broken process gets to close. Its journal may wait for a brain that is no more;
     /// whoever starts it again waits for its end.
     private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    /// Above a gateway's drain, and below the 90 s after which systemd kills a service.
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(80);
 
     /// Threads that nothing restarts.
     private static final Pattern VITAL =
@@ -41,7 +45,7 @@ public final class Lifetime {
     /// @param broken completes with the reason when the process cannot go on
     /// @param process what to close
     /// @param farewell said when a person stopped it
-    /// @return the exit code when it broke; a stop ends the process with 0
+    /// @return the exit code when it broke; a stop ends the process with 0, or 1 after a timeout
     public static int last(
             CompletableFuture<Throwable> broken,
             AutoCloseable process,
@@ -65,11 +69,13 @@ public final class Lifetime {
                         () -> {
                             if (closed.compareAndSet(false, true)) {
                                 session.say("stopping...");
-                                close(process, session);
-                                session.say(farewell);
+                                boolean inTime = closeWithin(STOP_TIMEOUT, process, session);
+                                if (inTime) {
+                                    session.say(farewell);
+                                }
                                 Logging.stop();
                                 session.err().flush();
-                                Runtime.getRuntime().halt(ExitCode.OK);
+                                Runtime.getRuntime().halt(inTime ? ExitCode.OK : ExitCode.FAILURE);
                             }
                         },
                         "stop");
@@ -77,18 +83,28 @@ public final class Lifetime {
         Throwable why = broken.join();
         if (closed.compareAndSet(false, true)) {
             session.say(session.errInk().red("error: ") + "fatal error: " + why.getMessage());
-            Thread closing =
-                    Thread.ofPlatform().daemon().name("close").start(() -> close(process, session));
-            try {
-                if (!closing.join(patience)) {
-                    session.say("it did not stop cleanly within " + patience.toSeconds() + " s");
-                }
-            } catch (InterruptedException hurry) {
-                Thread.currentThread().interrupt();
-            }
+            closeWithin(patience, process, session);
             Logging.stop();
         }
         return ExitCode.FAILURE;
+    }
+
+    private static boolean closeWithin(Duration timeout, AutoCloseable process, Session session) {
+        Thread closing =
+                Thread.ofPlatform().daemon().name("close").start(() -> close(process, session));
+        try {
+            if (closing.join(timeout)) {
+                return true;
+            }
+            session.say("it did not stop cleanly within " + timeout.toSeconds() + " s");
+            Thread.getAllStackTraces()
+                    .forEach((thread, stack) ->
+                            LoggerFactory.getLogger(Lifetime.class)
+                                    .warn("thread {} is at {}", thread.getName(), List.of(stack)));
+        } catch (InterruptedException hurry) {
+            Thread.currentThread().interrupt();
+        }
+        return false;
     }
 
     private static void close(AutoCloseable process, Session session) {
