@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.ArrayRules;
+import io.stoker.model.CheckpointRules;
 import io.stoker.model.Command;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
@@ -261,6 +262,31 @@ class GreedyJobsTest extends RulesCluster {
 
         assertThat(t.stateOf(id)).isEqualTo(JobState.PENDING);
         assertThat(t.stateOf(earlier)).isEqualTo(JobState.RUNNING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,stoker,5", "60000,'',8"})
+    void aJobThatStartsOverInEachWindowIsHeld(long savesEvery, String heldBy, int attempts) {
+        queue(
+                new QueueSpec("q", false)
+                        .withBudget(HOUR, HOUR).toBuilder()
+                                .limits(QueueLimits.NONE.withHardBudget(true))
+                                .build());
+        t.pass(HOUR - t.now % HOUR);
+        long id =
+                submit(
+                        job(1, 4)
+                                .withQueue("q")
+                                .withCheckpoint(
+                                        new CheckpointRules(savesEvery > 0, false, savesEvery, 0)));
+
+        for (int minute = 0; minute < 450; minute++) {
+            t.pass(MINUTE);
+            obey();
+        }
+
+        assertThat(t.job(id).heldBy()).isEqualTo(heldBy);
+        assertThat(t.job(id).attemptCount()).isEqualTo(attempts);
     }
 
     @Test

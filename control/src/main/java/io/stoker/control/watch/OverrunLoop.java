@@ -4,10 +4,13 @@ import io.stoker.control.loop.Actions;
 import io.stoker.control.loop.Loop;
 import io.stoker.control.loop.Subscriptions;
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
 import io.stoker.model.Allocation;
+import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.QueueSpec;
@@ -32,6 +35,9 @@ public final class OverrunLoop implements Loop {
 
     /// Other jobs of the queue may start and spend the budget sooner.
     private static final long BUDGET_CHECK_MILLIS = 60_000;
+
+    /// As Slurm's `MaxBatchRequeue`. A job that starts over each time may never end.
+    private static final int MAX_UNSAVED_ATTEMPTS = 5;
 
     /// Comparable, because a simulation's `--resume` file cannot hold a lambda.
     private record Due(long at, long epoch) implements Comparable<Due> {
@@ -144,7 +150,12 @@ public final class OverrunLoop implements Loop {
             long regular = now - now % BUDGET_CHECK_MILLIS + BUDGET_CHECK_MILLIS;
             lookAt(Math.min(regular, now + (long) Math.ceil(leftMillis)), gang, actions);
         } else {
-            requeue(now, gang, "the budget of queue %s is spent".formatted(queue.name()), actions);
+            requeue(
+                    now,
+                    gang,
+                    "the budget of queue %s is spent".formatted(queue.name()),
+                    state,
+                    actions);
         }
     }
 
@@ -210,16 +221,35 @@ public final class OverrunLoop implements Loop {
         return gang.job().remainingMillis() > 0;
     }
 
-    private static void requeue(long now, RunningGang gang, String why, Actions actions) {
+    private static void requeue(
+            long now, RunningGang gang, String why, ClusterState state, Actions actions) {
         String reason =
                 (hasEstimate(gang)
                                 ? "it ran longer than time.expected, and "
                                 : "it has no time limit, and ")
                         + why;
-        actions.propose(
-                NoRequeue.of(gang.job().spec())
-                        ? new Command.CancelJob(now, gang.jobId(), "stoker", reason)
-                        : new Command.RequeueJob(now, gang.jobId(), "stoker", reason));
+        if (NoRequeue.of(gang.job().spec())) {
+            actions.propose(new Command.CancelJob(now, gang.jobId(), "stoker", reason));
+        } else if (state.jobs().get(gang.jobId()) instanceof Job job && keepsStartingOver(job)) {
+            String held =
+                    "; it is held because %d attempts saved no checkpoint, so give it a time.limit"
+                            .formatted(MAX_UNSAVED_ATTEMPTS);
+            actions.propose(new Command.RequeueJob(now, job.id(), "stoker", reason + held));
+            actions.propose(new Command.HoldJob(now, job.id(), "stoker"));
+        } else {
+            actions.propose(new Command.RequeueJob(now, gang.jobId(), "stoker", reason));
+        }
+    }
+
+    private static boolean keepsStartingOver(Job job) {
+        return job.spec().kind() != JobKind.SERVICE
+                && !job.spec().workload().standsForPods()
+                && job.attempts().reversed().stream()
+                                .takeWhile(attempt -> attempt.savedMillis() == 0)
+                                .filter(attempt ->
+                                        attempt.live() || attempt.cause() == Cause.REQUEUED)
+                                .count()
+                        >= MAX_UNSAVED_ATTEMPTS;
     }
 
     private void judgeReservations(
@@ -247,6 +277,7 @@ public final class OverrunLoop implements Loop {
                     now,
                     gang,
                     "reservation %s needs its place".formatted(next.spec().name()),
+                    state,
                     actions);
         }
     }
