@@ -110,6 +110,7 @@ final class HeapRoom {
                             new Command.AmendJob(update, Collections.emptySortedMap()),
                             state,
                             dryRun);
+            case Command.PutQueue put -> smallWorkers.require(now, put.queue(), state, dryRun);
             default -> smallWorkers.require(now, jobs, state, dryRun);
         }
         if (jobs.isEmpty() || !full(now, state) || shares.admit(jobs, dryRun)) {

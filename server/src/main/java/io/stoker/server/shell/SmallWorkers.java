@@ -17,6 +17,8 @@ import io.stoker.server.port.Controller.OverloadedException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Bounds the gangs and arrays whose workers are so small that the fleet has room for more of them
 /// than the heap. They take little memory while they wait, so the heap's use does not show them in
@@ -52,7 +54,7 @@ final class SmallWorkers {
         admit(
                 now,
                 jobs.getFirst(),
-                jobs.stream().mapToLong(job -> workers(job, state)).sum(),
+                jobs.stream().mapToLong(job -> workers(job, state.queues()::get)).sum(),
                 state,
                 dryRun);
     }
@@ -70,7 +72,52 @@ final class SmallWorkers {
             return; // The decider refuses it, with the reason.
         }
         measureFleet(now, state);
-        admit(now, changed, workers(changed, state) - workers(job.spec(), state), state, dryRun);
+        admit(
+                now,
+                changed,
+                workers(changed, state.queues()::get) - workers(job.spec(), state.queues()::get),
+                state,
+                dryRun);
+    }
+
+    /// The same for the tasks of arrays that a queue's new limits let run.
+    void require(long now, QueueSpec queue, ClusterState state, boolean dryRun) {
+        if (!(state.queues().get(queue.name()) instanceof QueueSpec old)
+                || limits(old).equals(limits(queue))) {
+            return;
+        }
+        measureFleet(now, state);
+        Function<String, @Nullable QueueSpec> changed =
+                name -> name.equals(queue.name()) ? queue : state.queues().get(name);
+        var added = new HashMap<String, Long>();
+        state.jobs()
+                .forEach(job -> {
+                    if (!job.state().terminal() && job.spec().array().isPresent()) {
+                        added.merge(
+                                User.hostOf(job.spec().user()),
+                                workers(job.spec(), changed)
+                                        - workers(job.spec(), state.queues()::get),
+                                Long::sum);
+                    }
+                });
+        long sum = added.values().stream().mapToLong(Long::longValue).sum();
+        if (sum > 0) {
+            count(now, state);
+            requireRoom(sum, maxWorkers);
+        }
+        if (!dryRun) {
+            added.forEach(this::add);
+        }
+    }
+
+    /// {@return what [#concurrentTasks] reads}
+    private static List<Number> limits(QueueSpec queue) {
+        return List.of(
+                queue.maxJobsRunning(),
+                queue.maxJobsPerUser(),
+                queue.maxGpuMilli(),
+                queue.maxGpuMilliPerUser(),
+                queue.limits().maxMemoryMib());
     }
 
     private void admit(long now, JobSpec job, long added, ClusterState state, boolean dryRun) {
@@ -80,13 +127,17 @@ final class SmallWorkers {
         count(now, state);
         String user = User.hostOf(job.user());
         boolean holdsLittle = held.getOrDefault(user, 0L) + added <= maxWorkers / 256;
-        if (total + added > maxWorkers + (holdsLittle ? maxWorkers / 16 : 0)) {
+        requireRoom(added, maxWorkers + (holdsLittle ? maxWorkers / 16 : 0));
+        if (!dryRun) {
+            add(user, added);
+        }
+    }
+
+    private void requireRoom(long added, long limit) {
+        if (total + added > limit) {
             throw new OverloadedException(
                     "workers: the controller's memory holds %d workers of so few resources, and unfinished gangs and arrays would count as %d; ask for fewer and larger workers, throttle an array, wait until some have ended, or start it with a larger STOKER_HEAP"
                             .formatted(maxWorkers, total + added));
-        }
-        if (!dryRun) {
-            add(user, added);
         }
     }
 
@@ -94,11 +145,11 @@ final class SmallWorkers {
         return Math.max(job.places(), job.elastic().maxWorkers());
     }
 
-    private long workers(JobSpec job, ClusterState state) {
+    private long workers(JobSpec job, Function<String, @Nullable QueueSpec> queues) {
         if (job.task().isPresent()) {
             return 0;
         }
-        long tasks = job.array().map(array -> concurrentTasks(job, array, state)).orElse(1L);
+        long tasks = job.array().map(array -> concurrentTasks(job, array, queues)).orElse(1L);
         if (size(job) == 1) {
             return fleetHolds(maxWorkers * TASKS_PER_WORKER, job.worker())
                     ? tasks / TASKS_PER_WORKER
@@ -115,10 +166,11 @@ final class SmallWorkers {
         return each * tasks;
     }
 
-    private static long concurrentTasks(JobSpec job, ArrayRules array, ClusterState state) {
+    private static long concurrentTasks(
+            JobSpec job, ArrayRules array, Function<String, @Nullable QueueSpec> queues) {
         long tasks = within(array.count(), array.throttle(), 1);
         for (String name : JobQueues.of(job)) {
-            if (state.queues().get(name) instanceof QueueSpec queue) {
+            if (queues.apply(name) instanceof QueueSpec queue) {
                 long gpuMilli = job.gpuMilliOf(job.leastWorkers());
                 tasks = within(tasks, queue.maxJobsRunning(), 1);
                 tasks = within(tasks, queue.maxJobsPerUser(), 1);
@@ -163,7 +215,9 @@ final class SmallWorkers {
             state.jobs()
                     .forEach(job -> {
                         if (!job.state().terminal()) {
-                            add(User.hostOf(job.spec().user()), workers(job.spec(), state));
+                            add(
+                                    User.hostOf(job.spec().user()),
+                                    workers(job.spec(), state.queues()::get));
                         }
                     });
         }

@@ -209,6 +209,9 @@ class HeapRoomTest {
 
             assertThatThrownBy(() -> ask(2_000, move(id, "default")))
                     .hasMessageContaining("throttle");
+            assertThatThrownBy(() -> ask(2_000, new Command.PutQueue(2_000, queue, "ada")))
+                    .hasMessageContaining("throttle");
+            ask(2_000, new Command.PutQueue(2_000, queue.withLimits(0, 200), "ada"));
         }
     }
 
