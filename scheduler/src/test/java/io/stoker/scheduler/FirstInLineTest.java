@@ -277,6 +277,26 @@ class FirstInLineTest {
                 .earliest(state.promised(), GANG, limited(Clusters.spec(50, 8), HOUR), 0, false);
     }
 
+    @ParameterizedTest
+    @CsvSource({"16,true", "18,false"})
+    void theRelocationLimitCountsOnlyWhereEnoughGpusAreFree(int workers, boolean counts) {
+        fill(1);
+        state.free().addNode(1, NodeSpec.simulated("n1", 8, "H100"));
+        state.free().addNode(2, NodeSpec.simulated("n2", 8, "H100"));
+        state.pending().add(Clusters.job(GANG + 1, spec(3, 8, HOUR)));
+        plan("conservative", 0);
+        assertThat(reservedStart("conservative", spec(workers, 1, 20 * HOUR))).isPresent();
+        // A new node lets promises move forward.
+        state.free().addNode(3, NodeSpec.simulated("n3", 1, "H100"));
+
+        assertThat(
+                        plan("conservative", 1)
+                                .report()
+                                .cutOffs()
+                                .containsKey(CutOff.RELOCATION_WORKERS))
+                .isEqualTo(counts);
+    }
+
     @Test
     void theManualListsEachLimit() throws IOException {
         String manual = Files.readString(Path.of("../docs/scheduling/search-limits.md"));

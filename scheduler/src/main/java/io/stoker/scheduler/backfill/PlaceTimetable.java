@@ -3,6 +3,7 @@ package io.stoker.scheduler.backfill;
 import io.stoker.model.Allocation;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.SetAside;
+import io.stoker.scheduler.job.CutOff;
 import io.stoker.scheduler.placement.Placer;
 import io.stoker.scheduler.queue.Demand;
 import io.stoker.scheduler.queue.Openings;
@@ -31,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// For workers of whole GPUs, [Gaps] tells at which of them and on which nodes there may be room,
 /// and only those nodes are tried out. For others the whole cluster is, at each time.
 final class PlaceTimetable implements Timetable {
-    /// A relocation that fails is tried in each cycle, so its cost must not grow with the gangs.
-    private static final int MAX_RELOCATED_WORKERS = 16;
 
     /// Where a gang ends sooner, promises soon move forward without a relocation.
     private static final long MIN_STALL_MILLIS = 180_000;
@@ -207,7 +206,7 @@ final class PlaceTimetable implements Timetable {
     List<Promise> relocateFor(QueuedJob job) {
         if (ends.has(0) && ends.at(0) - now < MIN_STALL_MILLIS
                 || !(promises.get(job.job().jobId()) instanceof Promise own)
-                || own.workers() >= MAX_RELOCATED_WORKERS
+                || isTooLargeToRelocate(job, own)
                 || !(place(job, now).orElse(null) instanceof Promise wanted)) {
             return List.of();
         }
@@ -225,7 +224,11 @@ final class PlaceTimetable implements Timetable {
                 .sorted(Promise.BY_START)
                 .forEach(old::add);
         if (old.size() == 1
-                || old.stream().mapToInt(Promise::workers).sum() > MAX_RELOCATED_WORKERS) {
+                || guardRoom
+                        .cutOffs()
+                        .exceeds(
+                                CutOff.RELOCATION_WORKERS,
+                                old.stream().mapToInt(Promise::workers).sum())) {
             return List.of();
         }
         old.forEach(this::remove);
@@ -241,6 +244,18 @@ final class PlaceTimetable implements Timetable {
             made.add(found.get());
         }
         return made;
+    }
+
+    private boolean isTooLargeToRelocate(QueuedJob job, Promise own) {
+        boolean large = own.workers() >= CutOff.RELOCATION_WORKERS.limit();
+        // Otherwise the limit is not what the job waits for.
+        if (large
+                && promises.size() > 1
+                && free.freeGpuMilli(guardRoom.realm())
+                        >= job.job().spec().gpuMilliOf(own.workers())) {
+            guardRoom.cutOffs().reached(CutOff.RELOCATION_WORKERS);
+        }
+        return large;
     }
 
     /// Unlike a promise for now, it counts on no gang that is overdue.

@@ -20,6 +20,8 @@ public enum CutOff {
     CONSERVATIVE_COUNTED_JOBS(10_000, "jobs with a reserved start, or backfillDepth if it is set"),
     CONSERVATIVE_PLACED_JOBS(100, "jobs with a reserved place, or backfillDepth if it is set"),
     CONSERVATIVE_TIMES(128, "start times for a job that is not first in line"),
+    /// A relocation that fails is tried in each cycle, so its cost must not grow with the gangs.
+    RELOCATION_WORKERS(16, "workers whose reserved places change so that a job starts now"),
     DEADLINE_TIMES(64, "consecutive start times for a guaranteed deadline"),
     /// Half a second's work.
     PREEMPTION_STEPS(1_000_000, "steps in search of jobs to preempt"),
@@ -63,6 +65,7 @@ public enum CutOff {
                     CONSERVATIVE_TIMES ->
                     !reserved;
             case WINDOW_REPEATS,
+                    RELOCATION_WORKERS,
                     PREEMPTION_STEPS,
                     ROLE_STEPS,
                     ROLE_PATH_LENGTH,
