@@ -480,6 +480,25 @@ class JoinIT {
     }
 
     @Test
+    void aNodeThatFollowsAnotherRotationKeepsItsCertificate() throws Exception {
+        Credentials old =
+                credentials(Doorkeeper.authorityIn(data), Holder.node("n78"), Duration.ZERO);
+        Path other = folder.resolve("other-rotation");
+        Authority.open(other, InstantSource.system()).rotate();
+        Credentials own = credentials(other, old.holder(), Duration.ZERO);
+        var places = new Joining.Places(folder.resolve("not-renewed"), other);
+        ManagedChannel channel =
+                SecureLines.to(port(), Optional.of(old), Holder.Kind.CONTROLLER).build();
+        try {
+            assertThatThrownBy(() -> Joining.renew(channel, own, places))
+                    .hasMessageContaining("another rotation");
+            assertThat(places.own()).doesNotExist();
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    @Test
     void theCertificateOfALostNodeHasAMetric() {
         Settings settings =
                 common.with(Setting.DATA_DIR, folder.resolve("gone").toString(), "test")
