@@ -160,7 +160,8 @@ public final class RatisJournal implements AutoCloseable {
                         "data directory %s: controller %s does not belong to its cluster; start it with --join"
                                 .formatted(config.directory(), seat.name()));
             }
-            if (alone) {
+            // The stored members are old ones after a stop during a replay; the log has the newest.
+            if (alone && division.getRaftConf().getAllPeers().size() == 1) {
                 awaitReady(config, machine);
             }
             loss.watch(server, division);

@@ -8,6 +8,7 @@ import io.stoker.raft.api.JournalConfig;
 import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +60,26 @@ class MembershipTest {
                             cluster.get("a").who(), cluster.get("b").who(), cluster.get("c").who());
             assertThat(cluster.get("b").journal().membership().leader())
                     .contains(cluster.get("a").who());
+        }
+    }
+
+    @Test
+    void aFounderThatStoppedDuringAReplayDoesNotWaitToLeadAlone() throws Exception {
+        try (SeveralMembers cluster = new SeveralMembers(directory, LIMITS)) {
+            cluster.open(cluster.address("a"), Optional.empty());
+            Path members =
+                    RatisSettings.groupDirectory(directory.resolve("a"))
+                            .resolve("current/raft-meta.conf");
+            byte[] first = Files.readAllBytes(members);
+            cluster.join("b");
+            cluster.append(1, 10);
+            cluster.stop("a", "b");
+            // A replay writes each old set of members again.
+            Files.write(members, first);
+
+            assertThat(cluster.reopen("a").journal().leading()).isFalse();
+            cluster.reopen("b");
+            cluster.awaitJobs(10, "a", "b");
         }
     }
 
