@@ -188,6 +188,19 @@ class BackfillPropertyTest {
         underConservativePromisesOnlyMoveForwardAndAreKept(552946461);
     }
 
+    /// Promises are counts while all jobs are alike, and places otherwise.
+    @SeededRange(last = 12)
+    void underConservativeOneJobOfAnotherKindDelaysNoPromise(long seed) {
+        Draws draws = Draws.stream(seed, "kinds");
+        for (int run = 0; run < 10; run++) {
+            List<PendingJob> jobs = jobs(draws, true);
+            PendingJob middle = jobs.get(20);
+            JobSpec share = Clusters.spec(1, Clusters.share(500)).withTime(middle.spec().time());
+            jobs.set(20, new PendingJob(middle.jobId(), share, 0, middle.queuedAt(), List.of()));
+            countKeptPromises(new Rehearsal(nodes(draws, false)), jobs, 50);
+        }
+    }
+
     /// Promises are relocated only while no job ends for minutes, and in few runs.
     @SeededRange(last = 2)
     void underConservativeARelocationDelaysNoPromise(long seed) {

@@ -101,10 +101,15 @@ final class ConservativeBackfill implements TimeGuard {
                         room.free().openNodes(room.realm()),
                         slots.isPresent());
         boolean leftRoom = dropThoseGone();
-        if (!table.enter(promises.all(room.realm()))) {
+        int most = depth > 0 ? depth : cutOff(table).limit();
+        List<Promise> known = promises.all(room.realm());
+        if (!known.isEmpty() && known.getFirst().place().isEmpty() != slots.isPresent()) {
+            List<Promise> converted = table.convert(known.subList(0, Math.min(most, known.size())));
+            promises.clear(room.realm());
+            converted.forEach(promise -> promises.make(room.realm(), promise));
+        } else if (!table.enter(known)) {
             promises.breakAll(room.realm());
         }
-        int most = depth > 0 ? depth : cutOff(table).limit();
         return new Plan(table, most, unforeseen || leftRoom);
     }
 

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -232,12 +233,27 @@ final class PlaceTimetable implements Timetable {
             return List.of();
         }
         old.forEach(this::remove);
+        List<Promise> made =
+                addAll(old, promise -> promise == own ? startNow(job) : atSameTime(promise));
+        if (made.isEmpty()) {
+            old.forEach(this::add);
+        }
+        return made;
+    }
+
+    /// Workers that are alike always find places when they are placed in the order of their starts.
+    @Override
+    public List<Promise> convert(List<Promise> known) {
+        return known.getFirst().startAt() < now ? List.of() : addAll(known, this::atSameTime);
+    }
+
+    /// {@return a new promise for each old one, all added; or none}
+    private List<Promise> addAll(List<Promise> old, Function<Promise, Optional<Promise>> search) {
         List<Promise> made = new ArrayList<>();
         for (Promise promise : old) {
-            Optional<Promise> found = promise == own ? startNow(job) : atSameTime(promise);
+            Optional<Promise> found = search.apply(promise);
             if (found.isEmpty()) {
                 made.forEach(this::remove);
-                old.forEach(this::add);
                 return List.of();
             }
             add(found.get());

@@ -149,4 +149,19 @@ final class SlotTimetable implements Timetable {
     public void started(QueuedJob job, List<Allocation> workers) {
         take(now, ConservativeBackfill.endOf(job, now), workers.size());
     }
+
+    @Override
+    public List<Promise> convert(List<Promise> known) {
+        List<Promise> counts =
+                known.stream()
+                        .map(one ->
+                                new Promise(
+                                        one.jobId(),
+                                        one.startAt(),
+                                        one.endAt(),
+                                        one.workers(),
+                                        List.of()))
+                        .toList();
+        return enter(counts) ? counts : List.of();
+    }
 }

@@ -42,4 +42,10 @@ sealed interface Timetable permits SlotTimetable, PlaceTimetable {
 
     /// The job starts in this cycle.
     void started(QueuedJob job, List<Allocation> workers);
+
+    /// Enters promises of the other kind of timetable at their times.
+    ///
+    /// @param known the soonest first
+    /// @return what was entered; empty if one of them cannot be kept
+    List<Promises.Promise> convert(List<Promises.Promise> known);
 }

@@ -120,7 +120,7 @@ public final class Promises {
         return gone;
     }
 
-    private void clear(Realm realm) {
+    public void clear(Realm realm) {
         basis(realm).byJob.clear();
         all(realm).clear();
     }
@@ -187,9 +187,7 @@ public final class Promises {
                 basis.earlyEnds != earlyEnds + cancelledStarts
                         || basis.openNodes != openNodes
                         || basis.counted != counted;
-        if (basis.counted != counted) {
-            clear(realm);
-        }
+
         basis.earlyEnds = earlyEnds + cancelledStarts;
         basis.openNodes = openNodes;
         basis.counted = counted;
