@@ -7,10 +7,12 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.Plan;
 import io.stoker.model.Rejection;
 import io.stoker.model.Resize;
+import io.stoker.scheduler.cost.LimitReached;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.rule.Rules;
 import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.running.RunningJobs;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,13 +32,18 @@ final class PlanLimits {
         long at = state.lastAt();
         RunningJobs running = state.scheduling().running();
         Rules rules = state.rules().counting(state.scheduling().claims());
+        var later = new ArrayList<Run>();
         // A plan does not say how these were ordered among its starts, and borrowing depends on
         // order. So each is judged alone.
         for (Resize resize : plan.resizes()) {
             running.find(resize.epoch())
                     .filter(_ -> !resize.joining().isEmpty())
-                    .flatMap(gang -> rules.refuses(Run.growth(gang, resize.joining().size(), at)))
-                    .ifPresent(why -> refuse(resize.jobId(), why, refused));
+                    .map(gang -> Run.growth(gang, resize.joining().size(), at))
+                    .ifPresent(run ->
+                            rules.refuses(run)
+                                    .ifPresentOrElse(
+                                            why -> refuse(resize.jobId(), why, refused),
+                                            () -> later.add(run)));
         }
         for (ClaimDecisions.Group group :
                 plan.onlyStarts() ? List.<ClaimDecisions.Group>of() : ClaimDecisions.groups(plan)) {
@@ -48,8 +55,11 @@ final class PlanLimits {
                     .filter(claim -> claim.jobId() == group.jobId())
                     .findFirst()
                     .flatMap(claim -> start(state, claim))
-                    .flatMap(run -> rules.refusesWithout(victims, run))
-                    .ifPresent(why -> refuse(group.jobId(), why, refused));
+                    .ifPresent(run ->
+                            rules.refusesWithout(victims, run)
+                                    .ifPresentOrElse(
+                                            why -> refuse(group.jobId(), why, refused),
+                                            () -> later.add(run)));
         }
         for (GangPlacement gang : plan.placements()) {
             start(state, gang)
@@ -59,7 +69,28 @@ final class PlanLimits {
                                             why -> refuse(gang.jobId(), why, refused),
                                             () -> rules.count(run)));
         }
+        if (!later.isEmpty() && state.featureLevel() >= FeatureLevel.RELEASE_0_3) {
+            plan.evictions()
+                    .forEach(one ->
+                            running.find(one.epoch()).ifPresent(gang -> rules.release(gang, 1)));
+            refuseSums(rules, later, refused);
+        }
         return refused;
+    }
+
+    /// A limit may have been lowered since the plan was made. These limits do not depend on order.
+    private static void refuseSums(Rules rules, List<Run> runs, Map<Long, Rejection> refused) {
+        for (Run run : runs) {
+            rules.refusals(run).stream()
+                    .filter(why ->
+                            why instanceof PendingReason.ArrayLimit
+                                    || why instanceof PendingReason.QueueLimit
+                                    || why instanceof PendingReason.UserLimit
+                                    || why instanceof LimitReached.Amount)
+                    .findFirst()
+                    .ifPresentOrElse(
+                            why -> refuse(run.jobId(), why, refused), () -> rules.count(run));
+        }
     }
 
     /// A job with a claim is not in its queue: it was judged when the claim was made.
