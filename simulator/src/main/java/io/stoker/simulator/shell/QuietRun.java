@@ -26,6 +26,7 @@ final class QuietRun {
     private long lastProgressAt;
     private long stalledUntil;
     private long awaitedAt;
+    private long workedAt;
 
     QuietRun(World world, long startAt) {
         this.world = world;
@@ -44,6 +45,18 @@ final class QuietRun {
 
     void progressed(long now) {
         lastProgressAt = now;
+    }
+
+    /// The clock moves on, while so many workers run that will end by themselves.
+    void advanced(long to, int workers) {
+        workedAt = workers > 0 ? to : workedAt;
+    }
+
+    /// {@return since when nothing has happened} A node's loss becomes a job's event only later.
+    long quietSince(LiveJobs live) {
+        return Math.max(
+                Math.max(awaitedAt, workedAt),
+                Math.max(live.lastJobEventAt(), live.latestBeginAt()));
     }
 
     void stalled(long untilAt) {

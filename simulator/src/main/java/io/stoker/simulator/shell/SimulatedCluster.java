@@ -214,6 +214,7 @@ public final class SimulatedCluster {
             return takeNext();
         }
         now = Math.max(now, at);
+        quietRun.advanced(now, fleet.workersThatWillEnd());
         observer.advance(now);
         return false;
     }
@@ -256,6 +257,7 @@ public final class SimulatedCluster {
             return false;
         }
         if (at > now) {
+            quietRun.advanced(at, fleet.workersThatWillEnd());
             observer.advance(at);
             now = at;
             if (ahead.due(now, queue)) {
@@ -406,10 +408,7 @@ public final class SimulatedCluster {
                                 .sum();
         // Where nothing is left to happen, time passes until the horizon.
         long next = Math.min(nextAt(), horizonAt());
-        long since =
-                Math.max(
-                        quietRun.awaitedAt(),
-                        Math.max(live.lastJobEventAt(), live.latestBeginAt()));
+        long since = quietRun.quietSince(live);
         return next - since > quiet + world.fleet().startupMillis()
                 && !quietRun.extend(state(), now, since, fleet.liveWorkers() > 0);
     }

@@ -152,6 +152,10 @@ final class WorldRun implements Observer {
     public void advance(long at) {
         meter.passes(toldUntil, at);
         toldUntil = at;
+        // A node's loss becomes a job's event only later.
+        if (cluster.fleet().workersThatWillEnd() > 0) {
+            lastProgressAt = at;
+        }
     }
 
     @Override

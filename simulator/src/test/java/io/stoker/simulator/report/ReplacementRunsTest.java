@@ -196,6 +196,29 @@ class ReplacementRunsTest {
         assertThat(run.tally.areas().useful()).isEqualTo(32_000 * 1e6);
     }
 
+    @Test
+    void aRunGoesOnUntilTheLossOfItsLastWorkerIsNoticed() {
+        Run run = new Run();
+        JobSpec job =
+                new PlainArrivals(
+                                List.of(
+                                        new PlainRow(
+                                                0,
+                                                "long",
+                                                1,
+                                                8,
+                                                1_000,
+                                                List.of(),
+                                                10_000_000,
+                                                500,
+                                                0)))
+                        .arrivals(1, 0)
+                        .spec(0, START);
+        run.cluster.ask(new Command.SubmitJob(START, job, Optional.empty()));
+
+        assertThat(run.until(7_200).fail(0, FaultKind.NODE_DOWN).finish().jobsCompleted()).isOne();
+    }
+
     /// A replacement that is starting or loading begins that part again.
     @ParameterizedTest
     @CsvSource({"100, 1010", "265, 1045", "280, 1050", "500, 1040"})
