@@ -187,7 +187,6 @@ public final class Promises {
                 basis.earlyEnds != earlyEnds + cancelledStarts
                         || basis.openNodes != openNodes
                         || basis.counted != counted;
-
         basis.earlyEnds = earlyEnds + cancelledStarts;
         basis.openNodes = openNodes;
         basis.counted = counted;
