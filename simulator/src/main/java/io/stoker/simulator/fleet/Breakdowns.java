@@ -77,6 +77,7 @@ final class Breakdowns {
         }
         OpenFault fault = new OpenFault(index, known.report().gpu(), known.report().kind());
         fault.faultId = known.id();
+        fault.injected = known.report().injected();
         faults.add(fault);
         if (known.report().kind() == FaultKind.GPU_ERROR) {
             nodes.get(index).brokenGpus |= 1L << fault.gpu;
@@ -114,6 +115,27 @@ final class Breakdowns {
             node.drainedInLife = -1;
             int nodeId = node.nodeId;
             port.report(at -> new Command.UndrainNode(at, nodeId, OPERATOR));
+        }
+    }
+
+    /// The cluster forgets the faults of a node that it removes. A real agent's checks report them
+    /// again when the node joins.
+    void joined(int index) {
+        SimulatedNode node = nodes.get(index);
+        int nodeId = node.nodeId;
+        for (int slot = 0; node.brokenGpus != 0 && slot < faults.size(); slot++) {
+            OpenFault fault = faults.get(slot);
+            if (fault.node == index && fault.kind == FaultKind.GPU_ERROR && !fault.over) {
+                clear(fault);
+                fault.faultId = OpenFault.UNANSWERED;
+                var report =
+                        new FaultReport(
+                                fault.kind,
+                                fault.gpu,
+                                fault.injected,
+                                describe(fault.kind, fault.gpu));
+                port.ask(nodes.size() + slot, at -> new Command.ReportFault(at, nodeId, report));
+            }
         }
     }
 
@@ -234,6 +256,7 @@ final class Breakdowns {
             String what) {
         SimulatedNode node = nodes.get(index);
         OpenFault fault = new OpenFault(index, gpu, kind);
+        fault.injected = injected;
         int token = nodes.size() + faults.size();
         faults.add(fault);
         long now = timers.now();

@@ -13,6 +13,7 @@ final class OpenFault {
     final FaultKind kind;
     long faultId = UNANSWERED;
     boolean over;
+    boolean injected;
 
     OpenFault(int node, int gpu, FaultKind kind) {
         this.node = node;

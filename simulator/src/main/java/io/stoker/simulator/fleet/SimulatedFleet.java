@@ -407,8 +407,12 @@ public final class SimulatedFleet implements Fleet {
 
     private void registered(int index, int nodeId) {
         SimulatedNode node = nodes.get(index);
+        boolean joins = node.nodeId != nodeId;
         remember(nodeId, index);
         node.nodeId = nodeId;
+        if (joins && !node.suspended) {
+            breakdowns.joined(index);
+        }
         if (!node.up || !node.reachable) {
             if (node.suspended) {
                 leave(node);
