@@ -77,7 +77,7 @@ public final class ProgressOracle {
         return mayPreempt(job)
                 && policy.order().equals("priority")
                 // A job that has run before does not preempt in order to borrow.
-                && (job.attemptCount() == 0
+                && (job.attemptCount() == 0 && !followsRequeuedLikeJob(job)
                         || !quotas.apply(job.spec().queue())
                         || new Quotas(cluster, true).within(job.spec()))
                 && startsOn(
@@ -88,6 +88,17 @@ public final class ProgressOracle {
                                         && (victim.spec().queue().equals(job.spec().queue())
                                                 || !quotas.apply(victim.spec().queue()))),
                         job);
+    }
+
+    /// Like jobs keep their order, also when the first of them may not preempt.
+    private boolean followsRequeuedLikeJob(Job job) {
+        return contenders.stream()
+                .anyMatch(other ->
+                        other.attemptCount() > 0
+                                && other.spec().queue().equals(job.spec().queue())
+                                && other.spec().workers() == job.spec().workers()
+                                && other.spec().worker().equals(job.spec().worker())
+                                && queues.precedes(other, job));
     }
 
     /// Gangs are stopped only for a whole gang, whereas [Capacity] fits an elastic one at its
