@@ -11,6 +11,7 @@ import io.stoker.model.SaveReason;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -218,20 +219,24 @@ final class StopSignals {
     /// A batch script that waits for its steps gets TERM only if it has a trap for it. Otherwise it
     /// goes on, and may save or requeue.
     private void term(LiveWorker worker, WorkerProcesses processes, Stop stop) {
-        boolean steps = false;
+        Map<WorkerDirectory, ProcessStat> steps = new LinkedHashMap<>();
         for (WorkerDirectory step : worker.directory().steps()) {
-            Optional<ProcessStat> shim = step.shim().filter(ProcessStat::alive);
-            if (shim.isPresent() && step.exitCode().isEmpty()) {
-                steps = true;
-                WorkerProcesses own = WorkerProcesses.ofSteps(List.of(shim.get()), processes.all());
-                termStep(step, shim.get(), own, stop.deferred);
-            }
+            step.shim()
+                    .filter(shim -> shim.alive() && step.exitCode().isEmpty())
+                    .ifPresent(shim -> steps.put(step, shim));
         }
-        if (steps) {
-            send(BatchTargets.trapping(worker, Signals.TERM), Signals.TERM);
-        } else {
+        if (steps.isEmpty()) {
             termAll(worker.shim(), processes, stop.deferred);
+            return;
         }
+        // First, or the script could end with its steps and never run its trap.
+        send(BatchTargets.trapping(worker, Signals.TERM), Signals.TERM);
+        steps.forEach((step, shim) ->
+                termStep(
+                        step,
+                        shim,
+                        WorkerProcesses.ofSteps(List.of(shim), processes.all()),
+                        stop.deferred));
     }
 
     private void termStep(
