@@ -47,10 +47,16 @@ public record ProcessStat(long pid, long parent, char state, long group, long st
     /// {@return the process with this number now}
     public static Optional<ProcessStat> of(long pid) {
         try {
-            return parse(Files.readString(PROC.resolve(Long.toString(pid)).resolve("stat")));
+            return parse(read(pid, "stat"));
         } catch (IOException gone) {
             return Optional.empty();
         }
+    }
+
+    /// Accepts broken UTF-8: the kernel cuts a process's name at 15 bytes, also inside a character.
+    private static String read(long pid, String file) throws IOException {
+        return new String(
+                Files.readAllBytes(PROC.resolve(pid + "/" + file)), StandardCharsets.UTF_8);
     }
 
     /// {@return what a line of `/proc/PID/stat` says; empty when it is not one}
@@ -107,7 +113,7 @@ public record ProcessStat(long pid, long parent, char state, long group, long st
     /// second}
     public static long cpuTicks(long pid) {
         try {
-            String line = Files.readString(PROC.resolve(Long.toString(pid)).resolve("stat"));
+            String line = read(pid, "stat");
             String[] rest = line.substring(line.lastIndexOf(')') + 1).strip().split(" ");
             return Long.parseLong(rest[11])
                     + Long.parseLong(rest[12])
@@ -126,8 +132,7 @@ public record ProcessStat(long pid, long parent, char state, long group, long st
     /// {@return the memory of a process; none when it is gone}
     public static Memory memory(long pid) {
         try {
-            String[] pages =
-                    Files.readString(PROC.resolve(Long.toString(pid)).resolve("statm")).split(" ");
+            String[] pages = read(pid, "statm").split(" ");
             long shared = Long.parseLong(pages[2]) * PAGE_BYTES;
             return new Memory(Long.parseLong(pages[1]) * PAGE_BYTES - shared, shared);
         } catch (IOException gone) {
@@ -139,7 +144,7 @@ public record ProcessStat(long pid, long parent, char state, long group, long st
     /// know}
     public static String waitsIn(long pid) {
         try {
-            String name = Files.readString(PROC.resolve(Long.toString(pid)).resolve("wchan"));
+            String name = read(pid, "wchan");
             return name.equals("0") ? "" : name.strip();
         } catch (IOException goneOrHidden) {
             return "";
@@ -150,10 +155,7 @@ public record ProcessStat(long pid, long parent, char state, long group, long st
     public static String command(long pid) {
         try {
             String words =
-                    Files.readString(PROC.resolve(Long.toString(pid)).resolve("cmdline"))
-                            .replace('\0', ' ')
-                            .replaceAll("\\p{Cntrl}", " ")
-                            .strip();
+                    read(pid, "cmdline").replace('\0', ' ').replaceAll("\\p{Cntrl}", " ").strip();
             return words.length() <= 120 ? words : words.substring(0, 120) + "...";
         } catch (IOException gone) {
             return "";
@@ -173,7 +175,8 @@ public record ProcessStat(long pid, long parent, char state, long group, long st
     /// {@return whether the process has a handler of its own for the signal}
     public static boolean catches(long pid, int signal) {
         try {
-            return Files.readAllLines(PROC.resolve(Long.toString(pid)).resolve("status")).stream()
+            return read(pid, "status")
+                    .lines()
                     .filter(line -> line.startsWith("SigCgt:"))
                     .map(line -> Long.parseUnsignedLong(line.substring(7).strip(), 16))
                     .anyMatch(mask -> (mask >>> (signal - 1) & 1) == 1);
@@ -227,10 +230,7 @@ public record ProcessStat(long pid, long parent, char state, long group, long st
         return all().stream()
                 .filter(process -> {
                     try {
-                        String line =
-                                Files.readString(
-                                        PROC.resolve(process.pid() + "/stat"),
-                                        StandardCharsets.ISO_8859_1);
+                        String line = read(process.pid(), "stat");
                         return Long.parseLong(
                                         line.substring(line.lastIndexOf(')') + 1)
                                                 .strip()

@@ -108,4 +108,22 @@ class WorkerPartsTest {
         assertThat(Ends.explain(127, false, 5).message()).contains("not found");
         assertThat(Ends.explain(255, false, 0).message()).isEqualTo("exit code 255");
     }
+
+    @Test
+    void findsAProcessWhoseNameIsCutInsideACharacter() throws Exception {
+        Process shell =
+                new ProcessBuilder(
+                                "sh",
+                                "-c",
+                                "trap : TERM; printf 'a\\303' >/proc/$$/comm; echo; read x")
+                        .start();
+        try {
+            assertThat(shell.inputReader().readLine()).isEmpty();
+
+            assertThat(ProcessStat.of(shell.pid())).isPresent();
+            assertThat(ProcessStat.catches(shell.pid(), Signals.TERM)).isTrue();
+        } finally {
+            shell.destroyForcibly();
+        }
+    }
 }
