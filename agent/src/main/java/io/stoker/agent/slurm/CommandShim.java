@@ -82,9 +82,10 @@ final class CommandShim {
                 wait "$out" "$err"
                 kill "$late" 2>/dev/null
               fi
+              # From file to file, cat uses copy_file_range, which can overwrite other writers.
               # A step ends when its reader has gone, as in `srun ... | head`.
-              cat <&4 || [ "$name" != srun ] || : > "$ask/cancel"
-              cat <&5 >&2
+              cat <&4 | cat || [ "$name" != srun ] || : > "$ask/cancel"
+              cat <&5 | cat >&2
               [ "$word" = end ] && break
             done
             # Opening the pipe releases a copier that still waits for a reader.
