@@ -157,6 +157,22 @@ class BatchStepsTest {
     }
 
     @Test
+    void itsMessagesOverwriteNoOtherOutputInTheSameFile() {
+        start(
+                """
+                {
+                  { n=0; until [ -e done ]; do echo other; n=$((n + 1)); done; echo $n > count; } &
+                  for _ in $(seq 30); do srun false; done
+                  : > done; wait
+                } > file 2>&1
+                echo "messages $(grep -cx 'srun: error: localhost: Exited with exit code 1' file)"
+                echo "lost $(($(cat count) - $(grep -cx other file)))"
+                """);
+
+        assertThat(linesAtItsEnd()).containsExactly("messages 30", "lost 0");
+    }
+
+    @Test
     void launcherMpiStartsARankForEachGpuAndEndsThemWhenOneAborts() {
         String rank =
                 """

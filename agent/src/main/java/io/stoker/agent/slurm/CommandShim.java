@@ -66,6 +66,8 @@ final class CommandShim {
             exec 9<&0
             feed=
             spool() { head -c SPOOL_BYTES > "$ask/input"; : > "$ask/spooled"; exec cat "$ask/input" -; }
+            # From file to file, cat uses copy_file_range, which can overwrite other writers.
+            show() { [ -e "$ask/$1" ] && [ ! -s "$ask/$1" ] || cat | cat; }
             trap ': > "$ask/cancel"' HUP INT QUIT TERM
             mv "$ask.new" "$ask" || exit 1
             while :; do
@@ -82,10 +84,9 @@ final class CommandShim {
                 wait "$out" "$err"
                 kill "$late" 2>/dev/null
               fi
-              # From file to file, cat uses copy_file_range, which can overwrite other writers.
               # A step ends when its reader has gone, as in `srun ... | head`.
-              cat <&4 | cat || [ "$name" != srun ] || : > "$ask/cancel"
-              cat <&5 | cat >&2
+              show output <&4 || [ "$name" != srun ] || : > "$ask/cancel"
+              show errors <&5 >&2
               [ "$word" = end ] && break
             done
             # Opening the pipe releases a copier that still waits for a reader.
