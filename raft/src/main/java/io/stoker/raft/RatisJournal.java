@@ -160,7 +160,7 @@ public final class RatisJournal implements AutoCloseable {
                         "data directory %s: controller %s does not belong to its cluster; start it with --join"
                                 .formatted(config.directory(), seat.name()));
             }
-            // The stored members are old ones after a stop during a replay; the log has the newest.
+            // Until the removal of the last other member is committed, that member votes too.
             if (alone && division.getRaftConf().getAllPeers().size() == 1) {
                 awaitReady(config, machine);
             }

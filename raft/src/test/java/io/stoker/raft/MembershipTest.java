@@ -77,6 +77,9 @@ class MembershipTest {
             // A replay writes each old set of members again.
             Files.write(members, first);
 
+            assertThat(Membership.stored(directory.resolve("a")))
+                    .extracting(JournalMember::name)
+                    .containsExactlyInAnyOrder("a", "b");
             assertThat(cluster.reopen("a").journal().leading()).isFalse();
             cluster.reopen("b");
             cluster.awaitJobs(10, "a", "b");

@@ -142,7 +142,7 @@ public final class LogCheck {
         }
     }
 
-    private static List<Segment> segments(Path current) throws IOException {
+    static List<Segment> segments(Path current) throws IOException {
         List<Segment> segments = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(current, "log_*")) {
             for (Path file : files) {

@@ -2,6 +2,7 @@ package io.stoker.raft.storage;
 
 import io.stoker.raft.api.JournalException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,17 +33,36 @@ public final class StoredMembers {
                 return List.of();
             }
             LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(file));
-            List<RaftPeerProto> peers = entry.getConfigurationEntry().getPeersList();
-            if (peers.isEmpty()) {
+            if (entry.getConfigurationEntry().getPeersList().isEmpty()) {
                 throw damaged(file, "it names no member");
             }
-            return peers;
+            return newest(entry, group).getConfigurationEntry().getPeersList();
         } catch (InvalidProtocolBufferException broken) {
             throw damaged(file, String.valueOf(broken.getMessage()));
         } catch (IOException unreadable) {
             throw new JournalException(
                     "journal file %s cannot be read: %s".formatted(file, unreadable), unreadable);
         }
+    }
+
+    /// A replay stores each old set of members again, so after a stop the log may have a newer one.
+    private static LogEntryProto newest(LogEntryProto stored, Path group) throws IOException {
+        for (LogCheck.Segment segment : LogCheck.segments(group.resolve("current")).reversed()) {
+            if (segment.end().orElse(Long.MAX_VALUE) <= stored.getIndex()) {
+                break;
+            }
+            SegmentFile file = SegmentFile.read(segment.file(), segment.start());
+            for (ByteBuffer bytes : file.entries().reversed()) {
+                LogEntryProto entry = LogEntryProto.parseFrom(bytes);
+                if (entry.getIndex() <= stored.getIndex()) {
+                    return stored;
+                }
+                if (entry.hasConfigurationEntry()) {
+                    return entry;
+                }
+            }
+        }
+        return stored;
     }
 
     private static JournalException damaged(Path file, String why) {
