@@ -14,6 +14,8 @@ import io.stoker.model.Plan;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PreemptionRules;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.Resize;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -177,5 +179,29 @@ class QuotaPreemptionTest extends RulesCluster {
                                 .get(waits)
                                 .message())
                 .contains("quota");
+    }
+
+    /// Each growth alone fits a limit that was lowered after the plan was made.
+    @ParameterizedTest
+    @CsvSource({"4000,0", "3000,1", "2000,2"})
+    void theCommitSumsGrowthsAgainstALimit(long limit, int refused) {
+        JobSpec elastic = in("a", 1, 500).withElastic(new ElasticRules(1, 2, 1, 0));
+        List<Resize> growths = new ArrayList<>();
+        for (int node = 0; node < 2; node++) {
+            long id = submit(on("n" + node, elastic));
+            var held = t.job(id).liveAttempt().orElseThrow();
+            Allocation first = held.workers().getFirst().allocation();
+            var joining = new Allocation(1, node, 8, 1_000, first.cpuMilli(), first.memoryMib());
+            growths.add(new Resize(id, held.epoch(), List.of(joining), List.of()));
+        }
+        queue(quota("a").withLimits(2_000, 0));
+        policy(PolicySpec.DEFAULT.withElastic(true));
+        var copy = new StateMachine(StateRestorer.restore(t.state().image()));
+        long index = t.state().appliedIndex();
+        copy.apply(index + 1, new Command.PutQueue(t.now, quota("a").withLimits(limit, 0), "ada"));
+        var plan = new Plan(List.of(), List.of(), List.of(), growths);
+
+        assertThat(copy.apply(index + 2, new Command.CommitPlan(t.now, plan)).refused())
+                .hasSize(refused);
     }
 }

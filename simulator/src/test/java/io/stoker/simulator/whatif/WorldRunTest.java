@@ -203,6 +203,24 @@ class WorldRunTest {
                 .containsEntry(Measure.NEVER_START, 0.0);
     }
 
+    /// In some runs the only node first fails after more than 30 days without a job's event.
+    @Test
+    void aLongJobGoesOnAfterALateFailure() {
+        oneNode();
+        submit("long", 60 * 86_400);
+        double perMinute = 1.0 / (60 * 1_440);
+        var rare = new SteadyFailures("rare", perMinute, perMinute, 600_000, 600_000);
+        Outset outset =
+                Outset.of(machine.state().image(), NOW, Load.NONE)
+                        .with(machines(FleetModel.IDEAL.withFailures(rare)));
+
+        Outlook outlook =
+                new WhatIf(outset, List.of()).with(List.of(new Change.Checkpoint(86_400_000)), 12);
+
+        assertThat(outlook.each())
+                .allSatisfy(run -> assertThat(run.measure(Measure.WORK_DONE)).isPresent());
+    }
+
     /// One of two nodes went down a minute ago; repairs take ten.
     @Test
     void aNodeThatIsAwayComesBackWhereNodesAreMended() {
