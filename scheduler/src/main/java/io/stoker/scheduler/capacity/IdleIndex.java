@@ -112,7 +112,7 @@ public final class IdleIndex {
     }
 
     /// {@return the open nodes that would hold one such worker} Costs a step for each group of
-    /// equal nodes.
+    /// equal nodes, and for each node with foreign use.
     public BitSet nodesFor(Realm realm, WorkerRequest worker) {
         FreeIndex idle = free();
         Target target = idle.target(realm, worker.gpus());
@@ -125,6 +125,14 @@ public final class IdleIndex {
                 found.or(members);
             }
         });
+        if (!worker.equals(new WorkerRequest(worker.gpus(), 0, 0))) {
+            // Foreign use of anything but GPUs is no part of a group: it would split them all.
+            for (int node : withheldInCopy.keySet()) {
+                if (found.get(node) && !idle.hasRoom(Allocation.of(0, node, 0, 0, worker))) {
+                    found.clear(node);
+                }
+            }
+        }
         return found;
     }
 }
