@@ -122,7 +122,11 @@ final class ConservativeBackfill implements TimeGuard {
     public void end(Optional<Reasons.Blocked> blocked, boolean complete) {
         if (complete) {
             // What starts leaves the queue, and the cycle after that is not quiet.
-            promises.settle(room.realm(), stamp, blocked);
+            long until =
+                    plan.map(Plan::table).orElse(null) instanceof PlaceTimetable places
+                            ? places.relocateAt()
+                            : Long.MAX_VALUE;
+            promises.settle(room.realm(), stamp, blocked, until);
         } else {
             promises.suspend(room.realm(), heard, forward() || promises.movesForward(room.realm()));
         }
@@ -260,7 +264,9 @@ final class ConservativeBackfill implements TimeGuard {
         // Each try costs a search, so only the first in line and the earliest promise get one.
         List<Promise> all = promises.all(room.realm());
         boolean first =
-                head.isEmpty() || !all.isEmpty() && all.getFirst().jobId() == job.job().jobId();
+                head.isEmpty()
+                        || !firstInLineTried
+                        || !all.isEmpty() && all.getFirst().jobId() == job.job().jobId();
         if (!first || !(plan().table() instanceof PlaceTimetable places)) {
             return false;
         }

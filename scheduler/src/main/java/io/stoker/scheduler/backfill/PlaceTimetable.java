@@ -48,6 +48,7 @@ final class PlaceTimetable implements Timetable {
     private final StartTimes times;
     private final Timelines timelines;
     private final Map<Demand, Gaps> gaps = new LinkedHashMap<>();
+    private long relocateAt = Long.MAX_VALUE;
 
     PlaceTimetable(GuardRoom room, ExpectedEnds ends) {
         this.guardRoom = room;
@@ -205,8 +206,8 @@ final class PlaceTimetable implements Timetable {
     /// @return the job's promise for now, and the others' for their times; empty if one would be
     ///   late, and nothing has changed then
     List<Promise> relocateFor(QueuedJob job) {
-        if (ends.has(0) && ends.at(0) - now < MIN_STALL_MILLIS
-                || !(promises.get(job.job().jobId()) instanceof Promise own)
+        if (!(promises.get(job.job().jobId()) instanceof Promise own)
+                || awaitsEnd()
                 || isTooLargeToRelocate(job, own)
                 || !(place(job, now).orElse(null) instanceof Promise wanted)) {
             return List.of();
@@ -239,6 +240,22 @@ final class PlaceTimetable implements Timetable {
             old.forEach(this::add);
         }
         return made;
+    }
+
+    /// An overdue gang may run for any time, so it is not waited for.
+    private boolean awaitsEnd() {
+        int next = 0;
+        while (ends.has(next) && ends.at(next) <= now) {
+            next++;
+        }
+        boolean soon = ends.has(next) && ends.at(next) - now < MIN_STALL_MILLIS;
+        relocateAt = soon ? ends.at(next) : relocateAt;
+        return soon;
+    }
+
+    /// {@return the expected end that a relocation was put off for; `Long.MAX_VALUE` for none}
+    long relocateAt() {
+        return relocateAt;
     }
 
     /// Workers that are alike always find places when they are placed in the order of their starts.

@@ -58,6 +58,7 @@ public final class Promises {
         private boolean forward;
 
         private Optional<Stamp> settled = Optional.empty();
+        private long settledUntil;
         private Optional<Reasons.Blocked> blocked = Optional.empty();
     }
 
@@ -135,6 +136,7 @@ public final class Promises {
     /// and nobody's time has come}
     public boolean quiet(Realm realm, Stamp stamp, long now) {
         return basis(realm).settled.equals(Optional.of(stamp))
+                && now < basis(realm).settledUntil
                 && (all(realm).isEmpty() || all(realm).getFirst().startAt() > now);
     }
 
@@ -158,7 +160,9 @@ public final class Promises {
     /// Everybody was heard, and who had room at this time started.
     ///
     /// @param blocked who had to wait for whom
-    public void settle(Realm realm, Stamp stamp, Optional<Reasons.Blocked> blocked) {
+    /// @param until when a cycle may do more although nothing has changed
+    public void settle(Realm realm, Stamp stamp, Optional<Reasons.Blocked> blocked, long until) {
+        basis(realm).settledUntil = until;
         basis(realm).forward = false;
         basis(realm).settled = Optional.of(stamp);
         basis(realm).blocked = blocked;
