@@ -276,7 +276,9 @@ final class Cycle {
 
     /// Takes a place that was chosen earlier, if the commit would accept it.
     boolean takes(Run run, List<Allocation> workers) {
-        boolean allowed = rules.refusesPlace(run, workers).isEmpty();
+        boolean allowed =
+                rules.refusesPlace(run, workers).isEmpty()
+                        && free.permits(run.spec().topology(), workers);
         if (allowed) {
             workers.forEach(free::occupy);
         }

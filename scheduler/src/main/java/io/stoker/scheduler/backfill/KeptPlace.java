@@ -44,6 +44,10 @@ public final class KeptPlace implements Kept {
     private final long now;
     private Optional<QueuedJob> head = Optional.empty();
     private List<Allocation> place = List.of();
+
+    /// The place, or all of the domains that an exclusive head needs empty.
+    private List<Allocation> kept = List.of();
+
     private long startAt;
     private boolean stale;
     private @Nullable BitSet filledNodes;
@@ -83,6 +87,13 @@ public final class KeptPlace implements Kept {
         Optional<List<Allocation>> found = remembered(job, target);
         found.ifPresent(workers -> {
             place = workers;
+            kept =
+                    job.shape()
+                            .key()
+                            .topology()
+                            .exclusive()
+                            .map(level -> SetAside.domains(free, level, workers))
+                            .orElse(workers);
             fitting.clear();
             withinPower.clear();
             withoutPower.clear();
@@ -181,7 +192,7 @@ public final class KeptPlace implements Kept {
             return true;
         }
         if (filledNodes == null) {
-            filledNodes = SetAside.filledNodes(free, place);
+            filledNodes = SetAside.filledNodes(free, kept);
         }
         BitSet excluded = view.rules().excludedNodes(Run.start(job.job(), now));
         excluded.or(filledNodes);
@@ -213,7 +224,7 @@ public final class KeptPlace implements Kept {
                 || target.fitting() < least) {
             return false;
         }
-        place.forEach(kept -> SetAside.of(free, kept, holding));
+        kept.forEach(part -> SetAside.of(free, part, holding));
         fitting.put(shape.demand(), target.fitting());
         if (free.power().active()) {
             for (Demand each : room.queue().demands(room.realm())) {

@@ -109,7 +109,9 @@ public final class Neighbours {
     void settle(TopologyRules rules, List<Allocation> workers, boolean onTrial) {
         for (Allocation worker : workers) {
             if (rules.exclusive().isPresent()) {
-                keep(worker.nodeId(), rules.exclusive().get().ordinal(), onTrial);
+                // Beside a claim, a gang that is stopping may still keep a larger domain.
+                int before = onTrial ? keptAt(worker.nodeId()) : SHARED;
+                keep(worker.nodeId(), Math.max(before, rules.exclusive().get().ordinal()), onTrial);
             }
             stake(rules, worker.nodeId(), 1, onTrial);
         }

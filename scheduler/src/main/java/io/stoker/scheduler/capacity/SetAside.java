@@ -2,9 +2,13 @@ package io.stoker.scheduler.capacity;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.GpuRequest;
+import io.stoker.model.Level;
 import io.stoker.model.MigProfile;
+import io.stoker.model.TopologyRules;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// Tries out what would be if nobody else could use any part of a place, whoever holds some of it
 /// now; for transactions.
@@ -38,6 +42,43 @@ public final class SetAside {
             }
         }
         return nodes;
+    }
+
+    /// {@return all GPUs, cores and memory of the domains that a place lies in}
+    public static List<Allocation> domains(FreeIndex free, Level level, List<Allocation> place) {
+        var nodes = new BitSet();
+        for (Allocation worker : place) {
+            if (!nodes.get(worker.nodeId())) {
+                IntStream.of(free.domains().around(level, worker.nodeId())).forEach(nodes::set);
+            }
+        }
+        List<Allocation> all = new ArrayList<>();
+        for (int node : nodes.stream().toArray()) {
+            free.spec(node)
+                    .ifPresent(spec ->
+                            all.add(
+                                    new Allocation(
+                                            0,
+                                            node,
+                                            free.gpusOf(node),
+                                            GpuRequest.WHOLE_MILLI,
+                                            spec.cpuMilli(),
+                                            spec.memoryMib())));
+        }
+        return all;
+    }
+
+    /// The same as [#of] for all workers of a gang, whose rules about neighbours then apply.
+    public static void gang(
+            FreeIndex free, List<Allocation> place, TopologyRules rules, List<Allocation> parts) {
+        for (Allocation worker : place) {
+            // An exclusive domain is kept only while something is held in it.
+            if (!rules.isNone()) {
+                free.occupy(new Allocation(worker.rank(), worker.nodeId(), 0, 0, 0, 0));
+            }
+            of(free, worker, parts);
+        }
+        free.settle(rules, place);
     }
 
     /// Holds all that is free of it. Of a GPU with less left than is wanted it holds the rest.

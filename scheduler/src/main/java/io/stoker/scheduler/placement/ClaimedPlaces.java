@@ -32,15 +32,8 @@ public final class ClaimedPlaces {
 
     /// Takes what is free of a place now. [#reservePower] must follow the last one.
     public void keep(List<Allocation> place, TopologyRules rules) {
-        for (Allocation worker : place) {
-            // An exclusive domain is kept only while something is held in it.
-            if (!rules.isNone()) {
-                free.occupy(new Allocation(worker.rank(), worker.nodeId(), 0, 0, 0, 0));
-            }
-            SetAside.of(free, worker, held);
-        }
+        SetAside.gang(free, place, rules, held);
         claimed.addAll(place);
-        free.settle(rules, place);
     }
 
     /// The plan stops this gang.
