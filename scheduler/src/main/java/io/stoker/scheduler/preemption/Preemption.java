@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /// Makes room in one cycle for jobs that found no place: looks for gangs to stop, and keeps the
 /// place for the job that gets it.
@@ -76,6 +77,7 @@ public final class Preemption {
     private final ClaimedPlaces claimed;
     private final QuotaVictims quotaVictims;
     private final VainSearches vain;
+    private final SlowStops slow;
 
     private Optional<SpareOffers> spare = Optional.empty();
     private int steps;
@@ -106,6 +108,7 @@ public final class Preemption {
         Order order = state.pending().orderInQueues();
         this.rivalry = Rivalry.of(policy, state, rules.quota().map(QuotaRule::reclaims), now);
         this.vain = new VainSearches(rivalry);
+        this.slow = new SlowStops(free, running, rivalry, rules.quota().isPresent());
         this.quotaVictims = new QuotaVictims(running, rules, rivalry);
         this.displaced =
                 new PriorityQueue<>((a, b) -> order.before(stopped(a), stopped(b)) ? -1 : 1);
@@ -314,7 +317,8 @@ public final class Preemption {
             return Optional.empty();
         }
         Optional<EvictionSearch.Result.Found> found =
-                claimed.later(() -> view.search(run, () -> searchInQuota(wanted, run, own)));
+                later(wanted, () -> view.search(run, () -> searchInQuota(wanted, run, own)))
+                        .filter(result -> !slow.refuses(wanted, result.victims()));
         if (found.isEmpty() && view.isPlain() && !rivalry.sparesProtected()) {
             vain.add(search, wanted);
         }
@@ -437,11 +441,23 @@ public final class Preemption {
                 spare.filter(offers -> view.isPlain() && offers.serve(wanted, gang, rivalry, free));
         steps += claimed.steps();
         EvictionSearch.Result result =
-                claimed.later(() -> view.search(excluded, () -> find(wanted, alike, known)));
+                later(wanted, () -> view.search(excluded, () -> find(wanted, alike, known)));
+        if (result instanceof EvictionSearch.Result.Found found
+                && slow.refuses(wanted, found.victims())) {
+            spare = Optional.empty();
+            return new EvictionSearch.Result.Nothing(Long.MAX_VALUE);
+        }
         if (result instanceof EvictionSearch.Result.Nothing nothing) {
             vain.add(wanted, gang, excluded, nothing.againAt());
         }
         return result;
+    }
+
+    private <T> T later(PendingJob wanted, Supplier<T> search) {
+        return claimed.later(() -> {
+            slow.hideFrom(wanted);
+            return search.get();
+        });
     }
 
     private EvictionSearch.Result find(PendingJob wanted, int alike, Optional<SpareOffers> known) {
@@ -484,7 +500,8 @@ public final class Preemption {
             rivalry.stopped(victim);
             // Evicted pods may never be made again, so nobody makes room for them yet.
             if (!victim.job().spec().workload().standsForPods()
-                    && !NoRequeue.of(victim.job().spec())) {
+                    && !NoRequeue.of(victim.job().spec())
+                    && !slow.isSlow(victim)) {
                 displaced.add(victim);
             }
             claimed.stops(victim);

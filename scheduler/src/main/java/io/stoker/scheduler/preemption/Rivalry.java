@@ -174,9 +174,13 @@ final class Rivalry {
         if (borrowing.isEmpty()) {
             return false;
         }
-        // Waiting for a minimum run time is quicker than a stop that takes an hour or more.
+        // Waiting for a minimum run time, a shrink or a borrower's start is quicker than a stop
+        // that takes an hour or more.
         boolean quickerSoon =
-                borrowing.stream().flatMap(Collection::stream).anyMatch(this::mayStopSoon);
+                borrowing.stream().flatMap(Collection::stream).anyMatch(this::mayStopSoon)
+                        || borrowing.stream()
+                                .map(gangs -> gangs.iterator().next().job().spec().queue())
+                                .anyMatch(quotas()::hasPlanned);
         List<RunningGang> borrowers =
                 borrowing.stream()
                         .flatMap(Collection::stream)
@@ -200,7 +204,7 @@ final class Rivalry {
 
     private boolean mayStopSoon(RunningGang gang) {
         JobSpec job = gang.job().spec();
-        return gang.mayStopAt() > now
+        return (gang.mayStopAt() > now || !gang.leaving().isEmpty())
                 && gang.live()
                 && !Tenants.isProtected(job)
                 && !Tenants.isSlowToStop(job);

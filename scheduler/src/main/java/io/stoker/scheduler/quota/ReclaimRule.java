@@ -79,6 +79,11 @@ public final class ReclaimRule {
         return at < here.size() && staysWithin(there.get(at), wanted, counted(wanted));
     }
 
+    /// {@return whether the queue has starts or claims that cannot be stopped yet}
+    public boolean hasPlanned(String queue) {
+        return tree.used(tree.leaf(queue)) > running.used(running.leaf(queue));
+    }
+
     /// {@return whether quotas allow that another rule stops a job of that queue for this one}
     public boolean permits(String holdersQueue, JobSpec wanted) {
         return holdersQueue.equals(wanted.queue()) || !tree.takesPart(holdersQueue);

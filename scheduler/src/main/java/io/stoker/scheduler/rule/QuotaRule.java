@@ -6,6 +6,7 @@ import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.quota.QuotaTree;
 import io.stoker.scheduler.quota.ReclaimRule;
 import io.stoker.scheduler.running.QuotaLayout;
+import io.stoker.scheduler.running.Tenants;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,12 @@ public final class QuotaRule implements Rule {
     public ReclaimRule reclaims() {
         QuotaTree tree = worstCase().copy();
         context.unusable().forEachQueue((queue, use) -> tree.take(queue, use.extra()));
+        // Otherwise a queue could hold its quota twice for as long as such a stop takes.
+        for (RunningGang gang : context.running().stopping()) {
+            if (Tenants.takesLongToStop(gang.job().spec())) {
+                tree.take(gang.job().spec().queue(), context.unusable().of(gang).stopping());
+            }
+        }
         asPlanned = Optional.of(tree);
         return new ReclaimRule(tree, tree.copy(), context.unusable());
     }

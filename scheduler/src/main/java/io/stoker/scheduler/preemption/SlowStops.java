@@ -1,0 +1,42 @@
+package io.stoker.scheduler.preemption;
+
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.capacity.SetAside;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.running.RunningJobs;
+import io.stoker.scheduler.running.Tenants;
+import java.util.ArrayList;
+import java.util.List;
+
+/// No borrower's claim waits for a gang that takes an hour or more to stop: nobody can reclaim a
+/// claim, so it would keep idle GPUs from their owners for that long.
+///
+/// @param hasQuotas whether any queue has a quota
+record SlowStops(FreeIndex free, RunningJobs running, Rivalry rivalry, boolean hasQuotas) {
+
+    boolean isSlow(RunningGang gang) {
+        return hasQuotas && Tenants.takesLongToStop(gang.job().spec());
+    }
+
+    /// Takes the places of slow gangs that are stopping from a borrower's search, in a transaction.
+    void hideFrom(PendingJob wanted) {
+        for (RunningGang gang : hasQuotas ? running.stopping() : List.<RunningGang>of()) {
+            if (isSlow(gang) && !rivalry.mayReclaim(wanted)) {
+                SetAside.gang(free, gang.held(), gang.job().spec().topology(), new ArrayList<>());
+            }
+        }
+    }
+
+    /// {@return whether one of the victims is slow, and the job still borrows without them}
+    boolean refuses(PendingJob wanted, List<RunningGang> victims) {
+        return victims.stream().anyMatch(this::isSlow)
+                && !rivalry.mayReclaim(wanted)
+                && rivalry.quotas().borrowedWith(wanted.spec())
+                        > victims.stream()
+                                .filter(one ->
+                                        one.job().spec().queue().equals(wanted.spec().queue()))
+                                .mapToLong(rivalry.quotas()::counted)
+                                .sum();
+    }
+}
