@@ -42,6 +42,8 @@ final class GuaranteeCheck implements Check {
         state.jobs()
                 .forEach(job -> {
                     if (job.spec().queue().equals("team")
+                            && job.spec().totalGpuMilli() > 0
+                            && !state.policy().preemption().equals("off")
                             && job.attemptCount() == 0
                             && now > dueAt(job, state)) {
                         throw new Violation(

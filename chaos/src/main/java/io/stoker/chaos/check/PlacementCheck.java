@@ -18,7 +18,9 @@ import io.stoker.model.feature.PodJob;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Every new worker stands where its job may run, and within its limits.
 final class PlacementCheck implements Check {
@@ -29,10 +31,30 @@ final class PlacementCheck implements Check {
     private final Map<Long, QuarantinedGpu> quarantined = new TreeMap<>();
     private long policyChangedAt;
 
+    /// Limits bind when a place is claimed. A later change is no reason to drop the claim, and a
+    /// victim that moves elsewhere adds nothing.
+    private final Set<Long> predateLimits = new TreeSet<>();
+
+    private long limitChangedAt;
+    private final Set<Long> stoppedAtChange = new TreeSet<>();
+
     @Override
     public void event(long now, Event event, ClusterState state) {
+        if (event instanceof Event.QueueChanged || event instanceof Event.JobAmended) {
+            limitChangedAt = now;
+            stoppedAtChange.clear();
+            state.scheduling().claims().all().forEach(one -> predateLimits.add(one.job().jobId()));
+        }
         switch (event) {
-            case Event.GangPlaced e -> placed(e.jobId(), e.workers(), state);
+            case Event.GangPlaced e -> {
+                placed(e.jobId(), e.workers(), state);
+                predateLimits.remove(e.jobId());
+            }
+            case Event.JobRequeued e when now == limitChangedAt -> stoppedAtChange.add(e.jobId());
+            case Event.GangClaimed e
+                    when now == limitChangedAt && stoppedAtChange.contains(e.jobId()) ->
+                    predateLimits.add(e.jobId());
+            case Event.ClaimDropped e -> predateLimits.remove(e.jobId());
             case PodEvent.WorkerMoved e when e.fromNodeId() != e.to().nodeId() ->
                     placed(e.jobId(), List.of(e.to()), state);
             case Event.GangGrown e -> placed(e.jobId(), e.joining(), state);
@@ -86,8 +108,10 @@ final class PlacementCheck implements Check {
         }
         Capacity cluster = Capacity.of(state, at);
         var queues = new QueueRules(cluster);
-        require(queues.withinLimits(spec, 0, 0), "queue-limit-exceeded", job);
-        require(queues.throttleAllows(job, 0), "array-limit-exceeded", job);
+        if (!predateLimits.contains(jobId)) {
+            require(queues.withinLimits(spec, 0, 0), "queue-limit-exceeded", job);
+            require(queues.throttleAllows(job, 0), "array-limit-exceeded", job);
+        }
         require(
                 new Quotas(cluster).borrowingAllowed(job, 0) || at < policyChangedAt + MINUTE,
                 "borrowed-for-good",

@@ -53,6 +53,7 @@ public final class ServiceCheck implements Check {
         // more.
         if (input instanceof Input.Lead) {
             badCanaries.clear();
+            ejected.clear();
         }
         if (input instanceof Input.GatewayReported(GatewayReport report)) {
             ejected.addAll(report.ejected());

@@ -95,6 +95,7 @@ final class StarvationCheck implements Check {
         ClusterState state = cluster.state();
         return state.policy().reserveAfterMillis() > 0
                 && state.scheduling().promised().isEmpty()
+                && state.scheduling().claims().isEmpty()
                 && !followsWindow(cluster, first)
                 && (!state.policy().strict()
                         || cluster.waiting().stream().allMatch(cluster.empty()::fits))

@@ -11,6 +11,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.Promise;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationImage;
+import io.stoker.model.StopRules;
 import io.stoker.model.feature.PodJob;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,6 +22,7 @@ import java.util.TreeSet;
 /// Says which waiting jobs have no reason to wait. Where the manual leaves a choice, the scheduler
 /// has the benefit of the doubt.
 public final class ProgressOracle {
+    private static final long HOUR = 3_600_000;
 
     private final Capacity cluster;
     private final PolicySpec policy;
@@ -28,11 +30,15 @@ public final class ProgressOracle {
     private final Quotas quotas;
     private final List<Job> contenders;
 
+    /// A gang that is stopping has given its quota back.
+    private final Quotas liveQuotas;
+
     public ProgressOracle(Capacity cluster) {
         this.cluster = cluster;
         policy = cluster.state().policy();
         queues = new QueueRules(cluster);
         quotas = new Quotas(cluster);
+        liveQuotas = new Quotas(cluster.without(holder -> holder.liveAttempt() == null));
         Capacity empty = cluster.empty();
         contenders =
                 cluster.waiting().stream()
@@ -55,6 +61,7 @@ public final class ProgressOracle {
     /// {@return whether the job is within its quota, and borrowers hold what it needs}
     public boolean mustReclaim(Job job) {
         if (!mayPreempt(job)
+                || job.spec().totalGpuMilli() == 0
                 || !new Quotas(cluster, true).within(job.spec())
                 || !quotas.anyCovers(job.spec().queue(), job.spec().totalGpuMilli())) {
             return false;
@@ -76,6 +83,7 @@ public final class ProgressOracle {
     public boolean mustPreempt(Job job) {
         return mayPreempt(job)
                 && policy.order().equals("priority")
+                && !borrowsBesideSlowGang(job)
                 // A job that has run before does not preempt in order to borrow.
                 && (job.attemptCount() == 0 && !followsRequeuedLikeJob(job)
                         || !quotas.apply(job.spec().queue())
@@ -88,6 +96,16 @@ public final class ProgressOracle {
                                         && (victim.spec().queue().equals(job.spec().queue())
                                                 || !quotas.apply(victim.spec().queue()))),
                         job);
+    }
+
+    /// A borrower does not preempt where it would wait for a stop of an hour or more.
+    private boolean borrowsBesideSlowGang(Job job) {
+        return cluster.state().queues().values().stream().anyMatch(QueueSpec::hasQuota)
+                && !new Quotas(cluster, true).within(job.spec())
+                && cluster.holders().stream()
+                        .map(Worker::job)
+                        .anyMatch(other ->
+                                preemptible(other) && StopRules.stopMillis(other.spec()) >= HOUR);
     }
 
     /// Like jobs keep their order, also when the first of them may not preempt.
@@ -120,11 +138,19 @@ public final class ProgressOracle {
     private boolean startsOn(Capacity room, Job job) {
         return room.fits(job)
                 && new Quotas(room).allow(job.spec())
-                && quotas.borrowingAllowed(job, cluster.gpuMilli(job.spec()))
+                && quotas.borrowingAllowed(job, cluster.gpuMilli(job.spec()) + claimedInQueue(job))
                 && quotas.unusableAllowed(job)
                 && queues.budgetSurelyAllows(job)
                 && !sharesLimitWithPromise(job)
                 && fitsBesideProtectedJobs(room, job);
+    }
+
+    private long claimedInQueue(Job job) {
+        return cluster.state().scheduling().claims().all().stream()
+                .map(claim -> claim.job().spec())
+                .filter(spec -> spec.queue().equals(job.spec().queue()))
+                .mapToLong(JobSpec::totalGpuMilli)
+                .sum();
     }
 
     /// A promised job may need what is left of a limit, budget or quota.
@@ -235,7 +261,7 @@ public final class ProgressOracle {
                 policy.reserveAfterMillis() > 0
                         && cluster.now() - other.pending().queuedAt()
                                 >= policy.reserveAfterMillis();
-        return (entitled || quotas.allow(other.spec()))
+        return (entitled || liveQuotas.allow(other.spec()))
                 && (policy.backfill().equals("conservative")
                         || !queues.precedes(from, other)
                                 && (overdue
@@ -260,26 +286,28 @@ public final class ProgressOracle {
                     }
                 });
         Set<String> names = claimedDomains();
-        places.forEach(place ->
-                cluster.state()
-                        .nodeImage(place.nodeId())
-                        .ifPresent(node -> names.add(node.spec().name())));
+        Level needsEmpty = job.spec().topology().exclusive().orElse(Level.NODE);
+        places.forEach(place -> addDomain(needsEmpty, place, names));
         return names;
     }
 
     /// The kept place of an exclusive job closes its whole domains.
     private Set<String> claimedDomains() {
         Set<String> names = new TreeSet<>();
-        var free = cluster.state().free();
         for (var claim : cluster.state().scheduling().claims().all()) {
             if (claim.job().spec().topology().exclusive().orElse(null) instanceof Level level) {
-                for (Allocation place : claim.workers()) {
-                    for (int node : free.domains().around(level, place.nodeId())) {
-                        free.spec(node).ifPresent(spec -> names.add(spec.name()));
-                    }
-                }
+                claim.workers().forEach(place -> addDomain(level, place, names));
             }
         }
         return names;
+    }
+
+    private void addDomain(Level level, Allocation place, Set<String> names) {
+        var free = cluster.state().free();
+        if (cluster.state().nodeImage(place.nodeId()).isPresent()) {
+            for (int node : free.domains().around(level, place.nodeId())) {
+                cluster.state().nodeImage(node).ifPresent(one -> names.add(one.spec().name()));
+            }
+        }
     }
 }
