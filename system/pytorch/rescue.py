@@ -83,8 +83,12 @@ def spares() -> None:
         for rank in (3, 0):
             fault(run, rank, "worker", 120)
         assert sum("of a warm spare" in line for line in run.job.logs()) == 2
+        # Both workers came from spares by now.
         node = next(one["node"] for one in run.job.status()["workers"] if one["state"] == "RUNNING")
+        log = Path(f"{node}.out")
+        registered = log.read_text().count("registered as node")
         cluster.restart(node)
+        until("the new agent", lambda: log.read_text().count("registered as node") > registered)
         fault(run, 2, "process", 20)
         assert run.attempt() == 1 and "2 in all" in cluster.cli("job", run.job.id)
         no_step_lost(run)

@@ -141,7 +141,9 @@ public final class LeaseGuard {
     public static void killUnknown(Path data, Set<WorkerKey> known) {
         String prefix = data.resolve("workers") + "/";
         Set<String> names =
-                known.stream().map(WorkerKey::directoryName).collect(Collectors.toSet());
+                known.stream()
+                        .flatMap(key -> Stream.of(key.directoryName(), mark(data, key)))
+                        .collect(Collectors.toSet());
         for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
             String mark = ProcessStat.environment(process.pid()).getOrDefault("STOKER_NOTIFY", "");
             String name =
@@ -157,6 +159,13 @@ public final class LeaseGuard {
                 process.destroyForcibly();
             }
         }
+    }
+
+    /// {@return the name in a worker's variables} One that took over a spare has the spare's.
+    private static String mark(Path data, WorkerKey key) {
+        return WorkerDirectory.of(data.resolve("workers"), key)
+                .spareName()
+                .orElse(key.directoryName());
     }
 
     /// Writes the newest deadlines.
@@ -198,11 +207,7 @@ public final class LeaseGuard {
         newest.limits()
                 .forEach((key, limits) -> {
                     long term = onUptime.applyAsLong(limits.stopAt());
-                    // The guard finds processes by the name in their variables.
-                    text.append(
-                                    WorkerDirectory.of(data.resolve("workers"), key)
-                                            .spareName()
-                                            .orElse(key.directoryName()))
+                    text.append(mark(data, key))
                             .append(' ')
                             .append(end + limits.extraMillis() / 10)
                             .append(' ')

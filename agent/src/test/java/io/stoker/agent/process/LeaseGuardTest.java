@@ -3,6 +3,7 @@ package io.stoker.agent.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.workdir.WorkerDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,6 +96,22 @@ class LeaseGuardTest {
 
         assertThat(exitCode(unknown)).isEqualTo(137);
         assertThat(known.isAlive()).isTrue();
+    }
+
+    @Test
+    void aNewAgentKeepsAWorkerThatTookOverASpare() throws Exception {
+        Process promoted = worker("1.1.1000000", "true");
+        Process waiting = worker("1.1.1000001", "true");
+        var key = new WorkerKey(1, 1, 3);
+        WorkerDirectory directory = WorkerDirectory.of(data.resolve("workers"), key);
+        Files.createDirectories(directory.path());
+        directory.spareName("1.1.1000000");
+
+        LeaseGuard.killUnknown(data, Set.of(key));
+
+        assertThat(exitCode(waiting)).isEqualTo(137);
+        promoted.destroy();
+        assertThat(exitCode(promoted)).isEqualTo(143);
     }
 
     @Test
