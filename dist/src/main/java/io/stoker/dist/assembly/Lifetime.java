@@ -23,7 +23,7 @@ public final class Lifetime {
     /// Threads that nothing restarts.
     private static final Pattern VITAL =
             Pattern.compile(
-                    "gateway-(poll|report)|journal-watch|kubernetes-watch|stoker-(agent|audit|brain|history|notify|pools|stream|sign-in)");
+                    "gateway-(poll|report)|journal-watch|kubernetes-watch|stoker-(agent|brain|history|notify|pools|stream|sign-in)");
 
     private Lifetime() {}
 

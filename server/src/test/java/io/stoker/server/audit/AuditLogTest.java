@@ -8,10 +8,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AuditLogTest {
+
+    private static final AuditEntry ENTRY = new AuditEntry(1_000, "ada", "", "POST /x", 200, "");
 
     @TempDir private Path folder;
 
@@ -47,6 +51,48 @@ class AuditLogTest {
                 .last()
                 .asString()
                 .contains("\"number\":3", "\"c\"");
+    }
+
+    @Test
+    void anEntryIsInTheFileWhenItHasBeenNoted() throws IOException {
+        try (AuditLog log = AuditLog.open(folder)) {
+            for (int number = 1; number <= 200; number++) {
+                log.note(ENTRY);
+                assertThat(lines()).hasSize(number);
+            }
+        }
+    }
+
+    @Test
+    void anInterruptedRequestIsLogged() throws IOException {
+        try (AuditLog log = AuditLog.open(folder)) {
+            Thread.currentThread().interrupt();
+            log.note(ENTRY);
+            assertThat(Thread.interrupted()).isTrue();
+            log.note(ENTRY);
+        }
+
+        assertThat(files().verify().lines()).isEqualTo(2);
+    }
+
+    @Test
+    void concurrentRequestsReadWholeLinesWhileFilesRotate() throws Exception {
+        try (AuditLog log = AuditLog.open(folder, 16 << 10);
+                var threads = Executors.newFixedThreadPool(4)) {
+            log.note(ENTRY);
+            Callable<List<String>> request =
+                    () -> {
+                        log.note(ENTRY);
+                        return log.newest(2);
+                    };
+            for (var reply : threads.invokeAll(Collections.nCopies(999, request))) {
+                List<String> two = reply.get();
+                assertThat(AuditEntry.follows(two.get(1), AuditEntry.hashOf(two.get(0)))).isTrue();
+            }
+        }
+
+        assertThat(lines()).hasSizeLessThan(100);
+        assertThat(files().verify().lines()).isEqualTo(1_000);
     }
 
     @Test

@@ -39,7 +39,6 @@ class AuditAndLimitsTest {
             door.post(ada, "/api/v1/nodes/n1/drain", "");
             door.post("stoker_wrong", "/submit", "{}");
 
-            door.server.until("/healthz", _ -> entries(door, root).size() == 4);
             JsonNode items = entries(door, root);
 
             assertThat(items).hasSize(4);
