@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /// What backfilling promises, over random clusters of nodes with several GPUs, in racks, and random
@@ -80,6 +81,7 @@ class BackfillPropertyTest {
             for (Rehearsal.Running each : running) {
                 if (each.endsAt() > at) {
                     each.workers().forEach(free::allocate);
+                    free.settle(each.job().spec().topology(), each.workers());
                 }
             }
             if (!Clusters.plan(Clusters.queue(job), free, PLAIN).plan().isEmpty()) {
@@ -115,6 +117,34 @@ class BackfillPropertyTest {
         List<NodeSpec> nodes = nodes(draws, false);
         List<PendingJob> jobs = jobs(draws, false);
         checkEasy(withFarWindow(nodes), jobs);
+        checkConservative(withFarWindow(nodes), jobs, 100);
+    }
+
+    @SeededRange(last = 30)
+    void jobsWithExclusiveDomainsKeepTheirStarts(long seed) {
+        checkWithRule(seed, TopologyRules.NONE::withExclusive);
+    }
+
+    @SeededRange(last = 30)
+    void jobsThatKeepApartKeepTheirStarts(long seed) {
+        checkWithRule(seed, level -> TopologyRules.NONE.withApart(level, "db"));
+    }
+
+    private static void checkWithRule(long seed, Function<Level, TopologyRules> rule) {
+        Draws draws = Draws.stream(seed, "neighbours");
+        List<NodeSpec> nodes = nodes(draws, false);
+        // Among alike jobs, backfilling counts slots while no job with the rule waits.
+        boolean alike = draws.happens(0.3);
+        List<PendingJob> jobs = jobs(draws, alike, seed % 3 == 0 ? 600_000 : 1);
+        jobs.replaceAll(job -> {
+            TopologyRules rules = rule.apply(draws.happens(0.5) ? Level.NODE : Level.RACK);
+            JobSpec spec =
+                    draws.happens(alike ? 0.1 : 0.4) ? job.spec().withTopology(rules) : job.spec();
+            return new PendingJob(job.jobId(), spec, 0, job.queuedAt(), List.of());
+        });
+        checkEasy(new Rehearsal(nodes), jobs);
+        checkEasy(withFarWindow(nodes), jobs);
+        checkConservative(new Rehearsal(nodes), jobs, seed % 2 == 0 ? 100 : 50);
         checkConservative(withFarWindow(nodes), jobs, 100);
     }
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.model.Draws;
 import io.stoker.model.JobSpec;
+import io.stoker.model.Level;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.TimeRules;
+import io.stoker.model.TopologyRules;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.order.Order;
 import io.stoker.scheduler.state.Policies;
@@ -98,6 +100,44 @@ class NoStarvationPropertyTest {
                         .withReserveAfterMillis(reserveAfter);
 
         assertThat(late(policy)).as("seeds").isEmpty();
+    }
+
+    /// Each small job arrives while the one before it runs, and would fit beside the second job.
+    @ParameterizedTest
+    @CsvSource({
+        "none, exclusive",
+        "easy, exclusive",
+        "conservative, exclusive",
+        "none, apart",
+        "easy, apart",
+        "conservative, apart"
+    })
+    void smallJobsDoNotStarveAJobThatSharesNoRack(String backfill, String rule) {
+        boolean apart = rule.equals("apart");
+        TopologyRules none = TopologyRules.NONE;
+        TopologyRules wide =
+                apart ? none.withApart(Level.RACK, "db") : none.withExclusive(Level.RACK);
+        TopologyRules narrow = apart ? none.withApart(Level.NODE, "db") : none;
+        List<PendingJob> jobs = new ArrayList<>();
+        for (int id = 1; id <= 50; id++) {
+            JobSpec spec =
+                    Clusters.spec(1, 1)
+                            .withTopology(id == 2 ? wide : narrow)
+                            .withTime(new TimeRules(0, 0, 0, LONGEST_RUN));
+            jobs.add(new PendingJob(id, spec, 0, 8L * id, List.of()));
+        }
+        var rehearsal = new Rehearsal(nodes().stream().map(node -> node.in("b", "r")).toList());
+        long reserveAfter = backfill.equals("none") ? 30 : 0;
+
+        rehearsal.run(
+                jobs,
+                PLAIN.withBackfill(backfill).withReserveAfterMillis(reserveAfter),
+                100,
+                (_, _) -> {});
+
+        assertThat(rehearsal.startedAt).hasSize(50);
+        assertThat(rehearsal.startedAt.get(2L))
+                .isLessThanOrEqualTo(jobs.get(1).queuedAt() + reserveAfter + LONGEST_RUN);
     }
 
     /// The bound is one that can be missed.

@@ -73,6 +73,7 @@ final class Rehearsal {
         PendingJob job = state.pending().job(gang.jobId()).orElseThrow();
         long endsAt = now + Math.max(1, job.remainingMillis() * realPercent / 100);
         gang.workers().forEach(state.free()::allocate);
+        state.free().settle(job.spec().topology(), gang.workers());
         state.pending().remove(gang.jobId());
         state.running().placed(job, gang.jobId(), now, gang.workers());
         startedAt.put(gang.jobId(), now);
@@ -85,6 +86,7 @@ final class Rehearsal {
         state.running().ending(each.epoch(), now);
         for (Allocation worker : each.workers()) {
             state.free().release(worker);
+            state.free().unsettle(each.job().spec().topology(), worker);
             state.running().released(each.epoch(), worker);
         }
     }

@@ -173,6 +173,16 @@ final class ConservativeBackfill implements TimeGuard {
         return remaining == 0 ? Long.MAX_VALUE : startAt + remaining;
     }
 
+    static Promise promise(QueuedJob job, long startAt, List<Allocation> place) {
+        return new Promise(
+                job.job().jobId(),
+                startAt,
+                endOf(job, startAt),
+                place.size(),
+                place,
+                job.shape().key().topology());
+    }
+
     /// Forgets promises of jobs that started, went away or may not start now.
     ///
     /// @return whether one of them leaves room to others

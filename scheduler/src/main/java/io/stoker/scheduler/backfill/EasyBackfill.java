@@ -42,7 +42,11 @@ final class EasyBackfill implements TimeGuard {
 
     /// The reservation of the first job that also waits for a window to end. It is kept beside that
     /// of the head, who would otherwise starve until then.
-    private record AfterWindow(QueuedJob job, long startAt, List<Allocation> place) {}
+    private record AfterWindow(QueuedJob job, long startAt, List<Allocation> place) {
+        Promises.Promise promise() {
+            return ConservativeBackfill.promise(job, startAt, place);
+        }
+    }
 
     private Optional<AfterWindow> afterWindow = Optional.empty();
     private final List<Allocation> holding = new ArrayList<>();
@@ -66,19 +70,10 @@ final class EasyBackfill implements TimeGuard {
     public void end(Optional<Reasons.Blocked> blocked, boolean complete) {
         var reserved = new ArrayList<Promises.Promise>(0);
         if (head.isPresent() && kept() instanceof KeptPlace found) {
-            reserved.add(promise(head.get(), found.startAt(), found.place()));
+            reserved.add(ConservativeBackfill.promise(head.get(), found.startAt(), found.place()));
         }
-        afterWindow.ifPresent(one -> reserved.add(promise(one.job(), one.startAt(), one.place())));
+        afterWindow.ifPresent(one -> reserved.add(one.promise()));
         room.queue().promises().setOfEasy(room.realm(), reserved);
-    }
-
-    private static Promises.Promise promise(QueuedJob job, long startAt, List<Allocation> place) {
-        return new Promises.Promise(
-                job.job().jobId(),
-                startAt,
-                ConservativeBackfill.endOf(job, startAt),
-                place.size(),
-                place);
     }
 
     @Override
@@ -105,7 +100,7 @@ final class EasyBackfill implements TimeGuard {
     public void placed(QueuedJob job, List<Allocation> workers) {
         long remaining = job.job().remainingMillis();
         if (remaining > 0) {
-            ends.add(room.now() + remaining, workers);
+            ends.add(room.now() + remaining, workers, job.shape().key().topology());
         }
         if (head.isPresent()) {
             kept().took(workers, endsInTime(remaining));
@@ -126,7 +121,11 @@ final class EasyBackfill implements TimeGuard {
                 && ConservativeBackfill.endOf(job, room.now()) > afterWindow.get().startAt()
                 && !room.mayPass(
                         job, afterWindow.get().job().job().jobId(), afterWindow.get().startAt())) {
-            afterWindow.get().place().forEach(worker -> SetAside.of(room.free(), worker, holding));
+            afterWindow
+                    .get()
+                    .promise()
+                    .closedTo(room.free(), job.shape().key().topology())
+                    .forEach(worker -> SetAside.of(room.free(), worker, holding));
         }
         return left == Room.OPEN && !holding.isEmpty() ? Room.GUARDED : left;
     }

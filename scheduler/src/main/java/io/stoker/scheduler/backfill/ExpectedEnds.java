@@ -2,6 +2,7 @@ package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.Realm;
+import io.stoker.model.TopologyRules;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.CutOff;
 import io.stoker.scheduler.job.RunningGang;
@@ -27,7 +28,7 @@ public final class ExpectedEnds {
 
     /// @param at when, epoch ms
     /// @param held what comes back
-    record End(long at, List<Allocation> held) {}
+    record End(long at, List<Allocation> held, TopologyRules topology) {}
 
     private final RunningJobs running;
     private final Realm realm;
@@ -47,16 +48,16 @@ public final class ExpectedEnds {
     }
 
     /// A gang starts in this cycle.
-    void add(long at, List<Allocation> held) {
+    void add(long at, List<Allocation> held, TopologyRules topology) {
         anyStarted = true;
         int place = ends.size();
         while (place > 0 && ends.get(place - 1).at() > at) {
             place--;
         }
         if (place == ends.size()) {
-            started.add(new End(at, held));
+            started.add(new End(at, held, topology));
         } else {
-            ends.add(place, new End(at, held));
+            ends.add(place, new End(at, held, topology));
         }
     }
 
@@ -90,7 +91,11 @@ public final class ExpectedEnds {
                 unread = Collections.emptyIterator();
             } else if (gang.job().spec().realm() == realm) {
 
-                nextRunning = new End(Math.max(now, gang.expectedEndAt()), gang.held());
+                nextRunning =
+                        new End(
+                                Math.max(now, gang.expectedEndAt()),
+                                gang.held(),
+                                gang.job().spec().topology());
             }
         }
         return nextRunning;
@@ -121,8 +126,11 @@ public final class ExpectedEnds {
     int vacateUntil(FreeIndex free, int i, long at) {
         int next = i;
         while (has(next) && at(next) <= at) {
-            held(next).forEach(free::vacate);
-            next++;
+            End end = ends.get(next++);
+            for (Allocation worker : end.held()) {
+                free.vacate(worker);
+                free.unsettle(end.topology(), worker);
+            }
         }
         return next;
     }

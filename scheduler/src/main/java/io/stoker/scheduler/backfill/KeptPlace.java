@@ -1,6 +1,7 @@
 package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.TopologyRules;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.SetAside;
 import io.stoker.scheduler.capacity.Target;
@@ -44,6 +45,7 @@ public final class KeptPlace implements Kept {
     private final long now;
     private Optional<QueuedJob> head = Optional.empty();
     private List<Allocation> place = List.of();
+    private TopologyRules topology = TopologyRules.NONE;
 
     /// The place, or all of the domains that an exclusive head needs empty.
     private List<Allocation> kept = List.of();
@@ -82,18 +84,13 @@ public final class KeptPlace implements Kept {
         long relaxesAt = job.shape().key().waitsUntil(job.job(), now);
         if (relaxesAt != 0 && head.orElse(null) != job) {
             // Nothing ends then, but the gang may take a larger domain.
-            ends.add(relaxesAt, List.of());
+            ends.add(relaxesAt, List.of(), TopologyRules.NONE);
         }
         Optional<List<Allocation>> found = remembered(job, target);
         found.ifPresent(workers -> {
             place = workers;
-            kept =
-                    job.shape()
-                            .key()
-                            .topology()
-                            .exclusive()
-                            .map(level -> SetAside.domains(free, level, workers))
-                            .orElse(workers);
+            topology = job.shape().key().topology();
+            kept = SetAside.closedTo(free, workers, topology, TopologyRules.NONE);
             fitting.clear();
             withinPower.clear();
             withoutPower.clear();
@@ -173,9 +170,16 @@ public final class KeptPlace implements Kept {
     @Override
     public TimeGuard.Room hold(QueuedJob other) {
         renew();
-        return mayHavePower(other.shape()) && mayFitOnAllowedNodes(other) && holdsFor(other.shape())
-                ? TimeGuard.Room.GUARDED
-                : TimeGuard.Room.TOO_LITTLE;
+        Shape shape = other.shape();
+        if (!mayHavePower(shape) || !mayFitOnAllowedNodes(other) || !holdsFor(shape)) {
+            return TimeGuard.Room.TOO_LITTLE;
+        }
+        // Held last, because the counts of `holdsFor` stand for jobs with any key.
+        if (SetAside.keepApart(topology, shape.key().topology())) {
+            SetAside.closedTo(free, place, topology, shape.key().topology())
+                    .forEach(part -> SetAside.of(free, part, holding));
+        }
+        return TimeGuard.Room.GUARDED;
     }
 
     private void renew() {

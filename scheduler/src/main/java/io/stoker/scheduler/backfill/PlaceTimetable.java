@@ -76,6 +76,11 @@ final class PlaceTimetable implements Timetable {
                 room &= fits(promise, worker);
                 timelines.add(promise, worker);
             }
+            // Only the place must fit: a domain may have closed nodes and broken GPUs.
+            if (promise.topology().exclusive().isPresent()) {
+                timelines.remove(promise);
+                timelines.add(promise);
+            }
         }
         room = room && (!free.power().active() || hasPower(known));
         if (!room) {
@@ -133,7 +138,7 @@ final class PlaceTimetable implements Timetable {
     public void add(Promise promise) {
         promises.put(promise.jobId(), promise);
         times.add(promise.endAt());
-        promise.place().forEach(worker -> timelines.add(promise, worker));
+        timelines.add(promise);
     }
 
     @Override
@@ -218,7 +223,7 @@ final class PlaceTimetable implements Timetable {
         promises.values().stream()
                 .filter(other -> other != own && other.overlaps(now, wanted.endAt()))
                 .filter(other ->
-                        other.place().stream()
+                        other.closedTo(free, own.topology()).stream()
                                 .anyMatch(worker ->
                                         nodes.get(worker.nodeId())
                                                 && SetAside.holdsAnything(free, worker)))
@@ -379,13 +384,7 @@ final class PlaceTimetable implements Timetable {
                                         shape.demand().target(free)));
         return workers.isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                        new Promise(
-                                job.job().jobId(),
-                                at,
-                                ConservativeBackfill.endOf(job, at),
-                                workers.size(),
-                                workers));
+                : Optional.of(ConservativeBackfill.promise(job, at, workers));
     }
 
     /// Holds what others are promised while the job runs.
@@ -398,7 +397,8 @@ final class PlaceTimetable implements Timetable {
                         from > now || !guardRoom.mayPass(job, promise.jobId(), promise.startAt()))
                 .sorted(Promise.BY_START)
                 .forEach(promise ->
-                        promise.place().forEach(worker -> SetAside.of(free, worker, parts)));
+                        promise.closedTo(free, job.shape().key().topology())
+                                .forEach(worker -> SetAside.of(free, worker, parts)));
     }
 
     @Override
@@ -441,7 +441,7 @@ final class PlaceTimetable implements Timetable {
 
         for (Promise promise : promises.values()) {
             if (promise.overlaps(now, until) && promise.jobId() != job.job().jobId()) {
-                for (Allocation worker : promise.place()) {
+                for (Allocation worker : promise.closedTo(free, job.shape().key().topology())) {
                     if (SetAside.holdsAnything(free, worker)) {
                         return true;
                     }
@@ -468,7 +468,7 @@ final class PlaceTimetable implements Timetable {
     public void started(QueuedJob job, List<Allocation> workers) {
         long end = ConservativeBackfill.endOf(job, now);
         if (end != Long.MAX_VALUE) {
-            ends.add(end, workers);
+            ends.add(end, workers, job.shape().key().topology());
         }
         timelines.started(end, workers);
         times.forget();

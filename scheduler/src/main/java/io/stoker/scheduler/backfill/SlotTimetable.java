@@ -123,8 +123,7 @@ final class SlotTimetable implements Timetable {
                 blocked++;
             }
             if (blocked == size || at[blocked] >= end) {
-                return Optional.of(
-                        new Promise(job.job().jobId(), at[start], end, wanted, List.of()));
+                return Optional.of(new Promise(job.job().jobId(), at[start], end, wanted));
             }
             start = blocked + 1;
         }
@@ -155,12 +154,7 @@ final class SlotTimetable implements Timetable {
         List<Promise> counts =
                 known.stream()
                         .map(one ->
-                                new Promise(
-                                        one.jobId(),
-                                        one.startAt(),
-                                        one.endAt(),
-                                        one.workers(),
-                                        List.of()))
+                                new Promise(one.jobId(), one.startAt(), one.endAt(), one.workers()))
                         .toList();
         return enter(counts) ? counts : List.of();
     }

@@ -88,13 +88,7 @@ final class StartSweep {
                 if (place.isEmpty()) {
                     at = nextTry(excluded, at, limit);
                 } else if (avoidsReserved || !room.blocksReservation(job, at, place)) {
-                    return Optional.of(
-                            new Promises.Promise(
-                                    job.job().jobId(),
-                                    at,
-                                    ConservativeBackfill.endOf(job, at),
-                                    place.size(),
-                                    place));
+                    return Optional.of(ConservativeBackfill.promise(job, at, place));
                 } else {
                     avoidsReserved = true;
                 }
@@ -237,7 +231,8 @@ final class StartSweep {
         int mark = free.mark();
         for (Promises.Promise other : others) {
             if (other.overlaps(keptAt, ConservativeBackfill.endOf(job, keptAt))) {
-                other.place().forEach(worker -> SetAside.of(free, worker, new ArrayList<>()));
+                other.closedTo(free, job.shape().key().topology())
+                        .forEach(worker -> SetAside.of(free, worker, new ArrayList<>()));
             }
         }
         Shape.Key gang = job.shape().key().at(job.job(), startAt);

@@ -2,6 +2,7 @@ package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.GpuRequest;
+import io.stoker.model.TopologyRules;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.queue.Promises.Promise;
 import java.util.ArrayList;
@@ -119,7 +120,12 @@ final class Timelines {
         changing(worker).addPromise(promise, worker);
     }
 
+    void add(Promise promise) {
+        promise.closedTo(free, TopologyRules.NONE).forEach(worker -> add(promise, worker));
+    }
+
     void remove(Promise promise) {
-        promise.place().forEach(worker -> changing(worker).removePromise(promise));
+        promise.closedTo(free, TopologyRules.NONE)
+                .forEach(worker -> changing(worker).removePromise(promise));
     }
 }

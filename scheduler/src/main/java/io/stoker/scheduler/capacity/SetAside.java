@@ -8,7 +8,9 @@ import io.stoker.model.TopologyRules;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Tries out what would be if nobody else could use any part of a place, whoever holds some of it
 /// now; for transactions.
@@ -44,8 +46,25 @@ public final class SetAside {
         return nodes;
     }
 
+    /// {@return what a gang with `rules` on a place takes from a job with the `other` rules: the
+    /// place, or the whole domains that the two may not share}
+    public static List<Allocation> closedTo(
+            FreeIndex free, List<Allocation> place, TopologyRules rules, TopologyRules other) {
+        Optional<Level> level = rules.exclusive();
+        if (keepApart(rules, other)) {
+            level =
+                    Stream.of(level.orElse(Level.NODE), rules.apartLevel(), other.apartLevel())
+                            .max(Level::compareTo);
+        }
+        return level.isEmpty() ? place : domains(free, level.get(), place);
+    }
+
+    public static boolean keepApart(TopologyRules one, TopologyRules other) {
+        return !one.apartKey().isEmpty() && one.apartKey().equals(other.apartKey());
+    }
+
     /// {@return all GPUs, cores and memory of the domains that a place lies in}
-    public static List<Allocation> domains(FreeIndex free, Level level, List<Allocation> place) {
+    private static List<Allocation> domains(FreeIndex free, Level level, List<Allocation> place) {
         var nodes = new BitSet();
         for (Allocation worker : place) {
             if (!nodes.get(worker.nodeId())) {

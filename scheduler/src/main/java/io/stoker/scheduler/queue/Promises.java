@@ -2,6 +2,9 @@ package io.stoker.scheduler.queue;
 
 import io.stoker.model.Allocation;
 import io.stoker.model.Realm;
+import io.stoker.model.TopologyRules;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.capacity.SetAside;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -23,8 +26,14 @@ public final class Promises {
     ///   runs
     /// @param workers how many places
     /// @param place where, if places were chosen; empty where a count of slots is enough
+    /// @param topology says what the job needs around its place
     public record Promise(
-            long jobId, long startAt, long endAt, int workers, List<Allocation> place) {
+            long jobId,
+            long startAt,
+            long endAt,
+            int workers,
+            List<Allocation> place,
+            TopologyRules topology) {
         public static final Comparator<Promise> BY_START =
                 (one, other) ->
                         one.startAt != other.startAt
@@ -33,6 +42,16 @@ public final class Promises {
 
         public Promise {
             place = List.copyOf(place);
+        }
+
+        /// A promise of slots.
+        public Promise(long jobId, long startAt, long endAt, int workers) {
+            this(jobId, startAt, endAt, workers, List.of(), TopologyRules.NONE);
+        }
+
+        /// {@return what a job with these rules must leave free during the promise}
+        public List<Allocation> closedTo(FreeIndex free, TopologyRules other) {
+            return SetAside.closedTo(free, place, topology, other);
         }
 
         public boolean overlaps(long from, long until) {
