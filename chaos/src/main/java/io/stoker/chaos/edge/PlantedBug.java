@@ -278,7 +278,7 @@ public enum PlantedBug {
             "guarantee-broken",
             gives("scheduler.rule.UnusableGpuRule", "mayNotBorrow", "isSlowToStop", 0)),
     ESTIMATE_TRUSTED(
-            33,
+            153,
             "a job runs into a reservation on the strength of its expected run time",
             "guarantee-broken",
             gives("scheduler.rule.RuleContext", "budgetMillis", "usesLimits", 0)),
@@ -379,7 +379,7 @@ public enum PlantedBug {
             "starved",
             gives("scheduler.backfill.StartSweep", "nextEnd", "at", Long.MAX_VALUE / 4)),
     REPLICA_OUTLIVES_WORKER(
-            28,
+            7,
             "a replica stays ready after one of its workers has exited",
             "replica-outlives-worker",
             gives("control.service.ReplicaObserver", "running", "exited", 0)),
@@ -389,7 +389,7 @@ public enum PlantedBug {
             "scale-down-without-room",
             gives("control.scale.ReactiveRule", "shrink", "withRoom", 0)),
     LOST_REPLICA_KEEPS_REQUESTS(
-            7,
+            21,
             "gateways are told that a replica on a lost node still runs",
             "requests-stay-at-lost-node",
             gives("control.service.ServiceLoop", "running", "anyMatch", 1),

@@ -40,7 +40,7 @@ class ScriptsTest {
 
     private static final String CLUSTER = "cluster: {nodes: 1, gpus: 4}";
 
-    /// It computes for minutes, at the lowest priority beside other tests.
+    /// It computes for minutes.
     @Seeded
     @Test
     @Timeout(value = 40, unit = TimeUnit.MINUTES)
