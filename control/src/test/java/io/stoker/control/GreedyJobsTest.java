@@ -193,12 +193,50 @@ class GreedyJobsTest extends RulesCluster {
         assertThat(nodesOf(2)).as("where it closes no GPU").containsExactly(2);
     }
 
+    @ParameterizedTest
+    @CsvSource({"easy,false", "easy,true", "conservative,false", "conservative,true"})
+    void aJobThatSharesNoNodeKeepsItsStartBehindMaintenance(String backfill, boolean apart) {
+        policy(PolicySpec.DEFAULT.withBackfill(backfill));
+        TopologyRules none = TopologyRules.NONE;
+        TopologyRules rule =
+                apart ? none.withApart(Level.NODE, "db") : none.withExclusive(Level.NODE);
+        reserve("fans", t.now + MINUTE, "", nodes("n0"));
+        t.pass(110 * MINUTE);
+        long first = submit(limited(HOUR, job(2, 3)).withTopology(rule));
+        long small = submit(limited(DAY, job(1, 1)).withTopology(apart ? rule : none));
+        t.pass(12 * MINUTE);
+        obey();
+
+        assertThat(nodesOf(first)).containsExactlyInAnyOrder(0, 1);
+        assertThat(nodesOf(small)).isEmpty();
+    }
+
     @Test
     void aJobThatTakesLongToStopDoesNotBorrow() {
         twoTeams();
         submit(SLOW.withQueue("b"));
 
         assertThat(reason(submit(SLOW.withQueue("b")))).isEqualTo("CannotBorrow");
+    }
+
+    /// With 4 GPUs to borrow the urgent job lacks quota, and with 8 only a place.
+    @ParameterizedTest
+    @CsvSource({"4,0", "8,0", "4,10", "8,10"})
+    void aBorrowerPreemptsAQuickJobWhenTheLowestOneIsSlowToStop(int lendable, int minRunMinutes) {
+        twoTeams();
+        queue(quota("a").withQuota(lendable * 1_000L));
+        JobSpec job = job(1, 4).withQueue("b");
+        var minRun = new PreemptionRules(true, minRunMinutes * MINUTE);
+        long slow = submit(SLOW.withQueue("b").withPriority(0));
+        long quick = submit(job.withPriority(1).withPreemption(minRun));
+        List<Integer> place = nodesOf(quick);
+        long urgent = submit(job.withPriority(1_000));
+        t.pass((minRunMinutes + 1) * MINUTE);
+        obey();
+
+        assertThat(nodesOf(urgent)).isNotEmpty().isEqualTo(place);
+        assertThat(nodesOf(slow)).isNotEmpty();
+        assertThat(nodesOf(quick)).isEmpty();
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.stoker.scheduler.preemption;
 
-import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.preemption.Rivalry.Rival;
@@ -14,6 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The waiting job that room is searched for, in numbers: a look at an entry of [HolderTable] tells
 /// whether that gang may be stopped for it. Made by [Rivalry], which knows the rule.
@@ -26,13 +27,14 @@ final class Challenger {
     /// @param queues whose gangs may be stopped, by [HolderTable#queue]
     /// @param mayReclaim whether the job may take back what other queues borrow
     /// @param reclaimable epochs of those that it may take it from now, whatever the rest says
+    /// @param spared gangs that this search leaves running; null for none, so that no gang is read
     record Rule(
             HolderTable.Ranks ranks,
             long mostPriority,
             boolean[] queues,
             boolean mayReclaim,
             Set<Long> reclaimable,
-            boolean sparesProtected) {}
+            @Nullable Predicate<RunningGang> spared) {}
 
     private final HolderTable holders;
     private final boolean byOrder;
@@ -40,7 +42,7 @@ final class Challenger {
     private final boolean[] queues;
     private final Set<Long> reclaimable;
     private final boolean mayReclaim;
-    private final boolean sparesProtected;
+    private final @Nullable Predicate<RunningGang> spared;
     private final long major;
     private final long minor;
     private final long now;
@@ -52,7 +54,7 @@ final class Challenger {
         this.queues = rule.queues();
         this.reclaimable = rule.reclaimable();
         this.mayReclaim = rule.mayReclaim();
-        this.sparesProtected = rule.sparesProtected();
+        this.spared = rule.spared();
         this.major = rule.ranks().order().major(wanted);
         this.minor = rule.ranks().order().minor(wanted);
         this.now = now;
@@ -126,7 +128,7 @@ final class Challenger {
     }
 
     private boolean wouldTake(long[] row, int node, int entry) {
-        if (sparesProtected && PodJob.isProtected(holders.gang(node, entry).job().spec())) {
+        if (spared != null && spared.test(holders.gang(node, entry))) {
             return false;
         }
         if (mayReclaim && reclaimable.contains(holders.gang(node, entry).epoch())) {

@@ -317,8 +317,10 @@ public final class Preemption {
             return Optional.empty();
         }
         Optional<EvictionSearch.Result.Found> found =
-                later(wanted, () -> view.search(run, () -> searchInQuota(wanted, run, own)))
-                        .filter(result -> !slow.refuses(wanted, result.victims()));
+                later(wanted, () -> view.search(run, () -> searchInQuota(wanted, run, own)));
+        if (found.isPresent() && slow.refuses(wanted, found.get().victims())) {
+            found = rivalry.sparingSlow(() -> searchInQuotaAgain(wanted, run));
+        }
         if (found.isEmpty() && view.isPlain() && !rivalry.sparesProtected()) {
             vain.add(search, wanted);
         }
@@ -328,6 +330,13 @@ public final class Preemption {
             displaced.removeIf(gang -> gang.job().spec().queue().equals(wanted.spec().queue()));
         });
         return found.map(EvictionSearch.Result.Found::place);
+    }
+
+    private Optional<EvictionSearch.Result.Found> searchInQuotaAgain(PendingJob wanted, Run run) {
+        List<RunningGang> own = quotaVictims.find(wanted, run);
+        return own.isEmpty()
+                ? Optional.empty()
+                : later(wanted, () -> view.search(run, () -> searchInQuota(wanted, run, own)));
     }
 
     private Optional<EvictionSearch.Result.Found> searchInQuota(
@@ -444,8 +453,11 @@ public final class Preemption {
                 later(wanted, () -> view.search(excluded, () -> find(wanted, alike, known)));
         if (result instanceof EvictionSearch.Result.Found found
                 && slow.refuses(wanted, found.victims())) {
+            Supplier<EvictionSearch.Result> again = () -> find(wanted, 0, Optional.empty());
+            result = rivalry.sparingSlow(() -> later(wanted, () -> view.search(excluded, again)));
+            // Other jobs may stop slow gangs, so neither the offers nor a failure hold for them.
             spare = Optional.empty();
-            return new EvictionSearch.Result.Nothing(Long.MAX_VALUE);
+            return result;
         }
         if (result instanceof EvictionSearch.Result.Nothing nothing) {
             vain.add(wanted, gang, excluded, nothing.againAt());

@@ -72,6 +72,7 @@ final class Rivalry {
     private boolean read;
     private long gangsRead;
     private boolean sparesProtected;
+    private boolean sparesSlow;
     private final Map<Long, PendingJob> rankedAs = new TreeMap<>();
 
     /// The gangs of each queue that the last [#challenger] may reclaim from.
@@ -150,7 +151,7 @@ final class Rivalry {
                         queues(running, wanted),
                         mayReclaim,
                         reclaimable,
-                        sparesProtected),
+                        sparesProtected || sparesSlow ? this::isSpared : null),
                 now);
     }
 
@@ -164,6 +165,19 @@ final class Rivalry {
 
     boolean sparesProtected() {
         return sparesProtected;
+    }
+
+    /// {@return the result of a search that may stop no gang which is slow to stop ([SlowStops])}
+    <T> T sparingSlow(Supplier<T> search) {
+        sparesSlow = true;
+        T result = search.get();
+        sparesSlow = false;
+        return result;
+    }
+
+    private boolean isSpared(RunningGang gang) {
+        return sparesProtected && PodJob.isProtected(gang.job().spec())
+                || sparesSlow && Tenants.takesLongToStop(gang.job().spec());
     }
 
     /// Offers other borrowers to the last [#challenger], after those of the lowest priority left no
@@ -403,7 +417,7 @@ final class Rivalry {
                 && holder.leaving().isEmpty()
                 && !stopped.contains(holder.epoch())
                 && holder.job().spec().preemption().preemptible()
-                && !(sparesProtected && PodJob.isProtected(holder.job().spec()))
+                && !isSpared(holder)
                 && holder.mayStopAt() <= now;
     }
 }
