@@ -1,7 +1,8 @@
 #!/bin/bash
 # Real processes with default settings: jobs keep their processes through outages of the controller and the agents.
 # OUTAGES (default 6) is their number, LONGEST (default 12) the seconds that the first one lasts.
-# piece: all 200s shared
+# It runs alone, because a killed agent must be back within 5 s, and another suite can take most of two cores.
+# piece: all 200s alone
 # covers: */agent/core/* */agent/witness/* */agent/process/* */server/agents/* */control/loop/*
 # needs: jq jq
 set -euo pipefail
@@ -48,13 +49,18 @@ registrations() { grep -c 'registered as node' "$cluster/$1.out" || true; }
 registered_since() { (($(registrations "$1") > $2)); }
 
 outage() {
-  local before1 before2
+  local before1 before2 killed_at
   before1=$(registrations n1) before2=$(registrations n2)
   case $1 in
     0) crash controller; sleep "$2"; start_controller ;;
     1) kill -STOP "${pids[controller]}"; sleep "$2"; kill -CONT "${pids[controller]}" ;;
     2) stop n1; sleep "$2"; start_agent n1; before1=0 before2=-1 ;;
-    3) crash n2; start_agent n2; before1=-1 before2=0 ;;
+    3)
+      killed_at=$(date +%s%3N) before1=-1 before2=0
+      crash n2
+      start_agent n2
+      echo "the killed agent is back after $(($(date +%s%3N) - killed_at)) ms"
+      ;;
     4) stop controller; stop n2; sleep "$2"; start_agent n2; start_controller; before2=0 ;;
     5) stop controller; stop n1; stop n2; sleep "$2"; start_controller; start_agent n1; start_agent n2; before1=0 before2=0 ;;
   esac
@@ -71,6 +77,9 @@ start_controller
 start_agent n1
 start_agent n2
 await_both_nodes
+if [[ ! -v STOKER && -f target/stoker/current/simulator.aot ]]; then
+  grep -q '/agent\.aot$' "/proc/${pids[n2]}/maps" || fail "the agent of an optimized build runs without its start-up cache"
+fi
 submit first 1
 submit second 1
 for ((done = 0; done < outages; done++)); do

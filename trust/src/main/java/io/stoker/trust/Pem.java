@@ -1,9 +1,6 @@
 package io.stoker.trust;
 
 import java.io.IOException;
-import java.io.StringReader;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -11,17 +8,17 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
-import org.bouncycastle.util.encoders.DecoderException;
-import org.bouncycastle.util.io.pem.PemObject;
-import org.bouncycastle.util.io.pem.PemReader;
-import org.bouncycastle.util.io.pem.PemWriter;
 
-/// Writes keys and certificates as PEM text (RFC 7468), and reads private keys.
+/// Writes keys and certificates as PEM text (RFC 7468), and reads private keys. It uses the JDK
+/// alone: checking the signature of Bouncy Castle's jar would delay a restarted agent, whose lease
+/// is running out.
 final class Pem {
 
     private static final String KEY = "PRIVATE KEY";
     private static final String BEGIN_KEY = "-----BEGIN " + KEY + "-----";
+    private static final String END_KEY = "-----END " + KEY + "-----";
 
     private Pem() {}
 
@@ -29,7 +26,7 @@ final class Pem {
         StringBuilder out = new StringBuilder();
         try {
             for (X509Certificate certificate : certificates) {
-                out.append(text(new PemObject("CERTIFICATE", certificate.getEncoded())));
+                out.append(text("CERTIFICATE", certificate.getEncoded()));
             }
         } catch (CertificateException impossible) {
             throw new IllegalStateException("a decoded certificate can be encoded", impossible);
@@ -49,17 +46,12 @@ final class Pem {
     }
 
     static String text(PrivateKey key) {
-        return text(new PemObject(KEY, key.getEncoded()));
+        return text(KEY, key.getEncoded());
     }
 
-    private static String text(PemObject block) {
-        StringWriter out = new StringWriter();
-        try (PemWriter writer = new PemWriter(out)) {
-            writer.writeObject(block);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-        return out.toString();
+    private static String text(String label, byte[] content) {
+        String lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
+        return "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
     }
 
     /// {@return the first private key in a text}
@@ -67,17 +59,21 @@ final class Pem {
     /// @param name of the text in messages
     static PrivateKey key(String name, String text) throws IOException {
         int begin = text.indexOf(BEGIN_KEY);
-        try (PemReader reader =
-                new PemReader(new StringReader(text.substring(Math.max(begin, 0))))) {
-            PemObject block = begin < 0 ? null : reader.readPemObject();
-            if (block != null) {
-                return KeyFactory.getInstance("EC")
-                        .generatePrivate(new PKCS8EncodedKeySpec(block.getContent()));
-            }
-        } catch (IOException | DecoderException | GeneralSecurityException damaged) {
+        int end = text.indexOf(END_KEY, begin + BEGIN_KEY.length());
+        if (begin < 0 || end < 0) {
+            throw new IOException(
+                    "%s: expected '%s', found none"
+                            .formatted(name, begin < 0 ? BEGIN_KEY : END_KEY));
+        }
+        // A line with a colon is a header (RFC 1421).
+        String content =
+                text.substring(begin + BEGIN_KEY.length(), end).replaceAll("(?m)^.*:.*|\\s", "");
+        try {
+            return KeyFactory.getInstance("EC")
+                    .generatePrivate(new PKCS8EncodedKeySpec(Base64.getDecoder().decode(content)));
+        } catch (IllegalArgumentException | GeneralSecurityException damaged) {
             throw new IOException(
                     name + ": no private key of the kind EC: " + damaged.getMessage(), damaged);
         }
-        throw new IOException("%s: expected '%s', found none".formatted(name, BEGIN_KEY));
     }
 }

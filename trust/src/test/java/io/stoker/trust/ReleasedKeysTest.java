@@ -1,6 +1,7 @@
 package io.stoker.trust;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.time.InstantSource;
 import java.util.Date;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeEach;
@@ -115,7 +117,26 @@ class ReleasedKeysTest {
     }
 
     @Test
-    void aClientNeedsNoBouncyCastle() throws Exception {
+    void aKeyMayHaveHeadersAndSpacesButNoDamage() throws Exception {
+        String clean = Files.readString(ca.resolve("ca-key.pem"));
+        for (String edited :
+                List.of(
+                        clean.replace("\n", " \t\n\n"),
+                        clean.replace("\n", "\r"),
+                        clean.strip(),
+                        "Bag Attributes\n" + clean.replaceFirst("\n", "\nComment: a copy\n"))) {
+            assertThat(Pem.text(Pem.key("key.pem", edited))).isEqualTo(clean);
+        }
+        assertThatIOException()
+                .isThrownBy(() -> Pem.key("key.pem", clean.substring(0, 80)))
+                .withMessage("key.pem: expected '-----END PRIVATE KEY-----', found none");
+        assertThatIOException()
+                .isThrownBy(() -> Pem.key("key.pem", clean.replaceFirst("\n", "\n?")))
+                .withMessageStartingWith("key.pem: no private key");
+    }
+
+    @Test
+    void aClientAndARestartedAgentNeedNoBouncyCastle() throws Exception {
         URL[] ownClasses = {
             ServerTrust.class.getProtectionDomain().getCodeSource().getLocation(),
             SmallFile.class.getProtectionDomain().getCodeSource().getLocation()
@@ -125,8 +146,21 @@ class ReleasedKeysTest {
                     loader.loadClass(ServerTrust.class.getName())
                             .getMethod("context", Path.class)
                             .invoke(null, ca.resolve("ca.pem"));
+            Class<?> type = loader.loadClass(Credentials.class.getName());
+            Consumer<Object> refused = _ -> {};
+            Object credentials =
+                    type.getMethod(
+                                    "open",
+                                    Path.class,
+                                    Path.class,
+                                    InstantSource.class,
+                                    Consumer.class)
+                            .invoke(null, folder.resolve("keys/controller"), ca, CLOCK, refused);
+            Object trust = type.getMethod("trust").invoke(credentials);
 
             assertThat(context).isInstanceOf(SSLContext.class);
+            assertThat(trust.getClass().getMethod("publishedPem").invoke(trust))
+                    .isEqualTo(Files.readString(ca.resolve("ca.pem")));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.dist.verb.tool;
 
+import io.stoker.cli.config.SecretFile;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
@@ -72,16 +73,19 @@ final class ServerTraining {
 
     private ServerTraining() {}
 
-    static int run(Session session) throws IOException {
-        Path data = Files.createTempDirectory("stoker-train-");
+    /// The API keeps its token: root trains on machines that have other users.
+    static Settings settings(Session session, Path data) {
         Settings settings = SettingsLoader.builtIn(session);
         for (Setting address : List.of(Setting.HTTP, Setting.RAFT, Setting.AGENTS)) {
             settings = settings.with(address, ANY_PORT, "training");
         }
-        settings =
-                settings.with(Setting.INSECURE_LOOPBACK, "true", "training")
-                        .with(Setting.DATA_DIR, data.toString(), "training")
-                        .with(Setting.GPUS, "2", "training");
+        return settings.with(Setting.DATA_DIR, data.toString(), "training")
+                .with(Setting.GPUS, "2", "training");
+    }
+
+    static int run(Session session) throws IOException {
+        Path data = Files.createTempDirectory("stoker-train-");
+        Settings settings = settings(session, data);
         ProcessLog.start(settings.with(Setting.LOG_LEVEL, "warn", "training"), "train", session);
         ClusterPlan plan =
                 new ClusterPlan(
@@ -111,7 +115,7 @@ final class ServerTraining {
         try (ClusterProcess first = controller(settings, data, "c1", Optional.empty());
                 ClusterProcess second =
                         controller(settings, data, "c2", Optional.of(client(first)))) {
-            ServerClient follower = client(second);
+            ServerClient follower = new ServerClient(URI.create(second.url()), token(first));
             Json held = JsonReader.read("{\"run\":\"true\",\"held\":true}");
             for (int job = 0; job < RELAYED_JOBS; job++) {
                 follower.post("/api/v1/jobs", held);
@@ -131,8 +135,12 @@ final class ServerTraining {
                         join.map(StokerClient::new).map(cluster -> new Newcomer(() -> cluster))));
     }
 
-    private static ServerClient client(ClusterProcess process) {
-        return new ServerClient(URI.create(process.url()), Optional.empty());
+    private static ServerClient client(ClusterProcess process) throws IOException {
+        return new ServerClient(URI.create(process.url()), token(process));
+    }
+
+    static Optional<String> token(ClusterProcess process) throws IOException {
+        return SecretFile.read(process.token().orElseThrow());
     }
 
     /// {@return the state of a simulated cluster in the middle of its work}

@@ -77,13 +77,19 @@ public final class TrainVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "WHAT", "verbs, server or simulator.");
+        Options.words(spec, "WHAT", "verbs, server, simulator, or controller piped into agent.");
     }
 
     @Override
     public int run(Arguments arguments, Session session) throws IOException {
         if (arguments.positionals().contains("server")) {
             return ServerTraining.run(session);
+        }
+        if (arguments.positionals().contains("controller")) {
+            return AgentTraining.controller(session);
+        }
+        if (arguments.positionals().contains("agent")) {
+            return AgentTraining.agent(session);
         }
         if (arguments.positionals().contains("simulator")) {
             return SimulatorTraining.run();
