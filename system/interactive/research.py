@@ -142,7 +142,8 @@ def ssh_serves_the_tools_of_openssh() -> None:
         until("the page comes", lambda: attempt("curl -s --socks5 127.0.0.1:23457 127.0.0.1:23456").stdout == "page\n")
         sh("seq 8 | xargs -P 8 -I N sh -c 'curl -s 127.0.0.1:23458/copy | cmp - copy'")
         assert attempt("curl -sk --socks5 127.0.0.1:23457 https://127.0.0.1:8000").returncode == 97
-        editor.terminate()
+        # Older clients lose a SIGTERM that arrives while they close a channel (OpenSSH bug 3531).
+        editor.kill()
     until("the server ends with its connection", lambda: attempt("curl -s 127.0.0.1:23456").returncode == 7)
     assert attempt(f"stoker ssh {job} -- id", "bob").returncode == 5 and not (TOP / "bob/.ssh/stoker").exists()
     write("entry", sh(f"cat .ssh/stoker/{host}").replace("/ada", "/bob"), "bob")
