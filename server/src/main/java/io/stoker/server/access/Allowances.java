@@ -1,7 +1,8 @@
 package io.stoker.server.access;
 
+import io.stoker.model.edge.RetryLock;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /// How much each user may still ask: a bucket that fills with time and empties with requests, large
 /// ones faster. Safe for any thread.
@@ -17,7 +18,8 @@ public final class Allowances {
     private static final int MOST_BUCKETS = 10_000;
 
     private final int perSecond;
-    private final Map<String, Bucket> buckets = new ConcurrentHashMap<>();
+    private final Map<String, Bucket> buckets = new HashMap<>();
+    private final RetryLock lock = new RetryLock();
 
     /// What is left at a time.
     private record Bucket(double left, long at) {}
@@ -37,21 +39,19 @@ public final class Allowances {
         }
         // What is larger than a bucket empties a full one; else it would never be covered.
         double cost = Math.min(most(), 1 + (double) bytes / BYTES_PER_UNIT);
+        String key = who.scope().isApi() ? who.user() : "token " + who.tokenId();
+        return lock.get(() -> charge(key, cost, now));
+    }
+
+    private int charge(String key, double cost, long now) {
         if (buckets.size() > MOST_BUCKETS) {
             buckets.values().removeIf(bucket -> left(bucket, now) >= most());
         }
-        int[] wait = {0};
-        buckets.compute(
-                who.scope().isApi() ? who.user() : "token " + who.tokenId(),
-                (_, bucket) -> {
-                    double left = bucket == null ? most() : left(bucket, now);
-                    if (left >= cost) {
-                        return new Bucket(left - cost, now);
-                    }
-                    wait[0] = (int) Math.ceil((cost - left) / perSecond);
-                    return new Bucket(left, now);
-                });
-        return wait[0];
+        Bucket bucket = buckets.get(key);
+        double left = bucket == null ? most() : left(bucket, now);
+        boolean covered = left >= cost;
+        buckets.put(key, new Bucket(covered ? left - cost : left, now));
+        return covered ? 0 : (int) Math.ceil((cost - left) / perSecond);
     }
 
     /// {@return what a bucket holds now; a clock that was set back fills nothing}

@@ -1,5 +1,6 @@
 package io.stoker.server.audit;
 
+import io.stoker.model.edge.RetryLock;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,7 @@ public final class AuditLog implements AutoCloseable {
     private final AuditFiles files;
     private final long fileBytes;
     private final Refusals refusals = new Refusals();
+    private final RetryLock lock = new RetryLock();
 
     /// Not a channel, which one interrupted request would close for all.
     private RandomAccessFile file;
@@ -66,11 +68,14 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /// Adds an entry. Waits when the disk cannot follow.
-    public synchronized void note(AuditEntry entry) {
+    public void note(AuditEntry entry) {
+        lock.lock();
         try {
             write(entry.line(number + 1, last));
         } catch (IOException fullOrBroken) {
             LOG.error("an entry of the audit log was not written: {}", fullOrBroken.toString());
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -88,8 +93,13 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /// {@return the newest lines, oldest first}
-    public synchronized List<String> newest(int most) throws IOException {
-        return files.newest(most);
+    public List<String> newest(int most) throws IOException {
+        lock.lock();
+        try {
+            return files.newest(most);
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void write(String line) throws IOException {
@@ -126,13 +136,18 @@ public final class AuditLog implements AutoCloseable {
     }
 
     @Override
-    public synchronized void close() {
-        refusals.end().forEach(this::note);
-        closed = true;
-        try (RandomAccessFile open = file) {
-            open.getFD().sync();
-        } catch (IOException broken) {
-            LOG.warn("the audit log did not close: {}", broken.toString());
+    public void close() {
+        lock.lock();
+        try {
+            refusals.end().forEach(this::note);
+            closed = true;
+            try (RandomAccessFile open = file) {
+                open.getFD().sync();
+            } catch (IOException broken) {
+                LOG.warn("the audit log did not close: {}", broken.toString());
+            }
+        } finally {
+            lock.unlock();
         }
     }
 }

@@ -68,12 +68,16 @@ public final class HttpListener implements AutoCloseable {
                 address,
                 options(tls, asksForCertificates),
                 new Acceptor(limits, true),
-                vertx ->
-                        request -> {
-                            Context eventLoop = vertx.getOrCreateContext();
-                            Exchange exchange = new Exchange(request, eventLoop, limits);
-                            Thread.startVirtualThread(() -> exchange.run(handler));
-                        });
+                vertx -> {
+                    Context eventLoop = vertx.getOrCreateContext();
+                    var threads =
+                            new RequestThreads(task -> eventLoop.runOnContext(_ -> task.run()));
+                    return request -> {
+                        Exchange exchange =
+                                new Exchange(request, vertx.getOrCreateContext(), limits);
+                        threads.start(() -> exchange.run(handler));
+                    };
+                });
     }
 
     /// {@return a listener whose handler runs on the event loop} The handler must not block, checks

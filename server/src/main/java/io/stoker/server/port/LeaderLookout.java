@@ -1,5 +1,6 @@
 package io.stoker.server.port;
 
+import io.stoker.model.edge.RetryLock;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.server.view.Views;
 import java.util.Optional;
@@ -20,9 +21,11 @@ public final class LeaderLookout {
 
     private final Views views;
     private final Supplier<Members> members;
+    private final RetryLock lock = new RetryLock();
     private CompletableFuture<Place> next = CompletableFuture.completedFuture(new Nobody());
-    private String shunned = "";
-    private long shunnedAt;
+    private volatile Unreachable unreachable = new Unreachable("", 0);
+
+    private record Unreachable(String name, long sinceMillis) {}
 
     /// @param views of this controller
     /// @param members who the controllers are; others once the journal is open
@@ -44,14 +47,16 @@ public final class LeaderLookout {
     public record Nobody() implements Place {}
 
     /// {@return where the leader is now, as far as this controller knows}
-    public synchronized Place now() {
+    public Place now() {
         if (views.ready()) {
             return new Here();
         }
         Members all = members.get();
         Optional<JournalMember> leader = all.leader().filter(one -> !one.name().equals(all.self()));
+        Unreachable last = unreachable;
         if (leader.isEmpty()
-                || (leader.get().name().equals(shunned) && nowMillis() - shunnedAt < SHUN_MILLIS)) {
+                || (leader.get().name().equals(last.name())
+                        && nowMillis() - last.sinceMillis() < SHUN_MILLIS)) {
             return new Nobody();
         }
         return new There(leader.get());
@@ -82,12 +87,15 @@ public final class LeaderLookout {
     }
 
     /// Somebody could not reach the controller that is said to lead.
-    public synchronized void unreachable(JournalMember leader) {
-        shunned = leader.name();
-        shunnedAt = nowMillis();
+    public void unreachable(JournalMember leader) {
+        unreachable = new Unreachable(leader.name(), nowMillis());
     }
 
-    private synchronized CompletableFuture<Place> look() {
+    private CompletableFuture<Place> look() {
+        return lock.get(this::startLooking);
+    }
+
+    private CompletableFuture<Place> startLooking() {
         if (next.isDone()) {
             CompletableFuture<Place> found = new CompletableFuture<>();
             next = found;

@@ -23,10 +23,12 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -53,7 +55,11 @@ final class BrainThread {
 
     private final ShellConfig config;
     private final Fleets fleets;
-    private final LinkedBlockingQueue<Message> inbox = new LinkedBlockingQueue<>();
+
+    /// Not a blocking queue, at whose lock the journal and agents would wait behind requests.
+    private final Queue<Message> inbox = new ConcurrentLinkedQueue<>();
+
+    private final Semaphore posted = new Semaphore(0);
     private final AtomicInteger waiting = new AtomicInteger();
     private final Thread thread;
     private volatile boolean stopping;
@@ -111,6 +117,7 @@ final class BrainThread {
 
     void post(Message message) {
         inbox.add(message);
+        posted.release();
     }
 
     void read(Consumer<ClusterState> reader) {
@@ -145,7 +152,7 @@ final class BrainThread {
                                     .formatted(config.mostWaitingRequests())));
             return answer;
         }
-        inbox.add(new Message.Ask(commandAt, dryRun, answer));
+        post(new Message.Ask(commandAt, dryRun, answer));
         return answer;
     }
 
@@ -194,11 +201,10 @@ final class BrainThread {
     }
 
     private void take(List<Message> batch) throws InterruptedException {
-        long wait = core.idleMillis();
-        Message first = wait <= 0 ? inbox.poll() : inbox.poll(wait, TimeUnit.MILLISECONDS);
-        if (first != null) {
-            batch.add(first);
-            inbox.drainTo(batch, MOST_MESSAGES_PER_TURN);
+        if (posted.tryAcquire(core.idleMillis(), TimeUnit.MILLISECONDS)) {
+            do {
+                batch.add(inbox.remove());
+            } while (batch.size() < MOST_MESSAGES_PER_TURN && posted.tryAcquire());
         }
     }
 
@@ -319,7 +325,7 @@ final class BrainThread {
         public void append(List<Command> entry, long[] ids) {
             journal.append(entry, ids)
                     .whenComplete((_, failure) ->
-                            inbox.add(
+                            post(
                                     failure == null
                                             ? new Message.AppendDone()
                                             : new Message.AppendFailed(ids, failure)));

@@ -3,6 +3,7 @@ package io.stoker.server.shell;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,16 +18,20 @@ public final class StepFilter implements InstantSource {
 
     private final InstantSource wall;
     private final LongSupplier nanos;
-    private long trustedAt;
-    private long trustedTick;
-    private OptionalLong steppedTick = OptionalLong.empty();
+
+    /// No lock: the brain reads this clock, and must not wait behind the requests that do.
+    private final AtomicReference<Trusted> trusted;
+
+    /// @param offsetMillis from the monotonic clock to the wall clock
+    /// @param steppedTick since when the wall clock has been ignored
+    private record Trusted(long offsetMillis, OptionalLong steppedTick) {}
 
     /// @param nanos a monotonic clock
     public StepFilter(InstantSource wall, LongSupplier nanos) {
         this.wall = wall;
         this.nanos = nanos;
-        this.trustedAt = wall.millis();
-        this.trustedTick = nanos.getAsLong() / 1_000_000;
+        long offset = wall.millis() - nanos.getAsLong() / 1_000_000;
+        this.trusted = new AtomicReference<>(new Trusted(offset, OptionalLong.empty()));
     }
 
     @Override
@@ -35,24 +40,23 @@ public final class StepFilter implements InstantSource {
     }
 
     @Override
-    public synchronized long millis() {
+    public long millis() {
+        Trusted before = trusted.get();
         long now = wall.millis();
         long tick = nanos.getAsLong() / 1_000_000;
-        long expected = trustedAt + tick - trustedTick;
+        long expected = tick + before.offsetMillis();
         if (Math.abs(now - expected) >= MIN_STEP_MILLIS) {
-            if (steppedTick.isEmpty()) {
-                steppedTick = OptionalLong.of(tick);
+            var stepped = new Trusted(before.offsetMillis(), OptionalLong.of(tick));
+            if (before.steppedTick().isEmpty() && trusted.compareAndSet(before, stepped)) {
                 LOG.warn(
                         "the wall clock has stepped by {} s; it is ignored for 15 minutes. If it is wrong, correct it now",
                         (now - expected) / 1_000);
             }
-            if (tick - steppedTick.getAsLong() < IGNORED_MILLIS) {
+            if (tick - before.steppedTick().orElse(tick) < IGNORED_MILLIS) {
                 return expected;
             }
         }
-        steppedTick = OptionalLong.empty();
-        trustedAt = now;
-        trustedTick = tick;
+        trusted.compareAndSet(before, new Trusted(now - tick, OptionalLong.empty()));
         return now;
     }
 }

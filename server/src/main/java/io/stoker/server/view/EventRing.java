@@ -5,6 +5,7 @@ import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PodEvent;
 import io.stoker.model.ServiceEvent;
+import io.stoker.model.edge.RetryLock;
 import io.stoker.server.view.Views.Recorded;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ final class EventRing {
 
     private final @Nullable Recorded[] slots;
     private final LongSupplier maxBytes;
+    private final RetryLock lock = new RetryLock();
     private long bytes;
     private long firstSequence = 1;
     private long nextSequence = 1;
@@ -29,32 +31,45 @@ final class EventRing {
         this.slots = new @Nullable Recorded[capacity];
     }
 
-    synchronized Recorded add(long index, long at, Event event) {
-        var recorded = new Recorded(nextSequence, index, at, event);
-        Event kept = withoutText(event);
-        bytes += bytes(kept);
-        while (firstSequence < nextSequence
-                && (bytes > maxBytes.getAsLong() || nextSequence - firstSequence == slots.length)) {
-            int slot = (int) (firstSequence++ % slots.length);
-            bytes -= bytes(Objects.requireNonNull(slots[slot]).event());
-            slots[slot] = null;
+    Recorded add(long index, long at, Event event) {
+        lock.lock();
+        try {
+            var recorded = new Recorded(nextSequence, index, at, event);
+            Event kept = withoutText(event);
+            bytes += bytes(kept);
+            while (firstSequence < nextSequence
+                    && (bytes > maxBytes.getAsLong()
+                            || nextSequence - firstSequence == slots.length)) {
+                int slot = (int) (firstSequence++ % slots.length);
+                bytes -= bytes(Objects.requireNonNull(slots[slot]).event());
+                slots[slot] = null;
+            }
+            slots[(int) (nextSequence % slots.length)] =
+                    new Recorded(nextSequence, index, at, kept);
+            nextSequence++;
+            return recorded;
+        } finally {
+            lock.unlock();
         }
-        slots[(int) (nextSequence % slots.length)] = new Recorded(nextSequence, index, at, kept);
-        nextSequence++;
-        return recorded;
     }
 
-    synchronized List<Recorded> after(long sequence, int most) {
-        long first = Math.max(sequence + 1, firstSequence);
-        var found =
-                new ArrayList<Recorded>((int) Math.min(most, Math.max(0, nextSequence - first)));
-        for (long s = first; s < nextSequence && found.size() < most; s++) {
-            Recorded recorded = slots[(int) (s % slots.length)];
-            if (recorded != null) {
-                found.add(recorded);
+    List<Recorded> after(long sequence, int most) {
+        lock.lock();
+        try {
+            long first = Math.max(sequence + 1, firstSequence);
+            var found =
+                    new ArrayList<Recorded>(
+                            (int) Math.min(most, Math.max(0, nextSequence - first)));
+            for (long s = first; s < nextSequence && found.size() < most; s++) {
+                Recorded recorded = slots[(int) (s % slots.length)];
+                if (recorded != null) {
+                    found.add(recorded);
+                }
             }
+            return found;
+        } finally {
+            lock.unlock();
         }
-        return found;
     }
 
     /// No reply shows an event's program or variables, and large ones would displace everybody's

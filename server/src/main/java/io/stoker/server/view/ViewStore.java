@@ -25,6 +25,7 @@ import io.stoker.model.StateImage;
 import io.stoker.model.Subject;
 import io.stoker.model.User;
 import io.stoker.model.UserSecret;
+import io.stoker.model.edge.RetryLock;
 import io.stoker.model.health.DeferredDrain;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.NodeCheck;
@@ -41,7 +42,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -68,7 +68,7 @@ public final class ViewStore implements Views {
     private volatile HealthStatus health = HealthStatus.OFF;
     private volatile boolean ready;
     private volatile StateImages shown;
-    private final ReentrantLock flushing = new ReentrantLock();
+    private final RetryLock flushing = new RetryLock();
 
     private volatile Optional<HistoryReader> history = Optional.empty();
 

@@ -1,5 +1,6 @@
 package io.stoker.server.http.pipeline;
 
+import io.stoker.model.edge.RetryLock;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
@@ -11,6 +12,7 @@ final class BodyRoom {
 
     private final long mostBytes;
     private final SequencedMap<Thread, Integer> readers = new LinkedHashMap<>();
+    private final RetryLock lock = new RetryLock();
     private long heldBytes;
 
     BodyRoom(long mostBytes) {
@@ -18,19 +20,29 @@ final class BodyRoom {
     }
 
     /// This thread holds so much from now on.
-    synchronized void hold(int bytes) {
-        Integer before = readers.put(Thread.currentThread(), bytes);
-        heldBytes += bytes - (before == null ? 0 : before);
-        while (heldBytes > mostBytes) {
-            Map.Entry<Thread, Integer> oldest = readers.pollFirstEntry();
-            heldBytes -= oldest.getValue();
-            oldest.getKey().interrupt();
+    void hold(int bytes) {
+        lock.lock();
+        try {
+            Integer before = readers.put(Thread.currentThread(), bytes);
+            heldBytes += bytes - (before == null ? 0 : before);
+            while (heldBytes > mostBytes) {
+                Map.Entry<Thread, Integer> oldest = readers.pollFirstEntry();
+                heldBytes -= oldest.getValue();
+                oldest.getKey().interrupt();
+            }
+        } finally {
+            lock.unlock();
         }
     }
 
     /// This thread holds nothing any more, and will not be interrupted.
-    synchronized void leave() {
-        Integer held = readers.remove(Thread.currentThread());
-        heldBytes -= held == null ? 0 : held;
+    void leave() {
+        lock.lock();
+        try {
+            Integer held = readers.remove(Thread.currentThread());
+            heldBytes -= held == null ? 0 : held;
+        } finally {
+            lock.unlock();
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.stoker.server.http.pipeline;
 
 import io.stoker.control.bounds.UserBytes;
 import io.stoker.control.state.KeyTable;
+import io.stoker.model.edge.RetryLock;
 import io.stoker.model.edge.Sha256;
 import io.stoker.server.http.Reply;
 import java.util.Arrays;
@@ -10,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /// Soft state: replies that were given under an `Idempotency-Key`, for POSTs that make no job. A
@@ -22,7 +22,7 @@ final class Replays {
 
     private static final long KEPT_MILLIS = 24 * 3_600_000L;
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final RetryLock lock = new RetryLock();
     private final Map<String, Kept> byKey = new LinkedHashMap<>();
     private final UserBytes<Kept> sizes =
             new UserBytes<>(Comparator.comparingLong(Kept::at).thenComparing(Kept::key));
