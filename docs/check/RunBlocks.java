@@ -112,6 +112,16 @@ final class RunBlocks {
                 System.out.printf("%s:%d: FAILED: %s%n", file, command.line(), trouble);
             }
         }
+        for (int number = 1; failures > 0 && number <= commands; number++) {
+            if (Files.exists(backgroundLog(number))) {
+                System.out.printf("%s: log of background command %d:%n", file, number);
+                Files.copy(backgroundLog(number), System.out);
+            }
+        }
+    }
+
+    private Path backgroundLog(int command) {
+        return folder.resolve("background-%d.txt".formatted(command));
     }
 
     /// {@return what went wrong, empty when nothing did}
@@ -129,7 +139,7 @@ final class RunBlocks {
             ownFolder();
             environment.put("PATH", workplace + ":" + System.getenv("PATH"));
             environment.put("XDG_STATE_HOME", folder.resolve("state").toString());
-            Path output = folder.resolve("background-%d.txt".formatted(commands));
+            Path output = backgroundLog(commands);
             background.add(launch("exec " + behind.group("text"), output));
             if (behind.group("pid") != null) {
                 environment.put(behind.group("pid"), Long.toString(background.getLast().pid()));
@@ -276,7 +286,7 @@ final class RunBlocks {
         if (ready()) {
             stopBackground();
         }
-        Path output = folder.resolve("background-%d.txt".formatted(commands));
+        Path output = backgroundLog(commands);
         Process process = launch("exec " + command.text(), output);
         background.add(process);
         long start = System.nanoTime();

@@ -167,9 +167,10 @@ public final class Membership {
     ///   a controller that is alive, or no majority answers; the message says what to do
     public synchronized Admission admit(JournalMember newcomer, Optional<String> formerSeat)
             throws JournalException {
-        requireLead();
         boolean itsTurn =
                 joining.copy().completeOnTimeout(false, TURN_MILLIS, TimeUnit.MILLISECONDS).join();
+        // After the wait, which a loss of leadership ends too.
+        requireLead();
         List<RaftPeer> members = peers();
         Optional<RaftPeer> former = find(newcomer.name());
         if (former.isPresent()) {
@@ -372,7 +373,7 @@ public final class Membership {
 
     private void requireLead() throws JournalException {
         if (!division.getInfo().isLeaderReady()) {
-            throw notLeading();
+            throw JournalException.notLeader(String.valueOf(notLeading().getMessage()));
         }
     }
 

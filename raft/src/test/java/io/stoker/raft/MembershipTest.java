@@ -232,6 +232,8 @@ class MembershipTest {
             assertThatThrownBy(() -> leader.remove("x"))
                     .hasMessageContaining("expected one of [a, b]");
             assertThatThrownBy(() -> follower.remove("a")).hasMessageContaining("ask a");
+            assertThatThrownBy(() -> follower.admit(cluster.address("c"), Optional.empty()))
+                    .matches(why -> ((JournalException) why).isNotLeader());
             assertThatThrownBy(() -> leader.admit(cluster.address("b"), Optional.empty()))
                     .hasMessageContaining("controller b is alive at")
                     .hasMessageContaining("--name");

@@ -23,10 +23,12 @@ import io.stoker.trust.EncryptionKeys;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -48,11 +50,15 @@ public final class Newcomer {
     private static final long ASKING_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /// A controller of this machine answers a moment before it says where its token lies.
+    /// For a token that is refused. Without any, a newcomer keeps asking: a controller of this
+    /// machine answers seconds before it says where its token is.
     private static final int MOST_DENIALS = 12;
 
     private final Supplier<StokerClient> clients;
     private StokerClient cluster;
+
+    /// Whether it started without a seat. A join that timed out leaves one, but no membership.
+    private boolean isNew;
 
     /// @param clients looks for the token anew each time: the cluster may be starting too
     public Newcomer(Supplier<StokerClient> clients) {
@@ -111,14 +117,17 @@ public final class Newcomer {
             throws JournalException, IOException {
         Optional<String> seat = Membership.seatOf(journal.directory());
         long until = System.nanoTime() + ASKING_NANOS;
+        isNew |= seat.isEmpty();
         int denials = 0;
-        for (boolean first = true; ; first = false) {
+        Set<String> logged = new HashSet<>();
+        while (true) {
             try {
                 return journal.admitted(ask(self, seat, keys));
             } catch (ClientException failed) {
                 CliFailure refused = CliFailure.of(failed);
                 // After a change of leader, the others may still have this one's old addresses.
-                boolean askAgain = failed.code().equals("uncertain") && System.nanoTime() < until;
+                boolean askAgain =
+                        (isNew || failed.code().equals("uncertain")) && System.nanoTime() < until;
                 if (seat.isPresent() && refused.exitCode() == ExitCode.UNREACHABLE && !askAgain) {
                     LOG.warn("--join: {}; continuing with the known controllers", refused.words());
                     return journal;
@@ -126,7 +135,8 @@ public final class Newcomer {
                 boolean mayPass =
                         switch (refused.exitCode()) {
                             case ExitCode.UNREACHABLE -> true;
-                            case ExitCode.NOT_ALLOWED -> ++denials < MOST_DENIALS;
+                            case ExitCode.NOT_ALLOWED ->
+                                    token().isEmpty() || ++denials < MOST_DENIALS;
                             default ->
                                     failed.code().equals("join_in_progress")
                                             || LegacyCodes.joinInProgress(refused.words());
@@ -134,7 +144,7 @@ public final class Newcomer {
                 if (!mayPass || System.nanoTime() > until) {
                     throw refused;
                 }
-                if (first) {
+                if (logged.add(failed.code())) {
                     LOG.warn(
                             "--join: {}; retrying", refused.words().lines().findFirst().orElse(""));
                 }

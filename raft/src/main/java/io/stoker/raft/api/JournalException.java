@@ -8,6 +8,7 @@ public final class JournalException extends Exception {
 
     private final boolean maybeCommitted;
     private boolean joinInProgress;
+    private boolean notLeader;
 
     /// @param message where, why, and the way out
     public JournalException(String message) {
@@ -43,6 +44,17 @@ public final class JournalException extends Exception {
 
     public boolean joinInProgress() {
         return joinInProgress;
+    }
+
+    /// {@return one for a request that changed nothing, and that the leader may take}
+    public static JournalException notLeader(String message) {
+        var refusal = new JournalException(message);
+        refusal.notLeader = true;
+        return refusal;
+    }
+
+    public boolean isNotLeader() {
+        return notLeader;
     }
 
     /// {@return whether an entry that failed with this may be committed all the same; otherwise it

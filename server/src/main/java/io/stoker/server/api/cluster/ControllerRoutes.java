@@ -172,7 +172,8 @@ public final class ControllerRoutes implements ResourceApi {
     }
 
     private ProblemException refused(JournalException why) {
-        boolean leads = controller.views().ready();
+        // The views learn of a lost leadership later than the journal.
+        boolean leads = controller.views().ready() && !why.isNotLeader();
         ProblemCode code =
                 why.joinInProgress()
                         ? ProblemCode.JOIN_IN_PROGRESS
