@@ -1,8 +1,9 @@
 #!/bin/bash
 # Upgrades a cluster of an earlier release to the archive, one daemon at a time, under running jobs.
-# usage: system/upgrade.sh [COMMIT]      from 0.2.0 and from 0.1.0 without a commit
+# usage: system/upgrade.sh [COMMIT]      from each release without a commit
 # The builds of these releases are kept in STOKER_CACHE.
 # STOKER_ARCHIVE names an archive of `./stoker package` to use instead of packing one.
+# piece: 0.3.0 120s shared c1322a97
 # piece: 0.2.0 120s shared fa66967b
 # piece: 0.1.0 120s shared c0a9fa77
 # covers: system/package protocol */FeatureLevel.java */control/state/* *.sql
@@ -14,7 +15,7 @@ set -euo pipefail
 # shellcheck source=system/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 first_release=c0a9fa77
-releases=(fa66967b "$first_release")
+releases=(c1322a97 fa66967b "$first_release")
 builds=$STOKER_CACHE/releases
 (($# == 0)) || releases=("$@")
 

@@ -75,11 +75,14 @@ public final class FeatureLevel {
     /// that stands for pods keeps its queue while it holds GPUs.
     public static final int ACCOUNTS = 14;
 
-    /// Everything that release 0.3.0 added. It is closed: the next release takes one new level.
+    /// Everything that release 0.3.0 added. It is closed.
     public static final int RELEASE_0_3 = 15;
 
+    /// Everything that release 0.4.0 adds.
+    public static final int RELEASE_0_4 = 16;
+
     /// The newest level that this version understands.
-    public static final int NEWEST = RELEASE_0_3;
+    public static final int NEWEST = RELEASE_0_4;
 
     private FeatureLevel() {}
 

@@ -5,7 +5,9 @@ package io.stoker.model;
 /// @param code exit code; 128 + n after signal n
 /// @param cause why, as the agent saw it
 /// @param message one line for people, may be empty
-public record WorkerExit(int code, Cause cause, String message) {
+/// @param refused whether the node could not start the program for a reason that another node may
+///   not have, such as a missing directory. Code and cause apply if no other node can start it
+public record WorkerExit(int code, Cause cause, String message, boolean refused) {
 
     /// Exit code 0.
     public static final WorkerExit SUCCESS = new WorkerExit(0, Cause.SUCCESS, "");
@@ -14,8 +16,25 @@ public record WorkerExit(int code, Cause cause, String message) {
     /// `sysexits.h`.
     public static final int NO_ACCOUNT = 67;
 
+    /// An exit that is no refusal.
+    public WorkerExit(int code, Cause cause, String message) {
+        this(code, cause, message, false);
+    }
+
     /// {@return the end of a worker that a process exit explains}
     public static WorkerExit ofCode(int code) {
         return code == 0 ? SUCCESS : new WorkerExit(code, Cause.USER_ERROR, "exit code " + code);
+    }
+
+    /// {@return this exit, marked as a refusal or not}
+    public WorkerExit withRefused(boolean value) {
+        return new WorkerExit(code, cause, message, value);
+    }
+
+    /// Part of the state's digest, so an unset field of release 0.4.0 is left out.
+    @Override
+    public String toString() {
+        return "WorkerExit[code=%d, cause=%s, message=%s%s]"
+                .formatted(code, cause, message, refused ? ", refused" : "");
     }
 }
