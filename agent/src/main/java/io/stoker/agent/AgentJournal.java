@@ -343,6 +343,8 @@ final class AgentJournal implements AutoCloseable {
                 + ' '
                 + report
                 + ' '
+                // A sign marks a refusal, because older agents can still read that.
+                + (exit.refused() ? "+" : "")
                 + exit.code()
                 + ' '
                 + exit.cause()
@@ -376,7 +378,10 @@ final class AgentJournal implements AutoCloseable {
             case "exit" -> {
                 WorkerExit exit =
                         new WorkerExit(
-                                Integer.parseInt(words[5]), Cause.valueOf(words[6]), words[7]);
+                                Integer.parseInt(words[5]),
+                                Cause.valueOf(words[6]),
+                                words[7],
+                                words[5].startsWith("+"));
                 long report = Long.parseLong(words[4]);
                 forget(key(words));
                 ends.put(key(words), exit);

@@ -8,8 +8,10 @@ import io.stoker.agent.health.SiteChecks;
 import io.stoker.agent.process.LeaseGuard;
 import io.stoker.agent.process.ProcessWorkers;
 import io.stoker.agent.work.InsideWorkers;
+import io.stoker.model.Cause;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Order;
+import io.stoker.model.WorkerExit;
 import io.stoker.model.Workload;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.proto.ToAgent;
@@ -147,7 +149,12 @@ final class Launches {
                     // Preparing may have taken long, or the agent was frozen: by now the job may
                     // run elsewhere.
                     if (LeaseGuard.now() >= leaseEndsAt.getAsLong()) {
-                        refuse(key, "it could not be started in time", "this node's lease is over");
+                        processes.fail(
+                                key,
+                                new WorkerExit(
+                                        126,
+                                        Cause.NODE,
+                                        "it could not be started in time: this node's lease is over"));
                     } else if (failed == null) {
                         processes.start(key, order, from);
                     } else {

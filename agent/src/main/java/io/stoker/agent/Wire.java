@@ -117,6 +117,7 @@ final class Wire {
                                     .setEpoch(exited.key().epoch())
                                     .setRank(exited.key().rank())
                                     .setCode(exited.exit().code())
+                                    .setRefused(exited.exit().refused())
                                     .setCause(exited.exit().cause().name())
                                     .setMessage(exited.exit().message())
                                     .setAgoMillis(processes.exitTime(exited.key()).agoMillis())

@@ -86,7 +86,8 @@ final class AgentSession implements AgentProtocol.Agent {
                                             m.key().jobId(),
                                             m.key().epoch(),
                                             m.key().rank(),
-                                            m.exit(),
+                                            AgentProtocol.exit(
+                                                    m.exit(), replica.state().featureLevel()),
                                             AgentProtocol.exitAgoMillis(
                                                     machine.exitAgoMillis(m.key()),
                                                     replica.state().featureLevel())));

@@ -142,6 +142,7 @@ public final class FeatureLevel {
                     NodeTestCommand.RequestNodeTest _,
                     NodeTestCommand.ReportNodeTest _ ->
                     RELEASE_0_3;
+            case Command.ReportWorkerExited c when c.exit().refused() -> RELEASE_0_4;
             case Command.ReportWorkerExited c when c.agoMillis() != 0 -> RELEASE_0_3;
             case Command.RecordUsage _ -> SHARED_SERVING;
             case Command.CreateToken c when !c.token().scope().isApi() -> SHARED_SERVING;

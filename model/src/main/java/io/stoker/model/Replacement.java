@@ -58,7 +58,7 @@ public record Replacement(
         return new Replacement(
                 member,
                 rank,
-                new WorkerExit(exit.code(), exit.cause(), reason),
+                new WorkerExit(exit.code(), exit.cause(), reason, exit.refused()),
                 failures,
                 at,
                 -1,
@@ -96,7 +96,7 @@ public record Replacement(
         return new Replacement(
                 member,
                 rank,
-                new WorkerExit(exit.code(), exit.cause(), text),
+                new WorkerExit(exit.code(), exit.cause(), text, exit.refused()),
                 failures,
                 requestedAt,
                 successor,

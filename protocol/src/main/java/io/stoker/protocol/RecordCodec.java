@@ -41,11 +41,16 @@ final class RecordCodec {
                 .setCode(exit.code())
                 .setCause(encode(exit.cause()))
                 .setMessage(exit.message())
+                .setRefused(exit.refused())
                 .build();
     }
 
     static WorkerExit decode(ExitRecord record) throws MalformedException {
-        return new WorkerExit(record.getCode(), decode(record.getCause()), record.getMessage());
+        return new WorkerExit(
+                record.getCode(),
+                decode(record.getCause()),
+                record.getMessage(),
+                record.getRefused());
     }
 
     static FaultReportRecord encode(FaultReport report) {

@@ -119,6 +119,7 @@ final class ReplacementCodec {
                 .setMember(one.member())
                 .setRank(one.rank())
                 .setCode(one.exit().code())
+                .setRefused(one.exit().refused())
                 .setCause(RecordCodec.encode(one.exit().cause()))
                 .setReason(one.reason())
                 .setMoveCause(
@@ -136,7 +137,10 @@ final class ReplacementCodec {
         for (var one : record.getReplacementsList()) {
             var exit =
                     new WorkerExit(
-                            one.getCode(), RecordCodec.decode(one.getCause()), one.getReason());
+                            one.getCode(),
+                            RecordCodec.decode(one.getCause()),
+                            one.getReason(),
+                            one.getRefused());
             (one.getClosedAt() == 0 ? open : closed)
                     .add(
                             new Replacement(

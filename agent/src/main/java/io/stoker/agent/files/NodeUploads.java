@@ -153,7 +153,7 @@ public final class NodeUploads {
             return;
         }
         if (!store.touch(key.get())) {
-            throw new Program.NotRunnable(
+            throw Program.NotRunnable.onAnyNode(
                     126,
                     "upload: no controller has this folder for user '%s'; submit the job again"
                             .formatted(job.user()));
@@ -170,7 +170,7 @@ public final class NodeUploads {
                     || String.valueOf(failed.getMessage()).contains("No space left")) {
                 throw failed;
             }
-            throw new Program.NotRunnable(126, "upload: " + ArchiveReader.describe(failed));
+            throw Program.NotRunnable.onAnyNode(126, "upload: " + ArchiveReader.describe(failed));
         }
     }
 

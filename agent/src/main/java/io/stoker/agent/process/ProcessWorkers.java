@@ -245,7 +245,7 @@ public final class ProcessWorkers implements AutoCloseable {
                 Optional<LiveWorker> warm = spares.promote(key, order);
                 watch(key, warm.isPresent() ? warm.get() : launch.start(key, order, restored));
             } catch (Program.NotRunnable notRunnable) {
-                refuse(key, notRunnable.code(), Cause.USER_ERROR, notRunnable.message());
+                fail(key, notRunnable.exit());
             } catch (JobUsers.UnknownAccount unknown) {
                 refuse(
                         key,
@@ -255,7 +255,7 @@ public final class ProcessWorkers implements AutoCloseable {
             } catch (MasterPort.Taken | NodeDevices.ChannelTaken taken) {
                 refuse(key, 126, Cause.NETWORK, String.valueOf(taken.getMessage()));
             } catch (IllegalArgumentException impossible) {
-                refuse(key, 126, Cause.USER_ERROR, "run: " + impossible.getMessage());
+                fail(key, new WorkerExit(126, Cause.USER_ERROR, "run: " + impossible.getMessage()));
             } catch (IOException | RuntimeException failed) {
                 refuse(key, failed);
             }
@@ -277,28 +277,34 @@ public final class ProcessWorkers implements AutoCloseable {
         String message = String.valueOf(failed.getMessage());
         if (message.contains("Argument list too long")) {
             String advice = "run: arguments and environment are longer than this kernel allows";
-            refuse(key, 126, Cause.USER_ERROR, advice);
+            fail(key, new WorkerExit(126, Cause.USER_ERROR, advice));
         } else if (message.contains("null character")) {
             String advice =
                     "run: expected text without NUL characters in arguments and environment";
-            refuse(key, 126, Cause.USER_ERROR, advice);
+            fail(key, new WorkerExit(126, Cause.USER_ERROR, advice));
         } else {
             refuse(key, 126, Cause.NODE, "this node could not start it: " + failed);
         }
     }
 
     private void refuse(WorkerKey key, int code, Cause cause, String message) {
+        fail(key, new WorkerExit(code, cause, message, true));
+    }
+
+    /// Ends a worker that has no process.
+    public void fail(WorkerKey key, WorkerExit exit) {
         gangs.forget(key);
         spares.refused(key);
         probes.forget(key);
         attachments.forget(key);
-        WorkerDirectory.of(directories.workers(), key).explain(message);
+        WorkerDirectory.of(directories.workers(), key).explain(exit.message());
         attempt(key, () -> devices.release(key));
         leftovers.remove(cgroups.find(key.directoryName()));
         releaseFiles(key);
         // On a full disk, any step of a start can fail in a way that looks like the job's fault.
         boolean full = !DiskSpace.of(directories.workers()).lacks(false).isEmpty();
-        listener.down(key, new WorkerExit(code, full ? Cause.NODE : cause, message));
+        listener.down(
+                key, full ? new WorkerExit(exit.code(), Cause.NODE, exit.message(), true) : exit);
     }
 
     private void releaseFiles(WorkerKey key) {

@@ -112,7 +112,7 @@ public final class BatchContainers {
         try {
             return ContainerOptions.decode(text);
         } catch (Misuse wrong) {
-            throw new Program.NotRunnable(1, wrong.words());
+            throw Program.NotRunnable.onAnyNode(1, wrong.words());
         }
     }
 

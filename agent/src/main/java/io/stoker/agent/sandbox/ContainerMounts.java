@@ -194,7 +194,7 @@ final class ContainerMounts {
             if (next.getNameCount() == 0 || !Files.isSymbolicLink(file)) {
                 reached = next;
             } else if (++links > MAX_LINKS) {
-                throw new Program.NotRunnable(
+                throw Program.NotRunnable.onAnyNode(
                         126,
                         "mounts: '%s' is a loop of links in the image; choose another target"
                                 .formatted(path));
@@ -210,7 +210,7 @@ final class ContainerMounts {
     }
 
     private static Program.NotRunnable overlap(Path one, Path other) {
-        return new Program.NotRunnable(
+        return Program.NotRunnable.onAnyNode(
                 126,
                 "mounts: '%s' and '%s' overlap in the container; choose a target of its own, such as /mnt/data"
                         .formatted(one, other));

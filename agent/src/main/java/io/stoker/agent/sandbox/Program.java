@@ -1,5 +1,7 @@
 package io.stoker.agent.sandbox;
 
+import io.stoker.model.Cause;
+import io.stoker.model.WorkerExit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -30,10 +32,27 @@ public final class Program {
         /// What is wrong and what to do.
         final String message;
 
+        private final boolean refused;
+
+        /// For a reason that another node may not have.
         public NotRunnable(int code, String message) {
+            this(code, message, true);
+        }
+
+        private NotRunnable(int code, String message, boolean refused) {
             super(message);
+            this.refused = refused;
             this.code = code;
             this.message = message;
+        }
+
+        /// {@return one for a mistake in the job, which every node would find}
+        public static NotRunnable onAnyNode(int code, String message) {
+            return new NotRunnable(code, message, false);
+        }
+
+        public WorkerExit exit() {
+            return new WorkerExit(code, Cause.USER_ERROR, message, refused);
         }
 
         public int code() {
@@ -125,7 +144,7 @@ public final class Program {
         }
         String interpreter = start.substring(2, end).replaceAll("^[ \t]+|[ \t].*", "");
         if (interpreter.endsWith("\r")) {
-            throw new NotRunnable(
+            throw NotRunnable.onAnyNode(
                     127,
                     "run: the lines of '%s' end as on Windows (\\r\\n), so its interpreter is not found; `dos2unix` converts the file"
                             .formatted(name));

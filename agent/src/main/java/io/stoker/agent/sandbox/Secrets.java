@@ -31,7 +31,7 @@ public record Secrets(Path folder) {
                 variables.keySet().stream().filter(key -> key.startsWith(JobSpec.SECRET)).toList();
         if (!named.isEmpty() && user.contains(":")) {
             // His host can make a token in his name at any time.
-            throw new Program.NotRunnable(
+            throw Program.NotRunnable.onAnyNode(
                     126,
                     "secrets: %s is a guest, and guests have none; ask an administrator of the cluster for a token in a name of your own"
                             .formatted(user));
@@ -40,7 +40,7 @@ public record Secrets(Path folder) {
             String name = Objects.requireNonNull(variables.remove(key));
             if (name.contains(" ")) {
                 // The controller sends a reason in place of a secret that it cannot deliver.
-                throw new Program.NotRunnable(126, "secrets: " + name);
+                throw Program.NotRunnable.onAnyNode(126, "secrets: " + name);
             }
             Path file = folder.resolve(user).resolve(name);
             boolean there =

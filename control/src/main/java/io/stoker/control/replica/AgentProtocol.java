@@ -19,6 +19,7 @@ import io.stoker.model.NodeState;
 import io.stoker.model.Order;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.Timeline.Fork;
+import io.stoker.model.WorkerExit;
 import io.stoker.model.health.NodeCheck;
 import io.stoker.model.reason.DrainSource;
 import java.util.LinkedHashSet;
@@ -296,6 +297,11 @@ public final class AgentProtocol {
                         agent.reportSeen(number, outcome);
                     }
                 });
+    }
+
+    /// {@return the exit to journal for one that an agent reports}
+    public static WorkerExit exit(WorkerExit reported, int featureLevel) {
+        return featureLevel >= FeatureLevel.RELEASE_0_4 ? reported : reported.withRefused(false);
     }
 
     /// {@return the age to journal for an exit that its agent reports with this age}

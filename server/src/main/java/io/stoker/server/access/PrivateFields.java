@@ -206,7 +206,8 @@ final class PrivateFields {
     }
 
     static WorkerExit hidden(WorkerExit exit) {
-        return new WorkerExit(exit.code(), exit.cause(), PublicReasons.ofExit(exit));
+        return new WorkerExit(
+                exit.code(), exit.cause(), PublicReasons.ofExit(exit), exit.refused());
     }
 
     static ScheduleSpec hidden(ScheduleSpec spec) {

@@ -71,11 +71,13 @@ record WorkerReports(LiveShell shell, AgentProtocol protocol, Optional<Peer> pee
         if (elsewhere(m.getJobId(), m.getEpoch(), m.getRank())) {
             return;
         }
-        var exit =
+        var reported =
                 new WorkerExit(
                         m.getCode(),
                         WordsCodec.cause(m.getCause()),
-                        NodeLimits.brief(m.getMessage()));
+                        NodeLimits.brief(m.getMessage()),
+                        m.getRefused());
+        WorkerExit exit = AgentProtocol.exit(reported, shell.views().featureLevel());
         long ago = AgentProtocol.exitAgoMillis(m.getAgoMillis(), shell.views().featureLevel());
         protocol.report(
                 m.getReport(),
