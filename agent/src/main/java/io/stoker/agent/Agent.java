@@ -400,6 +400,7 @@ public final class Agent implements AutoCloseable {
             case AgentAction.AskWitness ask -> lease.ask(ask);
             case AgentAction.GrantLease grant -> lease.grant(grant);
             case AgentAction.Launch launch -> launches.start(launch.order());
+            case AgentAction.AbortStart(var key, var exit) -> processes.starts().abort(key, exit);
             case AgentAction.Tell tell -> {
                 if (inside.runs(tell.key())) {
                     inside.tell(tell.key(), tell.stage());
@@ -579,7 +580,12 @@ public final class Agent implements AutoCloseable {
             logs.end(key);
             voices.end(key);
             cgroups.release(key.directoryName());
-            launches.ended(key, () -> tell(new AgentInput.WorkerDown(key, exit)));
+            launches.ended(key, exit, Agent.this::tell);
+        }
+
+        @Override
+        public void progress(AgentInput.Progress progress) {
+            tell(progress);
         }
     }
 }

@@ -2,11 +2,14 @@ package io.stoker.agent;
 
 import io.stoker.agent.checkpoints.CheckpointKeeper;
 import io.stoker.agent.container.ImagePulls;
+import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.health.SiteChecks;
 import io.stoker.agent.process.LeaseGuard;
+import io.stoker.agent.process.PendingStart;
 import io.stoker.agent.process.ProcessWorkers;
+import io.stoker.agent.process.WorkerStarts;
 import io.stoker.agent.work.InsideWorkers;
 import io.stoker.model.Cause;
 import io.stoker.model.GpuSpec;
@@ -19,9 +22,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +37,11 @@ import org.slf4j.LoggerFactory;
 final class Launches {
     private static final Logger LOG = LoggerFactory.getLogger(Launches.class);
 
+    /// Time for a transfer's retries, and for syncing a large file, which shows no progress.
+    private static final long TRANSFER_PAUSE_MILLIS = 270_000;
+
+    private final WorkerStarts starts;
+    private final Map<WorkerKey, CompletableFuture<?>> prologs = new ConcurrentHashMap<>();
     private final Vitals vitals;
     private final SiteChecks checks;
     private final CheckpointKeeper checkpoints;
@@ -54,6 +66,7 @@ final class Launches {
         this.checks = vitals.checks();
         this.checkpoints = checkpoints;
         this.processes = processes;
+        this.starts = processes.starts();
         this.inside = inside;
         this.pulls = sources.images();
         this.uploads = sources.uploads();
@@ -69,28 +82,31 @@ final class Launches {
                         .mapToObj(i -> gpus.get(i).uuid())
                         .toList();
         uuids.put(key, own);
+        PendingStart start = starts.begin(key, () -> LeaseGuard.now() < leaseEndsAt.getAsLong());
         processes.spares().ordered(order);
-
-        processes
-                .devices()
-                .ordered(key, order)
-                .thenCompose(_ -> checks.prolog(key, own))
+        CompletableFuture<?> devices = processes.devices().ordered(key, order);
+        devices.thenCompose(_ -> prolog(start, own))
                 .thenAccept(failure -> {
                     Optional<String> obstacle = vitals.obstacle(order.allocation());
                     if (failure.isPresent()) {
-                        refuse(key, "this node could not prepare it", failure.get());
+                        refuse(start, "this node could not prepare it", failure.get());
                     } else if (obstacle.isPresent()) {
-                        refuse(key, "its GPU is not ready", obstacle.get());
-                    } else if (order.spec().workload() instanceof Workload.Builtin builtin) {
+                        refuse(start, "its GPU is not ready", obstacle.get());
+                    } else if (!(order.spec().workload() instanceof Workload.Builtin builtin)) {
+                        fetchAndStart(start, order);
+                    } else if (starts.finish(start)) {
                         inside.start(key, order, builtin);
-                    } else {
-                        fetchAndStart(key, order);
                     }
                 })
-                .exceptionally(failed -> {
-                    processes.refuse(key, "this node could not start it", failed);
-                    return null;
-                });
+                .exceptionally(refusal(start, "this node could not start it"));
+    }
+
+    private synchronized CompletableFuture<Optional<String>> prolog(
+            PendingStart start, List<String> gpus) {
+        start.step("the prolog", "", checks.hookTimeoutMillis());
+        CompletableFuture<Optional<String>> prolog = checks.prolog(start.key(), gpus);
+        prologs.put(start.key(), prolog);
+        return prolog;
     }
 
     /// Follows the leader's orders about spares.
@@ -114,63 +130,75 @@ final class Launches {
     }
 
     /// Usually the leader has had the image pulled before it placed the gang.
-    private void pullAndStart(WorkerKey key, Order.StartWorker order) {
-        pulls.ensure(order.spec().launch().image(), key)
-                .thenCombine(processes.containers().fetch(key, order), (failure, _) -> failure)
+    private void pullAndStart(PendingStart start, Order.StartWorker order) {
+        String image = order.spec().launch().image();
+        start.step("its image to be pulled", image, pulls.timeoutMillis());
+        pulls.ensure(image, start.key())
+                .thenCombine(
+                        processes.containers().fetch(start.key(), order), (failure, _) -> failure)
                 .thenAccept(failure ->
                         failure.ifPresentOrElse(
-                                why -> processes.reject(key, why),
-                                () -> restoreAndStart(key, order)))
-                .exceptionally(failed -> {
-                    processes.refuse(key, "this node could not start it", failed);
-                    return null;
-                });
+                                why ->
+                                        starts.fail(
+                                                start,
+                                                new WorkerExit(126, Cause.USER_ERROR, why, true)),
+                                () -> restoreAndStart(start, order)))
+                .exceptionally(refusal(start, "this node could not start it"));
     }
 
-    private void fetchAndStart(WorkerKey key, Order.StartWorker order) {
+    private void fetchAndStart(PendingStart start, Order.StartWorker order) {
+        start.step(
+                "its upload to be fetched",
+                "",
+                TRANSFER_PAUSE_MILLIS,
+                processes.uploads()::progress);
         processes
                 .uploads()
-                .fetch(key.jobId(), order.spec(), uploads)
-                .thenRun(() -> pullAndStart(key, order))
-                .exceptionally(failed -> {
-                    processes.refuse(
-                            key,
-                            "this node could not fetch its files",
-                            Objects.requireNonNullElse(failed.getCause(), failed));
-                    return null;
-                });
+                .fetch(order.jobId(), order.spec(), uploads)
+                .thenRun(() -> pullAndStart(start, order))
+                .exceptionally(refusal(start, "this node could not fetch its files"));
     }
 
-    private void restoreAndStart(WorkerKey key, Order.StartWorker order) {
+    private void restoreAndStart(PendingStart start, Order.StartWorker order) {
+        start.step(
+                "its checkpoint to be restored",
+                "",
+                TRANSFER_PAUSE_MILLIS,
+                checkpoints::restoreProgress);
         (order.joinsSurvivors()
-                        ? checkpoints.resumedAlone(key)
-                        : checkpoints.resumed(key.jobId(), key.epoch()))
-                .whenComplete((from, failed) -> {
-                    // Preparing may have taken long, or the agent was frozen: by now the job may
-                    // run elsewhere.
-                    if (LeaseGuard.now() >= leaseEndsAt.getAsLong()) {
-                        processes.fail(
-                                key,
-                                new WorkerExit(
-                                        126,
-                                        Cause.NODE,
-                                        "it could not be started in time: this node's lease is over"));
-                    } else if (failed == null) {
-                        processes.start(key, order, from);
-                    } else {
-                        processes.refuse(key, "its checkpoint could not be restored", failed);
-                    }
-                });
+                        ? checkpoints.resumedAlone(start.key())
+                        : checkpoints.resumed(order.jobId(), order.epoch()))
+                .thenAccept(from -> starts.launch(start, order, from))
+                .exceptionally(refusal(start, "its checkpoint could not be restored"));
     }
 
-    private void refuse(WorkerKey key, String what, String why) {
-        processes.refuse(key, what, new IllegalStateException(why));
+    private Function<Throwable, @Nullable Void> refusal(PendingStart start, String what) {
+        return failed -> {
+            refuse(start, what, Objects.requireNonNullElse(failed.getCause(), failed).getMessage());
+            return null;
+        };
     }
 
-    /// Runs the epilog. The worker holds its GPUs until `report` runs.
-    void ended(WorkerKey key, Runnable report) {
+    private void refuse(PendingStart start, String what, @Nullable String why) {
+        starts.fail(start, new WorkerExit(126, Cause.NODE, what + ": " + why, true));
+    }
 
-        checks.epilog(key, Objects.requireNonNullElse(uuids.remove(key), List.of()))
-                .thenRun(report);
+    /// Runs the epilog, and then tells the core of the end, which frees the worker's GPUs. The
+    /// prolog of an aborted start finishes first.
+    synchronized void ended(WorkerKey key, WorkerExit exit, Consumer<AgentInput> core) {
+        List<String> gpus = Objects.requireNonNullElse(uuids.remove(key), List.of());
+        CompletableFuture<?> prolog =
+                Objects.requireNonNullElse(
+                        prologs.remove(key), CompletableFuture.completedFuture(true));
+        if (checks.hookTimeoutMillis() > 0) {
+            core.accept(
+                    new AgentInput.StopWaits(
+                            key,
+                            prolog.isDone() ? "the epilog" : "the prolog and the epilog",
+                            "",
+                            2 * checks.hookTimeoutMillis()));
+        }
+        prolog.thenCompose(_ -> checks.epilog(key, gpus))
+                .thenRun(() -> core.accept(new AgentInput.WorkerDown(key, exit)));
     }
 }

@@ -19,6 +19,7 @@ import io.stoker.model.edge.Periodic;
 import io.stoker.model.feature.NodeHardware;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.NodeCheck;
+import io.stoker.model.health.WorkerWait;
 import io.stoker.model.reason.DrainSource;
 import io.stoker.model.reason.NotReady;
 import io.stoker.protocol.proto.ToAgent;
@@ -223,8 +224,9 @@ final class Vitals implements AutoCloseable {
     }
 
     /// {@return what the next heartbeat should carry} Only the agent's own thread asks.
-    Optional<Health> news() {
-        Health health = health();
+    Optional<Health> news(List<WorkerWait> waits) {
+        Health measured = health();
+        Health health = new Health(measured.findings(), measured.check().withWaits(waits));
         NodeCheck check = health.check();
         List<Object> timeless =
                 List.of(

@@ -26,6 +26,7 @@ import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.health.FindingCodec;
 import io.stoker.protocol.health.NodeCheckCodec;
 import io.stoker.protocol.health.TelemetryCodec;
+import io.stoker.protocol.health.WorkerWaitCodec;
 import io.stoker.protocol.proto.AskToSave;
 import io.stoker.protocol.proto.AssignWitnesses;
 import io.stoker.protocol.proto.CheckpointSeen;
@@ -226,6 +227,7 @@ final class Wire {
         Heartbeat.Builder out =
                 Heartbeat.newBuilder()
                         .setSequence(heartbeat.sequence())
+                        .setSlow(WorkerWaitCodec.encode(heartbeat.waits()))
                         .setDiskFreeBytes(vitals.disk().freeBytes())
                         .setDiskTotalBytes(vitals.disk().totalBytes())
                         .setCpuUtilizationRatio(readings.host().cpuRatio())
@@ -233,7 +235,7 @@ final class Wire {
         progress.take().forEach(one -> out.addProgress(encode(one)));
         progress.joined().forEach(key -> out.addJoined(encode(key)));
         readings.gpus().forEach(gpu -> out.addGpus(encode(gpu)));
-        vitals.news()
+        vitals.news(heartbeat.waits())
                 .ifPresent(health ->
                         out.setHealth(FindingCodec.encode(health.findings()))
                                 .setVerdict(NodeCheckCodec.encode(health.check())));

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -51,6 +53,7 @@ final class NodeAgent implements Machine.Ears {
     private final Runnable died;
     private final Consumer<String> notes;
     private final AgentCore core;
+    private final Set<WorkerKey> starting = new TreeSet<>();
     private Optional<Connection> connection = Optional.empty();
     private long stream;
     private long tickAt = Long.MAX_VALUE;
@@ -281,6 +284,7 @@ final class NodeAgent implements Machine.Ears {
                     AgentAction.CloseStream _,
                     AgentAction.Say _,
                     AgentAction.Launch _,
+                    AgentAction.AbortStart _,
                     AgentAction.Tell _,
                     AgentAction.AskToSave _,
                     AgentAction.Advise _,
@@ -304,6 +308,11 @@ final class NodeAgent implements Machine.Ears {
             case AgentAction.Launch launch -> {
                 if (goesOn()) {
                     launch(launch.order());
+                }
+            }
+            case AgentAction.AbortStart(var key, var exit) -> {
+                if (starting.remove(key)) {
+                    later(new AgentInput.WorkerDown(key, exit));
                 }
             }
             case AgentAction.Tell tell -> {
@@ -354,9 +363,13 @@ final class NodeAgent implements Machine.Ears {
 
     private void launch(Order.StartWorker order) {
         var key = new WorkerKey(order.jobId(), order.epoch(), order.allocation().rank());
+        starting.add(key);
         program.after(
                 5 + key.epoch() % 50,
                 () -> {
+                    if (!starting.remove(key)) {
+                        return;
+                    }
                     if (clock.getAsLong() >= core.leaseEndsAt()) {
                         var late = new WorkerExit(126, Cause.NODE, "this node's lease is over");
                         step(ANY_STREAM, new AgentInput.WorkerDown(key, late));

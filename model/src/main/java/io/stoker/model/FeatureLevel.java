@@ -6,6 +6,7 @@ import io.stoker.model.feature.JobQueues;
 import io.stoker.model.feature.Matrix;
 import io.stoker.model.feature.NvlinkGang;
 import io.stoker.model.feature.SetupCommand;
+import io.stoker.model.reason.DrainSource;
 import io.stoker.model.reason.LegacyCodes;
 import io.stoker.model.route.Adapters;
 import io.stoker.model.route.EngineKey;
@@ -102,6 +103,8 @@ public final class FeatureLevel {
     private static int of(Command command) {
         return switch (command) {
             case Command.SubmitJob _, Command.SubmitWorkflow _, Command.PutSchedule _ -> FIRST;
+            case Command.DrainNode c when c.source().equals(DrainSource.STUCK_WORKER) ->
+                    RELEASE_0_4;
             case Command.DrainNode c
                     when !c.source().equals(LegacyCodes.drain(c.by(), c.reason())) ->
                     RELEASE_0_3;

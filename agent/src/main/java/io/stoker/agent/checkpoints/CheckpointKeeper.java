@@ -3,6 +3,7 @@ package io.stoker.agent.checkpoints;
 import com.google.protobuf.ByteString;
 import io.stoker.agent.account.UserFiles;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.os.ElasticPool;
 import io.stoker.agent.process.Restored;
 import io.stoker.agent.store.CheckpointStore;
 import io.stoker.agent.store.Kept;
@@ -60,6 +61,7 @@ public final class CheckpointKeeper implements AutoCloseable {
     private static final int MOST_LANES = 4;
     private static final int CORES_A_LANE = 4;
     private static final long TIDY_SECONDS = 60;
+    private static final long SLOW_READ_MILLIS = 30_000;
 
     /// How the keeper is set up.
     ///
@@ -86,6 +88,13 @@ public final class CheckpointKeeper implements AutoCloseable {
     private final Executor restorers =
             task -> Thread.ofPlatform().daemon().name("stoker-restore").start(task);
     private final Peers peers;
+
+    /// A checkpoint may lie in a workdir that hangs.
+    private final ElasticPool readers =
+            new ElasticPool(
+                    BACKGROUND_THREADS,
+                    SLOW_READ_MILLIS,
+                    new LowPriority("stoker-checkpoint-read-"));
 
     /// Keeps an older list of what is here from overtaking a newer one.
     private final Object telling = new Object();
@@ -135,7 +144,7 @@ public final class CheckpointKeeper implements AutoCloseable {
                 new ScheduledThreadPoolExecutor(
                         BACKGROUND_THREADS, new LowPriority("stoker-checkpoints-"));
         this.peers = new Peers(store, secret, background);
-        queue.left().forEach(saved -> background.execute(() -> take(saved)));
+        queue.left().forEach(saved -> readers.execute(() -> take(saved)));
         Periodic.schedule(background, this::tidy, TIDY_SECONDS, TIDY_SECONDS, TimeUnit.SECONDS);
     }
 
@@ -153,6 +162,10 @@ public final class CheckpointKeeper implements AutoCloseable {
                 Retention.DEFAULT.newest(),
                 Retention.DEFAULT.endedMillis(),
                 settings.mostBytes() == 0 ? disk / 2 : settings.mostBytes());
+    }
+
+    public long restoreProgress() {
+        return store.restoreProgress();
     }
 
     private StoreTraffic traffic() {
@@ -180,7 +193,7 @@ public final class CheckpointKeeper implements AutoCloseable {
                         report.parts());
         SavedQueue.Saved saved = new SavedQueue.Saved(origin, Path.of(report.path()));
         if (queue.add(saved)) {
-            background.execute(() -> take(saved));
+            readers.execute(() -> take(saved));
         }
         tell();
     }
@@ -525,6 +538,7 @@ public final class CheckpointKeeper implements AutoCloseable {
     @Override
     public synchronized void close() {
         background.shutdownNow();
+        readers.shutdownNow();
         server.ifPresent(PeerServer::close);
     }
 }

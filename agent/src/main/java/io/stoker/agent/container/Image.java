@@ -4,6 +4,7 @@ import io.stoker.model.edge.ProcessTimeout;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -94,6 +95,10 @@ public record Image(Path root, SortedMap<String, String> environment) {
     /// {@return whether it has a folder of this absolute name}
     public boolean hasFolder(Path path) {
         return Files.isDirectory(root.resolve(Path.of("/").relativize(path)));
+    }
+
+    public boolean hasShell() {
+        return Files.exists(root.resolve("bin/sh"), LinkOption.NOFOLLOW_LINKS);
     }
 
     private static Image plain(Path root) {

@@ -74,6 +74,11 @@ public final class ImagePulls implements AutoCloseable {
                 .whenCompleteAsync((_, _) -> noteUse(image, worker), threads);
     }
 
+    /// {@return the longest time that a pull takes, with its lookups}
+    public long timeoutMillis() {
+        return registries.timeoutMillis() + 2 * LOOKUP_TIMEOUT_MILLIS;
+    }
+
     public long cacheMib() {
         return registries.cacheMib();
     }

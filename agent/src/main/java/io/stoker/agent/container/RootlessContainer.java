@@ -3,6 +3,7 @@ package io.stoker.agent.container;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -31,6 +32,26 @@ public record RootlessContainer(Path scripts, Path plan) {
                 Objects.requireNonNull(RootlessContainer.class.getResourceAsStream(name))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
+    }
+
+    public static boolean isPlanned(Path plan) {
+        return Files.exists(plan.resolve("container.options"));
+    }
+
+    /// {@return the paths on the node that a plan mounts or unpacks; none without a plan}
+    public static List<Path> sources(Path plan) throws IOException {
+        if (!isPlanned(plan)) {
+            return List.of();
+        }
+        return Stream.concat(
+                        Files.readAllLines(plan.resolve("container.mounts")).stream()
+                                .map(line -> line.split("\t", 2)[0]),
+                        Files.readAllLines(plan.resolve("container.options")).stream()
+                                .filter(line -> line.startsWith("image="))
+                                .map(line -> line.split("=", 2)[1]))
+                .filter(source -> source.startsWith("/"))
+                .map(Path::of)
+                .toList();
     }
 
     public Path file(String kind) {

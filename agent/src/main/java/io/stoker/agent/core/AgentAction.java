@@ -6,6 +6,7 @@ import io.stoker.model.Order;
 import io.stoker.model.SaveReason;
 import io.stoker.model.Timeline.Fork;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.health.WorkerWait;
 import io.stoker.model.reason.DrainSource;
 import java.util.List;
 
@@ -25,6 +26,9 @@ public sealed interface AgentAction {
 
     /// Start a worker. Its start, and later its end, come back as inputs.
     record Launch(Order.StartWorker order) implements AgentAction {}
+
+    /// End a worker with this exit and never start its program, unless that runs already.
+    record AbortStart(WorkerKey key, WorkerExit exit) implements AgentAction {}
 
     /// Tell a worker something.
     record Tell(WorkerKey key, Stage stage, Cause cause, long leftMillis) implements AgentAction {}
@@ -131,7 +135,11 @@ public sealed interface AgentAction {
         record PlannedStop() implements Message {}
 
         /// I am alive.
-        record Heartbeat(long sequence) implements Message {}
+        record Heartbeat(long sequence, List<WorkerWait> waits) implements Message {
+            public Heartbeat(long sequence) {
+                this(sequence, List.of());
+            }
+        }
 
         /// A worker runs.
         record Started(WorkerKey key, long pid, long report) implements Message {}

@@ -155,6 +155,7 @@ public final class AgentCore {
             case AgentInput.StopOrdered ordered -> workers.stop(now, ordered);
             case AgentInput.StopTimeChanged changed -> workers.stopTimeChanged(now, changed);
             case AgentInput.GangChanged changed -> workers.gangChanged(changed);
+            case AgentInput.Progress progress -> workers.progress(now, progress);
             case AgentInput.WorkerUp up -> workers.up(now, up);
             case AgentInput.WorkerDown down -> workers.down(now, down.key(), down.exit());
             case AgentInput.WorkerSaid said -> workers.said(now, said);
@@ -480,7 +481,7 @@ public final class AgentCore {
             heartbeatAt = now + heartbeatMillis;
             sequence++;
             lease.sent(sequence, now);
-            out.say(new Message.Heartbeat(sequence));
+            out.say(new Message.Heartbeat(sequence, workers.deadlines.report(now)));
         }
         if (!acknowledgesFaults) {
             // A controller before feature level 3 would take each repetition for a new fault.

@@ -173,4 +173,21 @@ public sealed interface AgentInput {
 
     /// The node's hardware or its readiness has changed, which only a registration tells.
     record DescriptionChanged() implements AgentInput {}
+
+    /// How far a slow start or stop has come. `what` and `detail` are those of
+    /// [io.stoker.model.health.WorkerWait], and `extraMillis` is the step's own timeout, or 0.
+    sealed interface Progress extends AgentInput {
+        WorkerKey key();
+    }
+
+    /// A start has reached a step, or made progress in it.
+    record StartWaits(WorkerKey key, String what, String detail, long extraMillis)
+            implements Progress {}
+
+    /// A worker that was still starting after [WorkerUp] runs its program.
+    record ProgramRuns(WorkerKey key) implements Progress {}
+
+    /// The report of a worker's end is held up.
+    record StopWaits(WorkerKey key, String what, String detail, long extraMillis)
+            implements Progress {}
 }

@@ -12,4 +12,7 @@ public interface WorkerListener {
 
     /// A worker ended, or could not be started.
     void down(WorkerKey key, WorkerExit exit);
+
+    /// A start or a stop takes its time.
+    default void progress(AgentInput.Progress progress) {}
 }

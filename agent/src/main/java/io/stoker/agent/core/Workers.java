@@ -24,6 +24,8 @@ final class Workers {
     private static final int MOST_REMEMBERED_ENDS = 50_000;
     private static final int MOST_REMEMBERED_EPOCHS = 100_000;
 
+    final Deadlines deadlines;
+
     private final Outbox out;
     private final Lease lease;
     private final Witnesses witnesses;
@@ -37,6 +39,7 @@ final class Workers {
 
     Workers(long now, Outbox out, Lease lease, Witnesses witnesses, Predecessor left) {
         this.out = out;
+        this.deadlines = new Deadlines(out);
         this.lease = lease;
         this.witnesses = witnesses;
         left.newestEpochs().forEach(newestEpochs::put);
@@ -83,7 +86,7 @@ final class Workers {
     }
 
     long wakeAt() {
-        long at = nextLimitAt;
+        long at = Math.min(nextLimitAt, deadlines.wakeAt());
         for (WorkerKey key : stopping) {
             at = Math.min(at, worker(key).nextStageAt());
         }
@@ -98,6 +101,7 @@ final class Workers {
         for (WorkerKey key : List.copyOf(stopping)) {
             pressOn(now, key);
         }
+        deadlines.passTime(now);
     }
 
     void start(long now, AgentInput.StartOrdered ordered) {
@@ -145,6 +149,17 @@ final class Workers {
         boolean process = !(order.spec().workload() instanceof Workload.Builtin);
         out.add(new AgentAction.RememberStart(key, process));
         out.add(new AgentAction.Launch(order));
+        deadlines.launched(now, key);
+    }
+
+    void progress(long now, AgentInput.Progress progress) {
+        if (has(progress.key())) {
+            switch (progress) {
+                case AgentInput.StartWaits step -> deadlines.starting(now, step);
+                case AgentInput.ProgramRuns(WorkerKey key) -> deadlines.started(key);
+                case AgentInput.StopWaits step -> deadlines.stopping(now, step);
+            }
+        }
     }
 
     private static WorkerLimits limits(long now, JobSpec job, long deadlineMillis) {
@@ -221,6 +236,8 @@ final class Workers {
             return;
         }
         stopping.add(key);
+        deadlines.abort(
+                now, key, new WorkerExit(143, cause, "it was stopped before its program started"));
         if (worker.stop(now, cause, graceMillis)) {
             tell(key, Stage.NOTICE, cause, worker.termAt - now);
         }
@@ -259,6 +276,7 @@ final class Workers {
         }
         worker.up = true;
         worker.pid = up.pid();
+        deadlines.started(up.key());
         worker.limits = worker.limits.started(now, worker.limitMillis);
         if (worker.limits.any()) {
             out.add(new AgentAction.RememberLimits(up.key(), worker.limits));
@@ -272,6 +290,7 @@ final class Workers {
             return;
         }
         stopping.remove(key);
+        deadlines.ended(key);
         reportEnd(now, key, worker.ended(exit));
     }
 
@@ -381,6 +400,7 @@ final class Workers {
         if (now >= worker.killAt) {
             worker.killed = true;
             tell(key, Stage.KILL, cause, 0);
+            deadlines.killed(now, key, worker.pid);
         }
     }
 

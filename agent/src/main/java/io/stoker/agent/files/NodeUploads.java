@@ -12,6 +12,7 @@ import io.stoker.model.files.JobFiles;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.protocol.files.ChunkSender;
 import io.stoker.protocol.files.UploadStore;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -146,7 +147,8 @@ public final class NodeUploads {
     }
 
     /// Unpacks a job's upload into a worker's empty folder, with the rights of its user.
-    public void unpack(JobSpec job, WorkerDirectory directory, Optional<JobUser> user)
+    public void unpack(
+            JobSpec job, WorkerDirectory directory, Optional<JobUser> user, Runnable progress)
             throws IOException, Program.NotRunnable {
         Optional<UploadStore.Key> key = key(job);
         if (key.isEmpty()) {
@@ -161,7 +163,7 @@ public final class NodeUploads {
         if (user.isPresent()) {
             user.get().take(directory, List.of());
         }
-        try (InputStream archive = store.open(key.get())) {
+        try (InputStream archive = observed(store.open(key.get()), progress)) {
             new ArchiveReader(archive, new UserRights(user)).unpack(directory.work());
         } catch (IOException failed) {
             // A damaged copy has been deleted, and is fetched again. That and a full disk are the
@@ -172,6 +174,21 @@ public final class NodeUploads {
             }
             throw Program.NotRunnable.onAnyNode(126, "upload: " + ArchiveReader.describe(failed));
         }
+    }
+
+    private static InputStream observed(InputStream source, Runnable progress) {
+        return new FilterInputStream(source) {
+            @Override
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                progress.run();
+                return super.read(bytes, offset, length);
+            }
+        };
+    }
+
+    /// {@return a number that grows while any upload arrives}
+    public long progress() {
+        return store.chunksWritten();
     }
 
     /// {@return the order with its `workdir` relative to the worker's own folder again, as it was

@@ -62,6 +62,11 @@ public final class SiteChecks implements AutoCloseable {
         }
     }
 
+    /// {@return the time that a prolog or an epilog may take; 0 without both}
+    public long hookTimeoutMillis() {
+        return config.prolog().isEmpty() && config.epilog().isEmpty() ? 0 : config.timeoutMillis();
+    }
+
     public synchronized Verdict verdict() {
         boolean cleared =
                 !config.check().isEmpty()

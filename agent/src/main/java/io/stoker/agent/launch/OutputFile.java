@@ -66,11 +66,33 @@ public final class OutputFile {
             Order.StartWorker order, String node, Path log, List<String> argv) {
         OutputRules rules = order.spec().output();
         int place = order.gang().rankOf(order.allocation().rank());
-        if (rules.file().isEmpty() || place > 0 && !FilePattern.perWorker(rules.file())) {
+        List<String> files = files(order, node);
+        if (files.isEmpty()) {
             return argv;
         }
         boolean successor = order.joinsSurvivors() && place != order.allocation().rank();
         boolean first = order.attempt() <= 1 && !rules.append() && !successor;
+        String output = files.getFirst();
+        if (files.size() > 1) {
+            return ErrorFile.command(
+                    log.resolveSibling("tmp/.streams"), output, files.getLast(), first, argv);
+        }
+        List<String> command =
+                new ArrayList<>(List.of("/bin/sh", "-c", TEXT, "stoker-output", log.toString()));
+        command.add(output);
+        command.add(first ? "first" : "");
+        command.addAll(argv);
+        return command;
+    }
+
+    /// {@return the file for a worker's output, if any, and then that for its errors, if it is
+    /// another}
+    public static List<String> files(Order.StartWorker order, String node) {
+        OutputRules rules = order.spec().output();
+        int place = order.gang().rankOf(order.allocation().rank());
+        if (rules.file().isEmpty() || place > 0 && !FilePattern.perWorker(rules.file())) {
+            return List.of();
+        }
         String output = name(rules.file(), order, node, place);
         String errors =
                 name(
@@ -80,16 +102,7 @@ public final class OutputFile {
                         order,
                         node,
                         place);
-        if (place == 0 && !errors.equals(output)) {
-            return ErrorFile.command(
-                    log.resolveSibling("tmp/.streams"), output, errors, first, argv);
-        }
-        List<String> command =
-                new ArrayList<>(List.of("/bin/sh", "-c", TEXT, "stoker-output", log.toString()));
-        command.add(output);
-        command.add(first ? "first" : "");
-        command.addAll(argv);
-        return command;
+        return place == 0 && !errors.equals(output) ? List.of(output, errors) : List.of(output);
     }
 
     /// {@return whether one file is to hold the output of all workers of a batch job}

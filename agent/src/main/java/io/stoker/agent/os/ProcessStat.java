@@ -151,6 +151,15 @@ public record ProcessStat(long pid, long parent, char state, long group, long st
         }
     }
 
+    /// {@return the name of a process's program; empty when it is gone}
+    public static String name(long pid) {
+        try {
+            return read(pid, "comm").strip();
+        } catch (IOException gone) {
+            return "";
+        }
+    }
+
     /// {@return the command line of a process, shortened}
     public static String command(long pid) {
         try {

@@ -3,6 +3,7 @@ package io.stoker.agent.process;
 import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.os.BlockingCall;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.workdir.ExitTime;
 import io.stoker.agent.workdir.PartialInput;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// Looks for workers that an agent before this one started.
 ///
@@ -21,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 /// @param bootId this boot of the machine
 record Adoption(Path workers, Cgroups cgroups, Leftovers leftovers, String bootId) {
     private static final long SHIM_WAIT_MILLIS = 300;
+    private static final long END_WAIT_MILLIS = 2_000;
 
     /// What became of a worker.
     sealed interface Fate {
@@ -43,9 +46,11 @@ record Adoption(Path workers, Cgroups cgroups, Leftovers leftovers, String bootI
             input.abandon();
         }
         Cell cell = cgroups.find(key.directoryName());
+        Supplier<WorkerExit> end =
+                () -> Ends.of(directory, spec.get(), cell, Optional.empty(), _ -> {});
         if (!spec.get().bootId().equals(bootId)) {
             return directory.exitCode().isPresent()
-                    ? new Fate.Ended(Ends.of(directory, spec.get(), cell, Optional.empty()))
+                    ? new Fate.Ended(end.get())
                     : lost("the machine was restarted while it ran");
         }
         Optional<ProcessStat> shim = shim(directory);
@@ -58,13 +63,17 @@ record Adoption(Path workers, Cgroups cgroups, Leftovers leftovers, String bootI
         if (directory.exitCode().isEmpty() && found.alive() && !input.cutOff()) {
             return new Fate.Alive(found);
         }
-        WorkerExit exit = Ends.of(directory, spec.get(), cell, Optional.empty());
+        Optional<WorkerExit> exit = new BlockingCall<>(end).await(END_WAIT_MILLIS);
+        if (exit.isEmpty()) {
+            return new Fate.Alive(
+                    found); // Its output folder hangs, which the other workers cannot wait for.
+        }
         if (!leftovers.sweep(found, List.of()).isEmpty()) {
             new ExitTime(directory).discard();
             return new Fate.Alive(found); // Its GPUs are in use until the last process is gone.
         }
         leftovers.remove(cell);
-        return new Fate.Ended(exit);
+        return new Fate.Ended(exit.get());
     }
 
     /// A shim that has not claimed its worker yet may be about to: it gets a moment, and then the

@@ -7,11 +7,14 @@ import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.DiskNote;
 import io.stoker.agent.workdir.OutputPromise;
 import io.stoker.agent.workdir.PartialInput;
+import io.stoker.agent.workdir.StartMarker;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,13 +34,20 @@ final class Ends {
     /// {@return how a worker ended that does not run any more}
     ///
     /// @param status what the operating system said of its shim, where this agent started it
+    /// @param slow hears the output folder, if that does not answer at once
     static WorkerExit of(
             WorkerDirectory directory,
             WorkerDirectory.Spec spec,
             Cell cell,
-            Optional<Integer> status) {
+            Optional<Integer> status,
+            Consumer<Path> slow) {
         try {
-            return read(directory, spec, cell, status);
+            WorkerExit exit = read(directory, spec, cell, status, slow);
+            boolean signalled = exit.code() > 128 && exit.code() <= 128 + LAST_SIGNAL;
+            return exit.withRefused(
+                    exit.cause() == Cause.USER_ERROR
+                            && !signalled
+                            && new StartMarker(directory).isSet());
         } catch (RuntimeException spoilt) {
             // Not the node's fault: a job that spoils its files would be tried without end.
             LOG.warn("{}: its end could not be read", directory.path().getFileName(), spoilt);
@@ -52,7 +62,8 @@ final class Ends {
             WorkerDirectory directory,
             WorkerDirectory.Spec spec,
             Cell cell,
-            Optional<Integer> status) {
+            Optional<Integer> status,
+            Consumer<Path> slow) {
         Optional<String> filledDisk = DiskNote.of(directory).why();
         if (filledDisk.isPresent()) {
             return new WorkerExit(128 + Signals.KILL, Cause.USER_ERROR, filledDisk.get());
@@ -71,7 +82,7 @@ final class Ends {
                             && Files.isDirectory(directory.container())
                             && cell.filledMemory();
             if (code.get() == 0) {
-                WorkerExit kept = OutputPromise.check(directory);
+                WorkerExit kept = OutputPromise.check(directory, slow);
                 if (kept.code() != 0) {
                     directory.explain(kept.message());
                 }

@@ -2,6 +2,8 @@ package io.stoker.agent.process;
 
 import io.stoker.agent.cgroup.Cell;
 import io.stoker.agent.container.Engine;
+import io.stoker.agent.core.AgentInput;
+import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Signals;
 import io.stoker.agent.sandbox.ContainerLaunch;
@@ -48,6 +50,20 @@ final class Leftovers {
             // Its empty groups stay; they hold nothing.
         }
         return left;
+    }
+
+    /// {@return the wait for processes that survive KILL} The others usually wait for the one in
+    /// state D.
+    static AgentInput.StopWaits survivor(WorkerKey key, List<ProcessStat> left) {
+        ProcessStat process =
+                left.stream().filter(one -> one.state() == 'D').findFirst().orElse(left.getFirst());
+        String function = ProcessStat.waitsIn(process.pid());
+        return new AgentInput.StopWaits(
+                key,
+                "process %d in state %c to end after KILL"
+                        .formatted(process.pid(), process.state()),
+                ProcessStat.name(process.pid()) + (function.isEmpty() ? "" : ", in " + function),
+                0);
     }
 
     /// Removes a worker's control groups as soon as its last process is gone.

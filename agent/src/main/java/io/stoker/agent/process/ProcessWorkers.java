@@ -4,14 +4,15 @@ import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.container.Engine;
 import io.stoker.agent.container.ImagePulls;
 import io.stoker.agent.core.AgentAction.Stage;
+import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.Predecessor;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
 import io.stoker.agent.device.NodeDevices;
 import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.files.WorkerOutputs;
-import io.stoker.agent.launch.MasterPort;
 import io.stoker.agent.os.DiskSpace;
+import io.stoker.agent.os.ElasticPool;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Signals;
 import io.stoker.agent.os.Spawn;
@@ -21,8 +22,6 @@ import io.stoker.agent.sandbox.BatchContainers;
 import io.stoker.agent.sandbox.Confinement;
 import io.stoker.agent.sandbox.ContainerLaunch;
 import io.stoker.agent.sandbox.Enclosure;
-import io.stoker.agent.sandbox.JobUsers;
-import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.sandbox.ShortTmp;
 import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.agent.setup.SetupCache;
@@ -30,6 +29,7 @@ import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.ExitTime;
 import io.stoker.agent.workdir.GangFile;
 import io.stoker.agent.workdir.NoticeFile;
+import io.stoker.agent.workdir.OutputPromise;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.Order;
@@ -46,11 +46,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -65,6 +62,12 @@ public final class ProcessWorkers implements AutoCloseable {
 
     /// Processes started at the same time: starting one is mostly waiting for the kernel.
     private static final int LAUNCHERS = 4;
+
+    /// A start or an end that takes longer makes room for the next one.
+    private static final long SLOW_MILLIS = 250;
+
+    /// Deleting what a worker left on a full disk can take this long.
+    private static final long CLEAN_UP_MILLIS = 60_000;
 
     private static final long ADOPTED_POLL_MILLIS = 100;
     private static final long LIFE_POLL_MILLIS = 500;
@@ -106,13 +109,13 @@ public final class ProcessWorkers implements AutoCloseable {
     private final Map<WorkerKey, LiveWorker> live = new ConcurrentHashMap<>();
     private final Map<WorkerKey, LiveWorker> adopted = new ConcurrentHashMap<>();
     private final Map<WorkerKey, Path> asking = new ConcurrentHashMap<>();
-    private final ExecutorService launchers;
+    private final WorkerStarts starts;
 
     /// Apart from the launchers: an end frees GPUs, and must not wait behind a thousand starts.
-    private final ExecutorService finishers;
+    private final ElasticPool finishers;
 
     /// Likewise: the survivors of a failure wait for their gang file.
-    private final ExecutorService gangWriters = pool("stoker-gang-");
+    private final ElasticPool gangWriters = pool("stoker-gang-");
 
     /// Not the shared timer: reading the environment of a stuck process can block.
     private final ScheduledExecutorService stopPoller =
@@ -176,12 +179,12 @@ public final class ProcessWorkers implements AutoCloseable {
                         new WorkerOutputs(directories, enclosure),
                         stops);
         this.listener = listener;
-        this.launchers = pool("stoker-launch-");
+        this.starts = new WorkerStarts(this, launch, listener);
         this.finishers = pool("stoker-finish-");
         startPolling(timer);
     }
 
-    private Optional<LiveWorker> find(WorkerKey key) {
+    Optional<LiveWorker> find(WorkerKey key) {
         return Optional.ofNullable(live.get(key));
     }
 
@@ -195,6 +198,12 @@ public final class ProcessWorkers implements AutoCloseable {
         Periodic.schedule(
                 timer,
                 this::lookForLife,
+                LIFE_POLL_MILLIS,
+                LIFE_POLL_MILLIS,
+                TimeUnit.MILLISECONDS);
+        Periodic.schedule(
+                stopPoller,
+                starts::poll,
                 LIFE_POLL_MILLIS,
                 LIFE_POLL_MILLIS,
                 TimeUnit.MILLISECONDS);
@@ -222,89 +231,35 @@ public final class ProcessWorkers implements AutoCloseable {
         Periodic.schedule(stopPoller, poll, millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    private static ExecutorService pool(String name) {
-        ThreadPoolExecutor pool =
-                new ThreadPoolExecutor(
-                        LAUNCHERS,
-                        LAUNCHERS,
-                        2,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(),
-                        Thread.ofPlatform().daemon().name(name, 0).factory());
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+    static ElasticPool pool(String name) {
+        return new ElasticPool(
+                LAUNCHERS, SLOW_MILLIS, Thread.ofPlatform().daemon().name(name, 0).factory());
     }
 
-    /// Starts a worker soon, and tells the listener.
-    ///
-    /// @param restored the checkpoint that was put back for it, if there is one
-    public void start(WorkerKey key, Order.StartWorker order, Optional<Restored> restored) {
-        gangs.set(key, order.gang());
-        launchers.execute(() -> {
-            try {
-                Optional<LiveWorker> warm = spares.promote(key, order);
-                watch(key, warm.isPresent() ? warm.get() : launch.start(key, order, restored));
-            } catch (Program.NotRunnable notRunnable) {
-                fail(key, notRunnable.exit());
-            } catch (JobUsers.UnknownAccount unknown) {
-                refuse(
-                        key,
-                        WorkerExit.NO_ACCOUNT,
-                        Cause.NODE,
-                        String.valueOf(unknown.getMessage()));
-            } catch (MasterPort.Taken | NodeDevices.ChannelTaken taken) {
-                refuse(key, 126, Cause.NETWORK, String.valueOf(taken.getMessage()));
-            } catch (IllegalArgumentException impossible) {
-                fail(key, new WorkerExit(126, Cause.USER_ERROR, "run: " + impossible.getMessage()));
-            } catch (IOException | RuntimeException failed) {
-                refuse(key, failed);
-            }
-        });
-    }
-
-    /// Says that this node cannot start a worker.
-    public void refuse(WorkerKey key, String what, Throwable why) {
-        refuse(key, 126, Cause.NODE, what + ": " + why.getMessage());
-    }
-
-    /// Says that a worker cannot start because of what its job asks for.
-    public void reject(WorkerKey key, String message) {
-        refuse(key, 126, Cause.USER_ERROR, message);
-    }
-
-    /// What no node could start is the job's fault; everything else is this node's.
-    private void refuse(WorkerKey key, Exception failed) {
-        String message = String.valueOf(failed.getMessage());
-        if (message.contains("Argument list too long")) {
-            String advice = "run: arguments and environment are longer than this kernel allows";
-            fail(key, new WorkerExit(126, Cause.USER_ERROR, advice));
-        } else if (message.contains("null character")) {
-            String advice =
-                    "run: expected text without NUL characters in arguments and environment";
-            fail(key, new WorkerExit(126, Cause.USER_ERROR, advice));
-        } else {
-            refuse(key, 126, Cause.NODE, "this node could not start it: " + failed);
-        }
-    }
-
-    private void refuse(WorkerKey key, int code, Cause cause, String message) {
-        fail(key, new WorkerExit(code, cause, message, true));
+    public WorkerStarts starts() {
+        return starts;
     }
 
     /// Ends a worker that has no process.
-    public void fail(WorkerKey key, WorkerExit exit) {
-        gangs.forget(key);
+    void fail(WorkerKey key, WorkerExit exit) {
         spares.refused(key);
-        probes.forget(key);
-        attachments.forget(key);
         WorkerDirectory.of(directories.workers(), key).explain(exit.message());
-        attempt(key, () -> devices.release(key));
-        leftovers.remove(cgroups.find(key.directoryName()));
-        releaseFiles(key);
+        undoStart(key);
         // On a full disk, any step of a start can fail in a way that looks like the job's fault.
         boolean full = !DiskSpace.of(directories.workers()).lacks(false).isEmpty();
         listener.down(
                 key, full ? new WorkerExit(exit.code(), Cause.NODE, exit.message(), true) : exit);
+    }
+
+    /// Releases what a start has taken. It can be repeated.
+    void undoStart(WorkerKey key) {
+        gangs.forget(key);
+        probes.forget(key);
+        attachments.forget(key);
+        attempt(key, () -> devices.release(key));
+        leftovers.remove(cgroups.find(key.directoryName()));
+        cgroups.release(key.directoryName());
+        releaseFiles(key);
     }
 
     private void releaseFiles(WorkerKey key) {
@@ -313,7 +268,7 @@ public final class ProcessWorkers implements AutoCloseable {
         containers.release(key, directory);
     }
 
-    private void watch(WorkerKey key, LiveWorker started) {
+    void watch(WorkerKey key, LiveWorker started) {
         enter(key, started);
         Spawn.Child child = started.child().orElseThrow();
         listener.up(key, child.pid());
@@ -375,6 +330,7 @@ public final class ProcessWorkers implements AutoCloseable {
                 attachments.adopt(key, found.directory());
                 enter(key, found);
                 adopted.put(key, found);
+                starts.adopt(key);
                 yield new Found.Alive(
                         new Predecessor.Found(
                                 found.shim().pid(),
@@ -470,7 +426,21 @@ public final class ProcessWorkers implements AutoCloseable {
 
     private void finish(WorkerKey key, LiveWorker worker) {
         Optional<Integer> status = worker.child().map(child -> child.code().join());
-        WorkerExit exit = Ends.of(worker.directory(), worker.spec(), worker.cell(), status);
+        WorkerExit exit =
+                starts.takeAborted(key)
+                        .orElseGet(() ->
+                                Ends.of(
+                                        worker.directory(),
+                                        worker.spec(),
+                                        worker.cell(),
+                                        status,
+                                        folder ->
+                                                listener.progress(
+                                                        new AgentInput.StopWaits(
+                                                                key,
+                                                                "its output folder",
+                                                                folder.toString(),
+                                                                OutputPromise.TIMEOUT_MILLIS))));
         sweep(key, worker, exit, stops.forget(worker), 1);
     }
 
@@ -495,6 +465,9 @@ public final class ProcessWorkers implements AutoCloseable {
                     key,
                     left.getFirst().pid());
         }
+        if (next == MAX_SWEEP_PAUSE_MILLIS) {
+            listener.progress(Leftovers.survivor(key, left));
+        }
         stopPoller.schedule(
                 () -> finishers.execute(() -> sweep(key, worker, exit, left, next)),
                 pauseMillis,
@@ -502,6 +475,7 @@ public final class ProcessWorkers implements AutoCloseable {
     }
 
     private void release(WorkerKey key, LiveWorker worker, WorkerExit exit) {
+        listener.progress(new AgentInput.StopWaits(key, "its clean-up", "", CLEAN_UP_MILLIS));
         live.remove(key);
         releaseFiles(key);
         stops.forget(worker);
@@ -532,7 +506,7 @@ public final class ProcessWorkers implements AutoCloseable {
     @Override
     public void close() {
         spares.endAll();
-        launchers.shutdown();
+        starts.close();
         finishers.shutdown();
         gangWriters.shutdown();
         stopPoller.shutdown();

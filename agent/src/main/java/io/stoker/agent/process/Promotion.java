@@ -52,7 +52,8 @@ record Promotion(WorkerLaunch launch, Order.StartWorker spare, LiveWorker progra
         return variables;
     }
 
-    LiveWorker to(WorkerKey key, Order.StartWorker order) throws IOException {
+    LiveWorker to(PendingStart start, Order.StartWorker order) throws IOException {
+        WorkerKey key = start.key();
         Path old = program.directory().path();
         WorkerDirectory directory = WorkerDirectory.of(launch.directories().workers(), key);
         directory.deleteLeftover();
@@ -72,7 +73,8 @@ record Promotion(WorkerLaunch launch, Order.StartWorker spare, LiveWorker progra
                         old, old, "", intervalMillis, launch.directories().tools());
         long now = System.currentTimeMillis();
         SortedMap<String, String> variables = launch.environment().of(order, places, now);
-        launch.outputs(order, directory, variables);
+        launch.outputs(start, order, directory, variables);
+        start.step("its warm spare", "");
         HostFile.write(order, old, variables);
         WorkerGpus gpus = launch.devices().prepare(key, order, variables);
         // Only what differs, which leaves out the secrets and the token.
@@ -92,6 +94,7 @@ record Promotion(WorkerLaunch launch, Order.StartWorker spare, LiveWorker progra
         launch.devices().enforce(key, gpus);
         moveProcesses(cell);
         directory.explain("it takes over the program of a warm spare");
+        start.commit();
         AtomicFile.of(file(directory)).write(text(variables, order));
         return new LiveWorker(directory, program.spec(), cell, program.shim(), program.child());
     }

@@ -135,7 +135,9 @@ public final class WarmSpares {
     private void start(Spare spare) {
         LiveWorker program = null;
         try {
-            program = launch.start(spare.key, spare.order, Optional.empty());
+            program =
+                    launch.start(
+                            new PendingStart(spare.key, () -> true), spare.order, Optional.empty());
         } catch (IOException | RuntimeException | Program.NotRunnable | MasterPort.Taken failed) {
             LOG.warn("a spare of job {} stays cold: {}", spare.key.jobId(), failed.toString());
         }
@@ -179,27 +181,36 @@ public final class WarmSpares {
     }
 
     /// {@return the spare's program as this worker; empty if it must start cold}
-    synchronized Optional<LiveWorker> promote(WorkerKey key, Order.StartWorker order)
-            throws IOException {
-        Spare spare = find(order).filter(one -> one.claimed).orElse(null);
-        if (spare == null) {
+    Optional<LiveWorker> promote(PendingStart start, Order.StartWorker order) throws IOException {
+        Spare spare = take(order).orElse(null);
+        if (spare == null || spare.program == null) {
             return Optional.empty();
         }
-        LiveWorker program = spare.program;
-        // A checkpoint has been restored into the worker's own directory.
-        if (program == null || !runs(program) || !order.recovery().path().isEmpty()) {
-            end(spare);
-            return Optional.empty();
-        }
+        // Without the lock, because the job's output folder may hang.
         try {
-            LiveWorker worker = new Promotion(launch, spare.order, program).to(key, order);
-            spares.remove(spare);
+            LiveWorker worker = new Promotion(launch, spare.order, spare.program).to(start, order);
+            synchronized (this) {
+                spares.remove(spare);
+            }
             forget(spare.key);
             return Optional.of(worker);
         } catch (IOException | RuntimeException failed) {
             end(spare);
             throw failed;
         }
+    }
+
+    private synchronized Optional<Spare> take(Order.StartWorker order) {
+        Spare spare = find(order).filter(one -> one.claimed).orElse(null);
+        // A checkpoint has been restored into the worker's own directory.
+        if (spare != null
+                && (spare.program == null
+                        || !runs(spare.program)
+                        || !order.recovery().path().isEmpty())) {
+            end(spare);
+            return Optional.empty();
+        }
+        return Optional.ofNullable(spare);
     }
 
     /// A shim that has not started its program may still join the old control groups.

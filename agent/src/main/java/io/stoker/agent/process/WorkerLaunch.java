@@ -40,6 +40,7 @@ import io.stoker.agent.workdir.MapProgram;
 import io.stoker.agent.workdir.NoticeFile;
 import io.stoker.agent.workdir.OutputPromise;
 import io.stoker.agent.workdir.PythonPackage;
+import io.stoker.agent.workdir.StartMarker;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Allocation;
 import io.stoker.model.ArrayTask;
@@ -61,6 +62,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -83,13 +85,20 @@ record WorkerLaunch(
         SetupCache setups,
         String bootId) {
 
+    private static final String OWN_FILES = "its files on this node";
+
+    /// Lets the commands that look up an account or an image reach their own timeouts.
+    private static final long LOOKUP_MILLIS = 30_000;
+
     /// Starts a worker.
     ///
     /// @param restored the checkpoint that was put back for it, if there is one
     /// @throws Program.NotRunnable when its job file asks for what this node cannot run
     /// @throws MasterPort.Taken when its gang cannot meet where it was told to
-    LiveWorker start(WorkerKey key, Order.StartWorker ordered, Optional<Restored> restored)
+    LiveWorker start(PendingStart start, Order.StartWorker ordered, Optional<Restored> restored)
             throws IOException, Program.NotRunnable, MasterPort.Taken {
+        WorkerKey key = start.key();
+        start.step("its workdir", ordered.spec().workingDirectory().orElse(""));
         Order.StartWorker order =
                 MpiLaunchers.asBatch(
                         NodeUploads.settleWorkdir(MasterPort.settle(ordered)),
@@ -98,6 +107,7 @@ record WorkerLaunch(
             gangs.set(key, order.gang());
         }
         WorkerDirectory directory = WorkerDirectory.of(directories.workers(), key);
+        start.step(OWN_FILES, directory.path());
         if (restored.filter(one -> one.path().startsWith(directory.resumed())).isEmpty()) {
             directory.deleteLeftover();
         }
@@ -122,18 +132,28 @@ record WorkerLaunch(
         NoticeFile.advise(directory, intervalMillis);
         gangs.know(key, order.gang());
         gangs.write(key);
+        start.step("the name service", order.spec().user(), LOOKUP_MILLIS);
         Optional<JobUser> user =
                 enclosure.assignUser(directory, order.spec().user(), devices.groups(holds));
-        containers.requireMounts(order.spec(), enclosure, user);
+        containers.requireMounts(
+                order.spec(), enclosure, user, source -> start.step("a mount", source));
         Optional<ChosenFolders> chosen = user.map(one -> new ChosenFolders(one, enclosure));
+        start.step(
+                "its checkpoint folder",
+                directories.checkpoints(order.jobId(), spec.checkpoints()));
         Path checkpoints = checkpointFolder(order.jobId(), spec.checkpoints(), chosen);
         boolean contained = !order.spec().launch().image().isEmpty();
+        start.step("its image", order.spec().launch().image(), LOOKUP_MILLIS);
         Optional<Image> image =
                 contained
                         ? Optional.of(containers.image(order, user.isPresent()))
                         : Optional.empty();
-        uploads.unpack(order.spec(), directory, user);
+        var unpacked = new AtomicLong();
+        start.step("its upload to be unpacked", directory.work(), 0, unpacked::get);
+        uploads.unpack(order.spec(), directory, user, unpacked::incrementAndGet);
+        start.step("its workdir", spec.workingDirectory());
         Path work = workingDirectory(order, directory, image, chosen);
+        start.step("its checkpoint", order.recovery().path());
         SortedMap<String, String> variables =
                 environment.of(
                         order,
@@ -147,12 +167,13 @@ record WorkerLaunch(
         ApiToken.settle(variables, directory.temporary());
         new ApiFiles(directories.tools()).addTo(variables);
         new Secrets(directories.secrets()).settle(variables, order.spec().user());
-        outputs(order, directory, variables);
+        outputs(start, order, directory, variables);
         HostFile.write(order, directory.path(), variables);
         for (String name : LongVariables.moveToFiles(variables, directory.path())) {
             directory.explain(
                     "%1$s is too long for Linux; read the file in %1$s_FILE".formatted(name));
         }
+        start.step("its GPUs", "");
         attachments.prepare(key, order, directory, variables);
         WorkerGpus gpus = devices.prepare(key, order, variables);
         List<String> program =
@@ -165,7 +186,9 @@ record WorkerLaunch(
                                 variables,
                                 WorkerEnvironment.argv(order.spec().workload())));
         if (user.isPresent()) {
+            start.step(OWN_FILES, directory.path(), JobUser.CHOWN_TIMEOUT.toMillis());
             hand(user.get(), order, directory, checkpoints);
+            start.step("its home directory", user.get().account().home());
             user.get().name(variables, order.spec().environment(), directory.work());
         }
         if (order.spec().launch().launcher() == LaunchRules.Launcher.BATCH) {
@@ -180,6 +203,7 @@ record WorkerLaunch(
                 }
             }
         }
+        start.step("its workdir", work);
         Optional<Path> setup =
                 setups.open(
                         order.spec(),
@@ -207,7 +231,14 @@ record WorkerLaunch(
             PythonPackage.addTo(variables, directories.tools());
             SetupCache.addToPath(directory, variables);
             String searchPath = variables.getOrDefault("PATH", "");
+            String name = program.getFirst();
+            start.step(
+                    "its program", name.contains("/") ? name : name + " on the PATH " + searchPath);
             argv = Program.resolve(user, program, work, searchPath);
+        }
+        String executable = argv.getFirst();
+        if (image.map(Image::hasShell).orElse(true)) {
+            argv = new StartMarker(directory).set(argv);
         }
         if (order.spec().launch().launcher() == LaunchRules.Launcher.BATCH
                 && order.gang().placeOf(order.allocation().rank()) == 0) {
@@ -230,6 +261,14 @@ record WorkerLaunch(
                             checkpoints,
                             variables);
         }
+        StartSteps.beforeSpawn(
+                start,
+                directory,
+                order.spec().launch().image(),
+                OutputFile.files(order, environment.nodeName()).stream()
+                        .map(work::resolve)
+                        .toList(),
+                executable);
         Cell cell = cgroups.create(key.directoryName(), enclosure.limits(order));
         devices.enforce(key, gpus);
         SortedMap<String, String> outside = variables;
@@ -256,6 +295,7 @@ record WorkerLaunch(
         }
         // By this the guard of the lease knows them.
         outside.put("STOKER_NOTIFY", directory.notifications().toString());
+        start.commit();
         Spawn.Child child =
                 enclosure.start(
                         enclosure.command(
@@ -313,9 +353,13 @@ record WorkerLaunch(
 
     /// Shows a worker where it leaves its outputs, and where the jobs before it left theirs.
     void outputs(
-            Order.StartWorker order, WorkerDirectory directory, SortedMap<String, String> variables)
+            PendingStart start,
+            Order.StartWorker order,
+            WorkerDirectory directory,
+            SortedMap<String, String> variables)
             throws IOException {
         Path own = directories.outputs(order.jobId(), order.spec());
+        start.step("its output folder", own);
         variables.put("STOKER_OUTPUT_DIR", directories.create(own).toString());
         ResultRules results = order.spec().results();
         int rank = order.gang().rankOf(order.allocation().rank());
@@ -344,6 +388,7 @@ record WorkerLaunch(
                         || !order.spec().environment().containsKey("SLURM_SUBMIT_DIR")
                         || script.text().contains("STOKER_INPUT_DIR");
         for (Path input : inputs) {
+            start.step("an input", input);
             if (reads && !Files.isDirectory(input)) {
                 directory.explain(
                         "job %s ran on another node, and its outputs are not seen here; give all nodes the same nodeOutputs on a shared file system"

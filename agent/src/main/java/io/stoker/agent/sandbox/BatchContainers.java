@@ -232,7 +232,7 @@ public final class BatchContainers {
     /// {@return the command that runs `argv` where a worker's script runs}
     public List<String> besideScript(WorkerDirectory worker, List<String> argv) {
         RootlessContainer container = new RootlessContainer(scripts(), worker.path());
-        return Files.exists(container.file("options")) ? container.enter(argv) : argv;
+        return RootlessContainer.isPlanned(worker.path()) ? container.enter(argv) : argv;
     }
 
     /// Deletes the containers of a worker that has ended, in the background.

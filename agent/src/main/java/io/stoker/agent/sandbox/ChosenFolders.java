@@ -14,7 +14,9 @@ import java.util.concurrent.TimeUnit;
 /// Folders of the node that a job names, where jobs run as another user: a name must give no right
 /// that this user does not have.
 public record ChosenFolders(JobUser user, Enclosure enclosure) {
-    private static final long PATIENCE_SECONDS = 30;
+    /// Longer than a start's deadline, which names the step too.
+    private static final long PATIENCE_SECONDS = 40;
+
     private static final int FORMAT_BITS = 0170000;
     private static final int LINK = 0120000;
     private static final int STICKY = 01000;
@@ -116,7 +118,11 @@ public record ChosenFolders(JobUser user, Enclosure enclosure) {
                                 .orElseGet(() -> new ProcessBuilder(argv))
                                 .redirectOutput(ProcessBuilder.Redirect.DISCARD));
         try {
-            return shell.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS) && shell.exitValue() == 0;
+            if (!shell.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+                throw new IOException(
+                        "%s did not answer within %d s".formatted(path, PATIENCE_SECONDS));
+            }
+            return shell.exitValue() == 0;
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
             throw new IOException("the agent is being stopped", closing);

@@ -19,13 +19,13 @@ import io.stoker.model.feature.BindMount;
 import io.stoker.model.feature.ScriptImage;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// Puts a worker's program into a container. It finds there what it finds outside, under the same
@@ -97,13 +97,17 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath, Nod
     }
 
     /// Gives a clear reason early. The rights are enforced when the container is made.
-    public void requireMounts(JobSpec job, Enclosure enclosure, Optional<JobUser> user)
+    ///
+    /// @param next hears each source before it is touched
+    public void requireMounts(
+            JobSpec job, Enclosure enclosure, Optional<JobUser> user, Consumer<String> next)
             throws IOException, Program.NotRunnable {
         if (ScriptImage.of(job).isEmpty()) {
             return;
         }
         String readable = "test -r \"$1\" && { test -f \"$1\" || cd \"$1\"; }";
         for (BindMount one : node.configured()) {
+            next.accept(one.source());
             if (!ChosenFolders.succeeds(
                     enclosure, Optional.empty(), readable, Path.of(one.source()))) {
                 throw new IOException(
@@ -112,6 +116,7 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath, Nod
             }
         }
         for (BindMount one : BindMount.of(job.environment())) {
+            next.accept(one.source());
             if (!ChosenFolders.succeeds(enclosure, user, readable, Path.of(one.source()))) {
                 throw new Program.NotRunnable(
                         126,
@@ -169,7 +174,7 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath, Nod
         // The engine would make and enter it as root.
         boolean entersItself = user.isPresent() && !work.equals(directory.work());
         List<String> command = new ArrayList<>();
-        if (Files.exists(image.root().resolve("bin/sh"), LinkOption.NOFOLLOW_LINKS)) {
+        if (image.hasShell()) {
             String stopFile = directory.stopFile().toString();
             String timedOutFile = directory.timedOutFile().toString();
             command.addAll(List.of("/bin/sh", "-c", INIT, "stoker-init", stopFile, timedOutFile));

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param personal whether it is the submitter's account, whose files other jobs must not read
 public record JobUser(Account account, boolean personal) {
-    private static final Duration CHOWN_TIMEOUT = Duration.ofMinutes(10);
+    public static final Duration CHOWN_TIMEOUT = Duration.ofMinutes(10);
 
     public String name() {
         return account.name();

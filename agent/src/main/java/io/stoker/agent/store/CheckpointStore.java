@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /// The checkpoints that this node keeps. A checkpoint is either whole here or not there: its
@@ -44,6 +45,8 @@ public final class CheckpointStore {
     private final Shelves shelves;
     private final StoreSettings settings;
     private final Lanes lanes;
+    private final Lanes restoreLanes;
+    private final AtomicLong restoreProgress = new AtomicLong();
     private final InstantSource clock;
     private final Object ending = new Object();
     private final Object signing = new Object();
@@ -58,7 +61,8 @@ public final class CheckpointStore {
             InstantSource clock)
             throws IOException {
         this.settings = settings;
-        this.lanes = new Lanes(settings.lanes(), threads);
+        this.lanes = new Lanes(settings.lanes(), threads, () -> {});
+        this.restoreLanes = new Lanes(settings.lanes(), threads, restoreProgress::incrementAndGet);
         this.clock = clock;
         this.shelves = Shelves.open(disk, directory, clock.millis() * 1_000);
     }
@@ -76,6 +80,11 @@ public final class CheckpointStore {
     /// {@return what went through the store since it was opened}
     public StoreTraffic traffic() {
         return tally.traffic();
+    }
+
+    /// {@return a number that grows while any checkpoint is fetched or restored}
+    public long restoreProgress() {
+        return restoreProgress.get();
     }
 
     /// {@return how much of the disk it takes, in bytes}
@@ -292,7 +301,8 @@ public final class CheckpointStore {
             }
             for (Map.Entry<String, List<Manifest>> one : Restoration.named(all).entrySet()) {
                 List<Manifest> alike = one.getValue();
-                Restoration restoration = new Restoration(one.getKey(), alike, lanes, checkpoints);
+                Restoration restoration =
+                        new Restoration(one.getKey(), alike, restoreLanes, checkpoints);
                 ContentId id = alike.getFirst().id();
                 if (!restoration.isThere(shelf.restored(id))) {
                     try (JobChunks chunks = shelf.chunks()) {
@@ -356,7 +366,7 @@ public final class CheckpointStore {
         try (Shelves.Shelf shelf = shelves.use(manifest.content().getJobId());
                 JobChunks chunks = shelf.chunks()) {
             Room room = room();
-            Reception reception = new Reception(manifest, chunks, lanes, from, room);
+            Reception reception = new Reception(manifest, chunks, restoreLanes, from, room);
             reception.run();
             shelf.add(manifest);
             long written = room.writtenBytes() + manifest.bytes().length;

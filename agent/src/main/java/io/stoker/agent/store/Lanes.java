@@ -15,7 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 ///
 /// @param count how many
 /// @param threads makes them
-record Lanes(int count, ThreadFactory threads) {
+/// @param progress is told of each finished task
+record Lanes(int count, ThreadFactory threads, Runnable progress) {
 
     /// What one thread needs for its tasks.
     interface Lane extends AutoCloseable {
@@ -49,6 +50,7 @@ record Lanes(int count, ThreadFactory threads) {
                         int task = next.getAndIncrement();
                         while (task < tasks) {
                             lane.take(task);
+                            progress.run();
                             task = next.getAndIncrement();
                         }
                         lane.finish();

@@ -42,7 +42,8 @@ public final class InsideWorkers {
                             "workload: this node has no executor '%s'; it has %s"
                                     .formatted(
                                             workload.executor(),
-                                            String.join(", ", executors.keySet()))));
+                                            String.join(", ", executors.keySet())),
+                            true));
             return;
         }
         InsideWork work =

@@ -1,6 +1,7 @@
 package io.stoker.agent.workdir;
 
 import com.google.re2j.Pattern;
+import io.stoker.agent.os.BlockingCall;
 import io.stoker.model.Cause;
 import io.stoker.model.ResultRules;
 import io.stoker.model.WorkerExit;
@@ -13,6 +14,8 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /// What must lie in a job's output directory when a worker of it has succeeded. Written down at the
 /// start, so that an agent after this one knows it too.
@@ -23,6 +26,11 @@ import java.util.List;
 /// @param folder the job's output directory, as this node sees it
 /// @param paths below it, as [ResultRules] says; ranks are filled in
 public record OutputPromise(Path folder, List<String> paths) {
+
+    /// How long the result of a finished program waits for its output folder to answer.
+    public static final long TIMEOUT_MILLIS = 120_000;
+
+    private static final long POLL_MILLIS = 1_000;
 
     /// `EX_CANTCREAT` of `sysexits.h`: an output file could not be made.
     static final int EXIT_CODE = 73;
@@ -73,12 +81,34 @@ public record OutputPromise(Path folder, List<String> paths) {
     }
 
     /// {@return the result of [#check()] for a worker, with its rights}
-    public static WorkerExit check(WorkerDirectory directory) {
+    ///
+    /// @param slow hears the folder, if that does not answer at once
+    public static WorkerExit check(WorkerDirectory directory, Consumer<Path> slow) {
         OutputPromise promise = of(directory);
+        if (promise.paths().isEmpty()) {
+            return WorkerExit.SUCCESS;
+        }
+        var call = new BlockingCall<>(() -> promise.checkAsUser(directory));
+        Optional<WorkerExit> exit = call.await(POLL_MILLIS);
+        if (exit.isEmpty()) {
+            slow.accept(promise.folder());
+        }
+        for (long waited = POLL_MILLIS;
+                exit.isEmpty() && waited < TIMEOUT_MILLIS && directory.stopped().isEmpty();
+                waited += POLL_MILLIS) {
+            exit = call.await(POLL_MILLIS);
+        }
+        return exit.orElseGet(() ->
+                new WorkerExit(
+                        EXIT_CODE,
+                        Cause.NODE,
+                        "its outputs cannot be checked: %s does not answer"
+                                .formatted(promise.folder())));
+    }
+
+    private WorkerExit checkAsUser(WorkerDirectory directory) {
         try {
-            return promise.paths().isEmpty()
-                    ? WorkerExit.SUCCESS
-                    : directory.files().access(promise::check);
+            return directory.files().access(this::check);
         } catch (IOException noRights) {
             return new WorkerExit(
                     EXIT_CODE,

@@ -31,6 +31,7 @@ import java.util.function.Function;
 /// | `account` | agent, before the start | the [Account] it runs as, unless that is the agent's |
 /// | `device-access`, `mps` | agent | its devices and MPS daemon: see `agent.device` |
 /// | `pid` | shim | the shim's line of `/proc/self/stat` |
+/// | `starting` | agent, worker | whether the program is yet to run: see [StartMarker] |
 /// | `stdout.log` | worker | stdout and stderr |
 /// | `stdout.times`, `stdout.gap` | agent | when it grew, what was dropped: see `agent.logs` |
 /// | `exit` | shim | the exit code and a line end |
@@ -119,6 +120,7 @@ public record WorkerDirectory(Path path) {
         var all =
                 new ArrayList<>(
                         List.of(work(), temporary(), notifications(), progress(), knownGang()));
+        all.add(Files.write(new StartMarker(this).file(), new byte[0], StandardOpenOption.CREATE));
         if (Files.exists(resumed())) {
             all.add(resumed());
         }

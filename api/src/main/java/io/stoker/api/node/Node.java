@@ -60,7 +60,8 @@ public record Node(String apiVersion, String kind, Metadata metadata, Spec spec,
                         "POOL",
                         "KUBERNETES",
                         "NOT_READY",
-                        "NODE_TEST"
+                        "NODE_TEST",
+                        "STUCK_WORKER"
                     })
                     @Omitted
                     @Nullable String drainSource) {

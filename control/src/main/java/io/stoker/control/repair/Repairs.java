@@ -76,7 +76,9 @@ public final class Repairs {
         List<Command> commands = new ArrayList<>();
         DrainSource source =
                 check.source().equals(DrainSource.NOT_READY)
-                                && state.featureLevel() < FeatureLevel.RELEASE_0_3
+                                        && state.featureLevel() < FeatureLevel.RELEASE_0_3
+                                || check.source().equals(DrainSource.STUCK_WORKER)
+                                        && state.featureLevel() < FeatureLevel.RELEASE_0_4
                         ? DrainSource.HEALTH_CHECK
                         : check.source();
         boolean full = Quarantine.exempt(state, source);

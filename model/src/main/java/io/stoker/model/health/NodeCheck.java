@@ -41,6 +41,14 @@ public record NodeCheck(
         this(problem, checked, hooksCleared, gpus, LegacyCodes.nodeProblem(problem));
     }
 
+    /// {@return this verdict with a stuck worker as its problem, unless it has another}
+    public NodeCheck withWaits(List<WorkerWait> waits) {
+        String stuck = WorkerWait.problem(waits);
+        return stuck.isEmpty() || !problem.isEmpty()
+                ? this
+                : new NodeCheck(stuck, checked, hooksCleared, gpus, DrainSource.STUCK_WORKER);
+    }
+
     /// The verdict on one GPU.
     ///
     /// @param index its index on the node

@@ -13,6 +13,7 @@ public record DrainSource(Kind kind, String pool) {
     public static final DrainSource KERNEL_LOG = new DrainSource(Kind.KERNEL_LOG, "");
     public static final DrainSource NOT_READY = new DrainSource(Kind.NOT_READY, "");
     public static final DrainSource NODE_TEST = new DrainSource(Kind.NODE_TEST, "");
+    public static final DrainSource STUCK_WORKER = new DrainSource(Kind.STUCK_WORKER, "");
     public static final DrainSource HOOK = new DrainSource(Kind.HOOK, "");
     public static final DrainSource KUBERNETES = new DrainSource(Kind.KUBERNETES, "");
 
@@ -32,7 +33,9 @@ public record DrainSource(Kind kind, String pool) {
         /// The GPU driver does not work. Outside the limit, because all nodes can boot together.
         NOT_READY,
         /// The node test has not passed. Outside the limit; any other drain replaces it.
-        NODE_TEST
+        NODE_TEST,
+        /// A stop is overdue; ends when the worker is gone.
+        STUCK_WORKER
     }
 
     public static DrainSource ofPool(String pool) {
@@ -42,7 +45,7 @@ public record DrainSource(Kind kind, String pool) {
     /// {@return whether an agent's report caused the drain}
     public boolean isAutomatic() {
         return switch (kind) {
-            case HEALTH_CHECK, DISK_FULL, KERNEL_LOG, HOOK, NOT_READY -> true;
+            case HEALTH_CHECK, DISK_FULL, KERNEL_LOG, HOOK, NOT_READY, STUCK_WORKER -> true;
             case OPERATOR, POOL, KUBERNETES, NODE_TEST -> false;
         };
     }

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -51,6 +52,7 @@ public final class UploadStore {
     private static final int BLOCK_BYTES = 4_096;
     private static final long MIN_FREE_BYTES = 1L << 30;
 
+    private final AtomicLong chunksWritten = new AtomicLong();
     private final Path root;
     private final Limits limits;
     private final Supplier<Optional<Set<Key>>> needed;
@@ -189,6 +191,12 @@ public final class UploadStore {
 
     synchronized void written(Path chunk) {
         writing.remove(chunk);
+        chunksWritten.incrementAndGet();
+    }
+
+    /// {@return how many chunks have arrived} Does not block.
+    public long chunksWritten() {
+        return chunksWritten.get();
     }
 
     private Optional<String> shortage(Path folder, long bytes) {
