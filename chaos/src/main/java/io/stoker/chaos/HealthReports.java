@@ -34,7 +34,11 @@ final class HealthReports {
         long index = leader.state().appliedIndex();
         List<Object> wanted = List.of(broken, machine);
         int step = index > lastIndex && leader.leading() ? 1 : 0; // A stalled journal is excused.
-        boolean drainObeyed = broken ? node.drained() : !node.drainSource().isAutomatic();
+        boolean drainObeyed =
+                broken
+                        ? node.drained()
+                        : !node.drainSource().isAutomatic()
+                                || node.drainSource().equals(DrainSource.FAILING_JOBS);
         boolean busy =
                 leader.state().node(node.id()) instanceof io.stoker.control.state.Node live
                         && !live.holders().isEmpty();

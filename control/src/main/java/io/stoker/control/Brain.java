@@ -2,6 +2,7 @@ package io.stoker.control;
 
 import io.stoker.control.decide.Decision;
 import io.stoker.control.decide.StateMachine;
+import io.stoker.control.failing.FailingNodeLoop;
 import io.stoker.control.health.HealthLoop;
 import io.stoker.control.health.HealthStatus;
 import io.stoker.control.loop.Actions;
@@ -66,6 +67,7 @@ public final class Brain {
     private final Gateways gateways = new Gateways();
     private final ServiceLoop services = new ServiceLoop(gateways);
     private final ScaleLoop scaling = new ScaleLoop();
+    private final FailingNodeLoop failing = new FailingNodeLoop();
     private final PoolLoop pools = new PoolLoop();
     private final ReplacementLoop replacements = new ReplacementLoop();
     private final HealthLoop health = new HealthLoop(replacements.moves());
@@ -105,6 +107,7 @@ public final class Brain {
                         services,
                         scaling,
                         replacements,
+                        failing,
                         scheduling,
                         sizes,
                         pools,
@@ -297,6 +300,7 @@ public final class Brain {
                 case Command.CommitPlan _, RecoverJob _, ReplaceWorkers _ ->
                         scheduling.planCommitted(now, decision, state(), out);
                 case Command.CreateReservation r -> reservations.committed(r);
+                case Command.UndrainNode u -> failing.undrained(u);
                 case Command.RegisterNode r -> {
                     if (decision.rejection().isEmpty()) {
                         dispatch.registered((int) decision.subject(), r.running(), state(), out);

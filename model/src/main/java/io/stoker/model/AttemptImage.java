@@ -16,6 +16,7 @@ import java.util.Optional;
 /// @param savedMillis part of its run that a checkpoint holds: as reported, or once it ended as its
 ///   job's rules imply
 /// @param keptMillis run time that earlier attempts left it, known once it ended
+/// @param inheritedLostAfterMillis the [LostAfter] that it took from the policy at its placement
 public record AttemptImage(
         int number,
         long epoch,
@@ -27,9 +28,38 @@ public record AttemptImage(
         String message,
         long savedMillis,
         long keptMillis,
-        Roster roster) {
+        Roster roster,
+        long inheritedLostAfterMillis) {
     public AttemptImage {
         workers = List.copyOf(workers);
+    }
+
+    /// An attempt that inherited no [LostAfter].
+    public AttemptImage(
+            int number,
+            long epoch,
+            List<WorkerImage> workers,
+            long placedAt,
+            long startedAt,
+            long endedAt,
+            Optional<Cause> cause,
+            String message,
+            long savedMillis,
+            long keptMillis,
+            Roster roster) {
+        this(
+                number,
+                epoch,
+                workers,
+                placedAt,
+                startedAt,
+                endedAt,
+                cause,
+                message,
+                savedMillis,
+                keptMillis,
+                roster,
+                0);
     }
 
     /// An attempt in which no worker was replaced.
@@ -61,7 +91,7 @@ public record AttemptImage(
     /// Goes into the state's digest, which earlier versions must agree with.
     @Override
     public String toString() {
-        return "AttemptImage[number=%s, epoch=%s, workers=%s, placedAt=%s, startedAt=%s, endedAt=%s, cause=%s, message=%s, savedMillis=%s, keptMillis=%s%s]"
+        return "AttemptImage[number=%s, epoch=%s, workers=%s, placedAt=%s, startedAt=%s, endedAt=%s, cause=%s, message=%s, savedMillis=%s, keptMillis=%s%s%s]"
                 .formatted(
                         number,
                         epoch,
@@ -73,7 +103,10 @@ public record AttemptImage(
                         message,
                         savedMillis,
                         keptMillis,
-                        roster.equals(Roster.NONE) ? "" : ", roster=" + roster);
+                        roster.equals(Roster.NONE) ? "" : ", roster=" + roster,
+                        inheritedLostAfterMillis == 0
+                                ? ""
+                                : ", inheritedLostAfterMillis=" + inheritedLostAfterMillis);
     }
 
     /// {@return how many workers its gang has; at its end, how many it had then}

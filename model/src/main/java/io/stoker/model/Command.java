@@ -268,6 +268,17 @@ public sealed interface Command
     record LoseWorkers(long at, int nodeId, String seen, long expiredMillis)
             implements NodeCommand {}
 
+    /// Keeps waiting jobs off a node that fails work which runs elsewhere.
+    ///
+    /// @param failures how many failures have shown that; 0 when further jobs follow an earlier
+    ///   command
+    record AvoidNode(long at, int nodeId, List<Long> jobIds, int failures, long untilAt)
+            implements NodeCommand {
+        public AvoidNode {
+            jobIds = List.copyOf(jobIds);
+        }
+    }
+
     /// Declares a node dead: its lease ran out, so its workers have stopped themselves.
     ///
     /// @param seen the incarnation that fell silent, as the state has it; it changes nothing when

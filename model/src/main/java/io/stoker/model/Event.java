@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /// A fact, in the past tense. Views, metrics, history and loops learn of the cluster from events
-/// alone; each event is one change of the state.
-///
-/// Each event belongs to the family of its kind. A new family gets a file of its own.
+/// alone; each event is one change of the state, and belongs to the family of its kind. A new
+/// family gets a file of its own.
 public sealed interface Event
         permits Event.JobEvent,
                 Event.KeyEvent,
                 Event.NodeEvent,
+                NodeFaultEvent,
                 Event.FaultEvent,
                 Event.QueueEvent,
                 Event.ScheduleEvent,
@@ -51,6 +51,7 @@ public sealed interface Event
                     QueueOfJobChanged,
                     NodeSelectorChanged,
                     RefusedNodesChanged,
+                    FailingNodesChanged,
                     JobScaled,
                     JobRightSized,
                     RecoveryChosen,

@@ -147,6 +147,7 @@ public final class FeatureLevel {
                     RELEASE_0_3;
             case Command.ReportWorkerExited c when c.exit().refused() -> RELEASE_0_4;
             case Command.ReportWorkerExited c when c.agoMillis() != 0 -> RELEASE_0_3;
+            case Command.AvoidNode _ -> RELEASE_0_4;
             case Command.RecordUsage _ -> SHARED_SERVING;
             case Command.CreateToken c when !c.token().scope().isApi() -> SHARED_SERVING;
             case Command.PutQueue c when c.queue().limits().hardBudget() -> RELEASE_0_3;
@@ -240,6 +241,9 @@ public final class FeatureLevel {
     }
 
     private static int of(PolicySpec policy) {
+        if (policy.lostAfterMillis() != 0) {
+            return RELEASE_0_4;
+        }
         if (policy.backfillDepth() != 0
                 || policy.order().equals(PolicySpec.LEARNED_ORDER)
                 || !policy.weights().isEmpty()) {

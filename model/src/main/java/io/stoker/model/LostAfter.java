@@ -12,6 +12,10 @@ public final class LostAfter {
     /// Maximum value: 30 days.
     public static final long MAX_MILLIS = 30 * 86_400_000L;
 
+    /// What a service's replica inherits instead of a time: its node keeps it running, and the
+    /// leader replaces it with another job as soon as the lease has expired.
+    public static final long UNTIL_REPLACED = -1;
+
     private LostAfter() {}
 
     /// {@return the job's value in milliseconds; 0 when it has none, or the label is no number}
@@ -26,12 +30,24 @@ public final class LostAfter {
 
     /// {@return the job with this value}
     public static JobSpec with(JobSpec job, long millis) {
+        check(millis);
+        var labels = new TreeMap<>(job.labels());
+        labels.put(LABEL, Long.toString(millis));
+        return job.withLabels(labels);
+    }
+
+    /// {@return the value that holds for an attempt of the job}
+    ///
+    /// @param inheritedMillis what the attempt took from the policy; 0 if the job has its own value
+    public static long millis(JobSpec job, long inheritedMillis) {
+        return inheritedMillis > 0 ? inheritedMillis : millis(job);
+    }
+
+    /// @throws IllegalArgumentException for a value out of range
+    public static void check(long millis) {
         if (millis < 0 || millis > MAX_MILLIS) {
             throw new IllegalArgumentException(
                     "lostAfter: expected 0 to 30 days, found %d ms".formatted(millis));
         }
-        var labels = new TreeMap<>(job.labels());
-        labels.put(LABEL, Long.toString(millis));
-        return job.withLabels(labels);
     }
 }

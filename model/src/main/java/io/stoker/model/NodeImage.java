@@ -20,6 +20,8 @@ import java.util.List;
 /// @param heldMemoryMib memory held
 /// @param heldNetworkMbps network bandwidth held
 /// @param heldScratchMib scratch space held
+/// @param leaseExpiredAt when witnesses confirmed the end of the lease of a suspected node whose
+///   workers wait for their [LostAfter]; otherwise 0
 public record NodeImage(
         int id,
         NodeSpec spec,
@@ -35,9 +37,46 @@ public record NodeImage(
         long heldMemoryMib,
         int heldNetworkMbps,
         long heldScratchMib,
-        DrainSource drainSource) {
+        DrainSource drainSource,
+        long leaseExpiredAt) {
     public NodeImage {
         heldMilli = List.copyOf(heldMilli);
+    }
+
+    /// A node whose lease has not expired.
+    public NodeImage(
+            int id,
+            NodeSpec spec,
+            NodeState state,
+            long stateSince,
+            String stateReason,
+            boolean drained,
+            String drainReason,
+            String incarnation,
+            long faultyGpus,
+            List<Integer> heldMilli,
+            int heldCpuMilli,
+            long heldMemoryMib,
+            int heldNetworkMbps,
+            long heldScratchMib,
+            DrainSource drainSource) {
+        this(
+                id,
+                spec,
+                state,
+                stateSince,
+                stateReason,
+                drained,
+                drainReason,
+                incarnation,
+                faultyGpus,
+                heldMilli,
+                heldCpuMilli,
+                heldMemoryMib,
+                heldNetworkMbps,
+                heldScratchMib,
+                drainSource,
+                0);
     }
 
     /// Derives the code from the message, as releases before 0.3.0 wrote it.
@@ -77,7 +116,7 @@ public record NodeImage(
     /// Part of the state's digest, so a code that the message implies is left out.
     @Override
     public String toString() {
-        return "NodeImage[id=%s, spec=%s, state=%s, stateSince=%s, stateReason=%s, drained=%s, drainReason=%s, incarnation=%s, faultyGpus=%s, heldMilli=%s, heldCpuMilli=%s, heldMemoryMib=%s, heldNetworkMbps=%s, heldScratchMib=%s%s]"
+        return "NodeImage[id=%s, spec=%s, state=%s, stateSince=%s, stateReason=%s, drained=%s, drainReason=%s, incarnation=%s, faultyGpus=%s, heldMilli=%s, heldCpuMilli=%s, heldMemoryMib=%s, heldNetworkMbps=%s, heldScratchMib=%s%s%s]"
                 .formatted(
                         id,
                         spec,
@@ -95,6 +134,7 @@ public record NodeImage(
                         heldScratchMib,
                         drainSource.equals(LegacyCodes.drain(drainReason))
                                 ? ""
-                                : ", drainSource=" + drainSource);
+                                : ", drainSource=" + drainSource,
+                        leaseExpiredAt == 0 ? "" : ", leaseExpiredAt=" + leaseExpiredAt);
     }
 }

@@ -27,6 +27,7 @@ import java.util.List;
 ///   default, which is 100 where each promise needs a place and 10,000 where counting is exact
 /// @param weights the text of a file that `stoker learn` wrote, for the order `learned`; empty for
 ///   the built-in weights
+/// @param lostAfterMillis the [LostAfter] of programs and batch scripts that set none
 public record PolicySpec(
         String order,
         String place,
@@ -41,7 +42,8 @@ public record PolicySpec(
         String health,
         String recovery,
         int backfillDepth,
-        String weights) {
+        String weights,
+        long lostAfterMillis) {
     /// The name of the order that uses [#weights()].
     public static final String LEARNED_ORDER = "learned";
 
@@ -77,6 +79,7 @@ public record PolicySpec(
             DEFAULT.withOrder("fifo").withAgeingPerHour(0).withReserveAfterMillis(0);
 
     public PolicySpec {
+        LostAfter.check(lostAfterMillis);
         if (ageingPerHour < 0) {
             throw new IllegalArgumentException(
                     "ageingPerHour: expected 0 or more, found " + ageingPerHour);
@@ -94,6 +97,40 @@ public record PolicySpec(
                     "backfillDepth: expected 1 to %d, or 0 for the default, found %d"
                             .formatted(MAX_BACKFILL_DEPTH, backfillDepth));
         }
+    }
+
+    /// Policies under which jobs end with the lease of their node.
+    public PolicySpec(
+            String order,
+            String place,
+            String backfill,
+            String preemption,
+            String defragment,
+            boolean elastic,
+            boolean strict,
+            int ageingPerHour,
+            long reserveAfterMillis,
+            long usageHalfLifeMillis,
+            String health,
+            String recovery,
+            int backfillDepth,
+            String weights) {
+        this(
+                order,
+                place,
+                backfill,
+                preemption,
+                defragment,
+                elastic,
+                strict,
+                ageingPerHour,
+                reserveAfterMillis,
+                usageHalfLifeMillis,
+                health,
+                recovery,
+                backfillDepth,
+                weights,
+                0);
     }
 
     /// Policies with the default depth of backfilling and the built-in weights.
@@ -191,6 +228,7 @@ public record PolicySpec(
                         + usageHalfLifeMillis)
                 + (recovers() ? ", recovery=" + recovery : "")
                 + (backfillDepth == 0 ? "" : ", backfillDepth=" + backfillDepth)
+                + (lostAfterMillis == 0 ? "" : ", lostAfterMillis=" + lostAfterMillis)
                 + (weights.isEmpty() ? "" : ", weights=" + Integer.toHexString(weights.hashCode()))
                 + (health.isEmpty() || !recordsHealth() ? "]" : ", health=" + health + "]");
     }
@@ -256,6 +294,10 @@ public record PolicySpec(
         return toBuilder().weights(value).build();
     }
 
+    public PolicySpec withLostAfterMillis(long value) {
+        return toBuilder().lostAfterMillis(value).build();
+    }
+
     /// Collects the parts of a [PolicySpec]. Mutable, for one thread.
     public static final class Builder {
         private String order;
@@ -272,6 +314,7 @@ public record PolicySpec(
         private String recovery;
         private int backfillDepth;
         private String weights;
+        private long lostAfterMillis;
 
         private Builder(PolicySpec from) {
             order = from.order;
@@ -288,6 +331,7 @@ public record PolicySpec(
             recovery = from.recovery;
             backfillDepth = from.backfillDepth;
             weights = from.weights;
+            lostAfterMillis = from.lostAfterMillis;
         }
 
         public Builder order(String value) {
@@ -360,6 +404,11 @@ public record PolicySpec(
             return this;
         }
 
+        public Builder lostAfterMillis(long value) {
+            lostAfterMillis = value;
+            return this;
+        }
+
         /// {@return the finished value}
         ///
         /// @throws IllegalArgumentException when a part is out of range or two contradict
@@ -378,7 +427,8 @@ public record PolicySpec(
                     health,
                     recovery,
                     backfillDepth,
-                    weights);
+                    weights,
+                    lostAfterMillis);
         }
     }
 }

@@ -333,6 +333,7 @@ public final class CommandCodec {
                         REPORT_WORKER_EXITED,
                         REGISTER_NODE,
                         SUSPECT_NODE,
+                        AVOID_NODE,
                         CLEAR_SUSPICION,
                         LOSE_NODE,
                         DRAIN_NODE,

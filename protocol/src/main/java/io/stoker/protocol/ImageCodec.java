@@ -154,6 +154,7 @@ final class ImageCodec {
                 .setStateReason(node.stateReason())
                 .setDrained(node.drained())
                 .setDrainReason(node.drainReason())
+                .setLeaseExpiredAt(node.leaseExpiredAt())
                 .setDrainSource(
                         ReasonCodes.encode(
                                 node.drainSource(), LegacyCodes.drain(node.drainReason())))
@@ -185,7 +186,8 @@ final class ImageCodec {
                 record.getHeldNetworkMbps(),
                 record.getHeldScratchMib(),
                 ReasonCodes.decode(
-                        record.getDrainSource(), LegacyCodes.drain(record.getDrainReason())));
+                        record.getDrainSource(), LegacyCodes.drain(record.getDrainReason())),
+                record.getLeaseExpiredAt());
     }
 
     static FaultRecord encode(FaultImage fault) {
@@ -252,6 +254,7 @@ final class ImageCodec {
                         .setSavedMillis(attempt.savedMillis())
                         .setKeptMillis(attempt.keptMillis());
         attempt.cause().ifPresent(cause -> record.setCause(RecordCodec.encode(cause)));
+        record.setInheritedLostAfterMillis(attempt.inheritedLostAfterMillis());
         if (!attempt.roster().equals(Roster.NONE)) {
             record.setRoster(ReplacementCodec.encode(attempt.roster()));
         }
@@ -281,7 +284,8 @@ final class ImageCodec {
                 record.getMessage(),
                 record.getSavedMillis(),
                 record.getKeptMillis(),
-                record.hasRoster() ? ReplacementCodec.decode(record.getRoster()) : Roster.NONE);
+                record.hasRoster() ? ReplacementCodec.decode(record.getRoster()) : Roster.NONE,
+                record.getInheritedLostAfterMillis());
     }
 
     private static WorkerRecord encode(WorkerImage worker) {

@@ -62,6 +62,7 @@ final class NodeCommandCodec {
             case Command.ReportForeignUse c -> record.setReportForeignUse(LeaseCodec.encode(c));
             case Command.SetWitnesses c -> record.setSetWitnesses(LeaseCodec.encode(c));
             case Command.AnnounceStop c -> record.setAnnounceStop(LeaseCodec.encode(c));
+            case Command.AvoidNode c -> record.setAvoidNode(encode(c));
             case Command.LoseWorkers c -> record.setLoseWorkers(LeaseCodec.encode(c));
         }
     }
@@ -107,6 +108,7 @@ final class NodeCommandCodec {
                             record.getLoseNode().getNodeId(),
                             record.getLoseNode().getReason(),
                             record.getLoseNode().getSeen());
+            case AVOID_NODE -> avoidNode(at, record.getAvoidNode());
             case DRAIN_NODE -> drainNode(at, record.getDrainNode());
             case UNDRAIN_NODE ->
                     new Command.UndrainNode(
@@ -129,6 +131,19 @@ final class NodeCommandCodec {
                             record.getClearFault().getBy());
             default -> throw WordsCodec.unknown("command", record.getCommandCase());
         };
+    }
+
+    private static CommandRecord.AvoidNode.Builder encode(Command.AvoidNode c) {
+        return CommandRecord.AvoidNode.newBuilder()
+                .setNodeId(c.nodeId())
+                .addAllJobIds(c.jobIds())
+                .setFailures(c.failures())
+                .setUntilAt(c.untilAt());
+    }
+
+    private static Command avoidNode(long at, CommandRecord.AvoidNode body) {
+        return new Command.AvoidNode(
+                at, body.getNodeId(), body.getJobIdsList(), body.getFailures(), body.getUntilAt());
     }
 
     private static Command drainNode(long at, CommandRecord.DrainNode body) {

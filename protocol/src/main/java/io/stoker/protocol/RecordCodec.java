@@ -164,6 +164,7 @@ final class RecordCodec {
                         .setReserveAfterMillis(policy.reserveAfterMillis())
                         .setElastic(policy.elastic())
                         .setWeights(policy.weights())
+                        .setLostAfterMillis(policy.lostAfterMillis())
                         .setBackfillDepth(policy.backfillDepth())
                         .setHealth(policy.health());
         // What an older version would have meant is not written, so its bytes stay the same.
@@ -207,7 +208,8 @@ final class RecordCodec {
                 record.getHealth(),
                 record.getRecovery().isEmpty() ? "off" : record.getRecovery(),
                 record.getBackfillDepth(),
-                record.getWeights());
+                record.getWeights(),
+                record.getLostAfterMillis());
     }
 
     private static long halfLife(long written) {

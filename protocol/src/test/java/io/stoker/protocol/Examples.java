@@ -278,6 +278,7 @@ final class Examples {
         all.put("ClearSuspicion", new Command.ClearSuspicion(AT, 5));
         all.put("SetWitnesses", new Command.SetWitnesses(AT, 5, 2, "9000/ab", List.of(1, 7)));
         all.put("AnnounceStop", new Command.AnnounceStop(AT, 5, "disk#7", 960_000));
+        all.put("AvoidNode", new Command.AvoidNode(AT, 5, List.of(7L, 9L), 4, AT + 300_000));
         all.put("LoseWorkers", new Command.LoseWorkers(AT, 5, "disk#7", 1_500));
         all.put("LoseNode", new Command.LoseNode(AT, 5, "silent for 10 s"));
         all.put("LoseNode.seen", new Command.LoseNode(AT, 5, "silent for 10 s", "disk#7"));

@@ -171,7 +171,8 @@ abstract class RandomCluster extends RandomJobs {
                 text(0, 9),
                 text(1, 9),
                 draws.below(PolicySpec.MAX_BACKFILL_DEPTH + 1),
-                text(0, 99));
+                text(0, 99),
+                draws.below(1_000_000));
     }
 
     GeneratorSpec generator() {

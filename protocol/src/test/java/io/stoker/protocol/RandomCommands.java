@@ -37,7 +37,8 @@ final class RandomCommands extends RandomCluster {
 
     private Command command() {
         long at = number();
-        return switch (draws.below(65)) {
+        return switch (draws.below(66)) {
+            case 65 -> new Command.AvoidNode(at, whole(), list(7, this::number), whole(), number());
             case 60 ->
                     new Command.UpdateJob(
                             at,

@@ -3,6 +3,7 @@ package io.stoker.api.policy;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Values;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 @Doc("The scheduling policies, and the names that each accepts.")
 public record Policy(String apiVersion, String kind, Spec spec, Choices choices) {
@@ -24,7 +25,45 @@ public record Policy(String apiVersion, String kind, Spec spec, Choices choices)
                             "how many waiting jobs conservative backfilling promises a start, up to 100,000; 0 for the default")
                     int backfillDepth,
             @Doc("of the order `learned`: `built-in`, or the checksum of the cluster's own")
-                    String weights) {}
+                    String weights,
+            @Doc(
+                            "how long programs and batch scripts keep running on an unreachable node, such as `2m` or `0`; up to 30 days")
+                    @Nullable String lostAfter) {
+
+        /// The policies of a controller before 0.4.0.
+        public Spec(
+                String order,
+                String place,
+                String backfill,
+                String preemption,
+                String defragment,
+                boolean elastic,
+                boolean strict,
+                int ageingPerHour,
+                double reserveAfterSeconds,
+                double usageHalfLifeSeconds,
+                String health,
+                String recovery,
+                int backfillDepth,
+                String weights) {
+            this(
+                    order,
+                    place,
+                    backfill,
+                    preemption,
+                    defragment,
+                    elastic,
+                    strict,
+                    ageingPerHour,
+                    reserveAfterSeconds,
+                    usageHalfLifeSeconds,
+                    health,
+                    recovery,
+                    backfillDepth,
+                    weights,
+                    null);
+        }
+    }
 
     public record Choices(
             List<String> order,

@@ -26,4 +26,44 @@ public record PolicyChange(
                 @Nullable Integer backfillDepth,
         @Doc("of the order `learned`: the text of a file that `stoker learn` wrote, or `built-in`")
                 @Nullable String weights,
-        @Doc("the same keys, one level down") @Nullable Map<String, Object> spec) {}
+        @Doc("the same keys, one level down") @Nullable Map<String, Object> spec,
+        @Doc(
+                        "how long programs and batch scripts keep running on an unreachable node, such as `2m` or `0`; up to 30 days")
+                @Nullable String lostAfter) {
+
+    /// A change that keeps `lostAfter`.
+    public PolicyChange(
+            @Nullable String order,
+            @Nullable String place,
+            @Nullable String backfill,
+            @Nullable String preemption,
+            @Nullable String defragment,
+            @Nullable Boolean elastic,
+            @Nullable Boolean strict,
+            @Nullable Integer ageingPerHour,
+            @Nullable Double reserveAfterSeconds,
+            @Nullable Double usageHalfLifeSeconds,
+            @Nullable String health,
+            @Nullable String recovery,
+            @Nullable Integer backfillDepth,
+            @Nullable String weights,
+            @Nullable Map<String, Object> spec) {
+        this(
+                order,
+                place,
+                backfill,
+                preemption,
+                defragment,
+                elastic,
+                strict,
+                ageingPerHour,
+                reserveAfterSeconds,
+                usageHalfLifeSeconds,
+                health,
+                recovery,
+                backfillDepth,
+                weights,
+                spec,
+                null);
+    }
+}

@@ -209,7 +209,7 @@ public enum PlantedBug {
     LOST_AFTER_IGNORED(
             10,
             "a job that outlives its node's lease is started elsewhere at once",
-            gives("control.decide.LeaseDecisions", "lost", "millis", 0L)),
+            gives("control.decide.LeaseDecisions", "lost", "lostAfterMillis", 0L)),
     RANK_GIVEN_AWAY_EARLY(
             6,
             "a replacement starts while the worker that it replaces still runs",

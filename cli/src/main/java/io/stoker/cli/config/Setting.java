@@ -435,6 +435,11 @@ public enum Setting {
             "0",
             Kind.BACKFILL_DEPTH,
             "number of pending jobs that conservative backfill plans for, in a new cluster: up to 100000, or 0 for the default"),
+    POLICY_LOST_AFTER(
+            "policy.lostAfter",
+            "2m",
+            Kind.SPAN,
+            "how long programs and batch scripts keep running on an unreachable node, in a new cluster: 0 to 30d"),
     POLICY_PREEMPTION(
             "policy.preemption",
             "off",

@@ -1,6 +1,7 @@
 package io.stoker.cli.config;
 
 import io.stoker.cli.output.Spans;
+import io.stoker.model.LostAfter;
 import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.PolicySpec;
@@ -68,6 +69,8 @@ final class SettingCheck {
             case SPAN -> {
                 if (KEEP_TIMES.contains(setting)) {
                     Spans.millis(value);
+                } else if (setting == Setting.POLICY_LOST_AFTER) {
+                    LostAfter.check(Spans.millis(value));
                 } else {
                     span(value, setting == Setting.NODE_TEST_TIMEOUT ? 24 : 1);
                 }

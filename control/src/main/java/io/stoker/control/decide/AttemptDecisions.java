@@ -137,7 +137,7 @@ final class AttemptDecisions {
                 exit.cause() == Cause.SUCCESS
                         || !leads(worker)
                                 && attempt.workerRetries().isEmpty()
-                                && FailureDecisions.goesOnWithout(job, exit);
+                                && FailureDecisions.goesOnWithout(state, worker, exit);
         boolean begun = attempt.startedAt() != 0;
         if (goesOn && worker.state() == WorkerState.ORDERED) {
             // It ended before its start was reported: it did start.
@@ -167,21 +167,41 @@ final class AttemptDecisions {
             complete(job, attempt, events);
             return;
         }
+        fail(state, at, worker, worst, end, events);
+    }
+
+    /// @param worst the worker whose exit `end` speaks for the gang
+    private static void fail(
+            ClusterState state,
+            long at,
+            Worker worker,
+            Worker worst,
+            WorkerExit end,
+            List<Event> events) {
+        Job job = worker.job();
+        Attempt attempt = worker.attempt();
         String message =
                 attempt.size() == 1
                         ? end.message()
                         : "rank %d: %s"
                                 .formatted(attempt.roster().rankOf(worst.rank()), end.message());
+        var failure =
+                FailureDecisions.judge(
+                        state, at, attempt, end, message, worst.allocation().nodeId());
         events.add(
                 new Event.AttemptEnded(
-                        job.id(), attempt.number(), attempt.epoch(), end.cause(), message));
+                        job.id(),
+                        attempt.number(),
+                        attempt.epoch(),
+                        failure.cause(),
+                        failure.message()));
         for (Worker each : attempt.workers()) {
             if (each.holding() && (each.exited() || each == worker)) {
                 events.add(new Event.AllocationReleased(job.id(), attempt.epoch(), each.rank()));
             }
         }
         SpareDecisions.release(attempt, events);
-        FailureDecisions.after(state, at, job, end, message, worst.allocation().nodeId(), events);
+        events.addAll(failure.consequences());
     }
 
     /// The worker's node enforced a time limit or a deadline while it had no leader.

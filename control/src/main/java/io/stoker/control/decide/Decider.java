@@ -2,6 +2,7 @@ package io.stoker.control.decide;
 
 import io.stoker.control.cost.PriceDecisions;
 import io.stoker.control.kubernetes.ForeignUses;
+import io.stoker.control.node.StartRefusals;
 import io.stoker.control.pool.decide.PoolDecisions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
@@ -75,6 +76,7 @@ public final class Decider {
             case Command.SetWitnesses c -> LeaseDecisions.setWitnesses(state, c);
             case Command.AnnounceStop c -> LeaseDecisions.announceStop(state, c);
             case Command.LoseWorkers c -> LeaseDecisions.loseWorkers(state, c);
+            case Command.AvoidNode c -> Decision.done(StartRefusals.avoid(state, c), c.nodeId());
             case Command.DrainNode c -> NodeDecisions.drain(state, c);
             case Command.UndrainNode c -> NodeDecisions.undrain(state, c);
             case Command.RemoveNode c -> NodeDecisions.remove(state, c);

@@ -1,9 +1,10 @@
 package io.stoker.control.decide;
 
-import io.stoker.control.node.AccountRefusals;
+import io.stoker.control.node.StartRefusals;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
+import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
@@ -28,8 +29,17 @@ final class FailureDecisions {
     private FailureDecisions() {}
 
     /// {@return whether a gang goes on without a worker that failed so}
-    static boolean goesOnWithout(Job job, WorkerExit exit) {
-        return !job.spec().failures().killsOnBadExit() && exit.cause().blame() == Cause.Blame.JOB;
+    static boolean goesOnWithout(ClusterState state, Worker worker, WorkerExit exit) {
+        Job job = worker.job();
+        return !job.spec().failures().killsOnBadExit()
+                && exit.cause().blame() == Cause.Blame.JOB
+                && !(mayTryElsewhere(worker.attempt(), exit)
+                        && StartRefusals.add(
+                                state,
+                                state.lastAt(),
+                                job,
+                                worker.allocation().nodeId(),
+                                new ArrayList<>()));
     }
 
     /// {@return the worker that speaks for a gang whose last worker ends now: the one with the
@@ -44,6 +54,65 @@ final class FailureDecisions {
             }
         }
         return worst;
+    }
+
+    /// How a failed attempt ends, and the events that follow for its job.
+    record Failure(Cause cause, String message, List<Event> consequences) {}
+
+    /// Decides whether a failure of a live attempt is the job's or a node's.
+    static Failure judge(
+            ClusterState state,
+            long at,
+            Attempt attempt,
+            WorkerExit exit,
+            String message,
+            int nodeId) {
+        Job job = attempt.job();
+        var events = new ArrayList<Event>();
+        if (mayTryElsewhere(attempt, exit) && StartRefusals.add(state, at, job, nodeId, events)) {
+            tryElsewhere(state, job, nodeId, events);
+            String node = state.node(nodeId) instanceof Node one ? one.spec().name() : "";
+            return new Failure(
+                    Cause.NODE, "node %s could not start it: %s".formatted(node, message), events);
+        }
+        Optional<Node> silent =
+                LeaseDecisions.silentPeer(state, attempt, exit.cause())
+                        .filter(_ -> !OwnWish.isLast(job, exit));
+        if (silent.isPresent()) {
+            String why =
+                    "node %s is unreachable; %s".formatted(silent.get().spec().name(), message);
+            after(
+                    state,
+                    at,
+                    job,
+                    new WorkerExit(exit.code(), Cause.NODE, why),
+                    why,
+                    silent.get().id(),
+                    events);
+            return new Failure(Cause.NODE, why, events);
+        }
+        after(state, at, job, exit, message, nodeId, events);
+        return new Failure(exit.cause(), message, events);
+    }
+
+    /// A gang that must not run again after a node's failure may have begun on its other nodes.
+    private static boolean mayTryElsewhere(Attempt attempt, WorkerExit exit) {
+        if (!exit.refused() || lacksAccount(exit)) {
+            return false;
+        }
+        Action action =
+                attempt.job()
+                        .spec()
+                        .failures()
+                        .ruleFor(new WorkerExit(exit.code(), Cause.NODE, ""))
+                        .map(Rule::action)
+                        .orElse(Action.RETRY);
+        return attempt.size() == 1 || action != Action.FAIL && action != Action.HOLD;
+    }
+
+    private static void tryElsewhere(ClusterState state, Job job, int nodeId, List<Event> events) {
+        events.add(new Event.JobRequeued(job.id(), Cause.NODE, job.retries(), 0, -1));
+        SpareDecisions.replace(state, job, nodeId, events);
     }
 
     /// Adds what follows for a job whose live attempt ends by a failure.
@@ -98,14 +167,13 @@ final class FailureDecisions {
     /// A node lacks the job's account. No pause is needed, since the next try is elsewhere.
     private static void refused(
             ClusterState state, long at, Job job, String message, int nodeId, List<Event> events) {
-        Optional<String> end = AccountRefusals.add(state, at, job, nodeId, events);
+        Optional<String> end = StartRefusals.addMissingAccount(state, at, job, nodeId, events);
         if (end.isPresent()) {
             String why = message + "; " + end.get();
             JobEnds.finish(
                     job.id(), JobState.FAILED, Cause.NODE, WorkerExit.NO_ACCOUNT, why, events);
         } else {
-            events.add(new Event.JobRequeued(job.id(), Cause.NODE, job.retries(), 0, -1));
-            SpareDecisions.replace(state, job, nodeId, events);
+            tryElsewhere(state, job, nodeId, events);
         }
     }
 
@@ -216,6 +284,11 @@ final class FailureDecisions {
         return cause == Cause.NODE || cause == Cause.GPU || cause == Cause.NETWORK;
     }
 
+    private static boolean wasRefused(Attempt attempt) {
+        return attempt.workers().stream()
+                .anyMatch(worker -> worker.exit() instanceof WorkerExit exit && exit.refused());
+    }
+
     private static long ranMillis(Attempt attempt, long at) {
         return attempt.startedAt() == 0
                 ? 0
@@ -232,7 +305,7 @@ final class FailureDecisions {
         int fruitless = 0;
         for (Attempt attempt : job.attempts().reversed()) {
             if (attempt.live()
-                    || failedByItsPlace(attempt.cause())
+                    || failedByItsPlace(attempt.cause()) && !wasRefused(attempt)
                     || attempt.cause() != null && attempt.cause().blame() == Cause.Blame.JOB) {
                 if (savedMillis(job, attempt, at) > 0) {
                     break;
@@ -261,9 +334,12 @@ final class FailureDecisions {
             return Decision.nothing("job %d may be silent".formatted(job.id()));
         }
         int nodeId = attempt.size() == 1 ? attempt.members().getFirst().allocation().nodeId() : -1;
-        var events = new ArrayList<>(JobEnds.endAttempt(job, attempt, Cause.HANG, c.message()));
         var exit = new WorkerExit(0, Cause.HANG, c.message());
-        after(state, c.at(), job, exit, c.message(), nodeId, events);
+        Failure failure = judge(state, c.at(), attempt, exit, c.message(), nodeId);
+        var events =
+                new ArrayList<>(
+                        JobEnds.endAttempt(job, attempt, failure.cause(), failure.message()));
+        events.addAll(failure.consequences());
         return Decision.done(events, job.id());
     }
 

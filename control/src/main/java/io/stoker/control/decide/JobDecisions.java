@@ -2,7 +2,7 @@ package io.stoker.control.decide;
 
 import io.stoker.control.cost.PriceDecisions;
 import io.stoker.control.kubernetes.ForeignUses;
-import io.stoker.control.node.AccountRefusals;
+import io.stoker.control.node.StartRefusals;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -245,8 +245,8 @@ final class JobDecisions {
                 events.add(delayOver);
             }
         }
-        if (job != null && AccountRefusals.isRetryDue(state, c.at(), job)) {
-            events.add(new Event.RefusedNodesChanged(job.id(), List.of(), 0));
+        if (job != null && StartRefusals.isRetryDue(state, c.at(), job)) {
+            events.add(StartRefusals.cleared(job));
         }
         return events.isEmpty()
                 ? Decision.nothing("job %d does not pause until then".formatted(c.jobId()))

@@ -1,11 +1,14 @@
 package io.stoker.control.decide;
 
+import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
+import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.LostAfter;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.NodeLease;
 import io.stoker.model.NodeState;
 import java.util.ArrayList;
@@ -61,6 +64,12 @@ public final class LeaseDecisions {
             return outdated(c.nodeId());
         }
         List<Event> events = new ArrayList<>();
+        if (state.featureLevel() >= FeatureLevel.RELEASE_0_4 && c.expiredMillis() == 0) {
+            if (node.state() == NodeState.UP) {
+                events.add(new Event.NodeSuspected(node.id()));
+            }
+            events.add(new NodeFaultEvent.NodeLeaseExpired(node.id()));
+        }
         NodeDecisions.loseWorkers(
                 state,
                 c.at(),
@@ -71,9 +80,31 @@ public final class LeaseDecisions {
         return Decision.done(events, node.id());
     }
 
-    /// {@return whether a worker has stopped, so long after the lease of its node expired}
+    /// {@return whether a worker is given up, so long after the lease of its node expired}
     public static boolean lost(Worker worker, long expiredMillis) {
-        return LostAfter.millis(worker.job().spec()) <= expiredMillis;
+        return worker.attempt().lostAfterMillis() <= expiredMillis;
+    }
+
+    /// A gang often fails by itself before the leader gives up its silent node.
+    ///
+    /// @return the node that is to blame for a failure of a live attempt, instead of the job
+    static Optional<Node> silentPeer(ClusterState state, Attempt attempt, Cause cause) {
+        if (state.featureLevel() < FeatureLevel.RELEASE_0_4
+                || attempt.size() == 1
+                || attempt.lostAfterMillis() == 0
+                || cause != Cause.USER_ERROR && cause != Cause.HANG) {
+            return Optional.empty();
+        }
+        for (Worker member : attempt.members()) {
+            if (!member.exited()
+                    && state.node(member.allocation().nodeId()) instanceof Node node
+                    && node.state() == NodeState.SUSPECT
+                    && state.leases().get(node.id()) instanceof NodeLease lease
+                    && lease.stopMillis() == 0) {
+                return Optional.of(node);
+            }
+        }
+        return Optional.empty();
     }
 
     private static boolean current(Node node, String seen) {

@@ -2,6 +2,7 @@ package io.stoker.control.decide;
 
 import io.stoker.control.node.HardwareChanges;
 import io.stoker.control.node.Registration;
+import io.stoker.control.node.StartRefusals;
 import io.stoker.control.pool.decide.NodeIdentity;
 import io.stoker.control.pool.decide.PoolDecisions;
 import io.stoker.control.repair.Quarantine;
@@ -171,6 +172,10 @@ final class NodeDecisions {
         if (node == null || node.state() != NodeState.SUSPECT) {
             return Decision.nothing("node %d is not suspected".formatted(c.nodeId()));
         }
+        if (node.leaseExpired()) {
+            // Its registration stops the workers that were given up.
+            return Decision.nothing("node %d must register again".formatted(c.nodeId()));
+        }
         return Decision.done(List.of(new Event.NodeCleared(node.id())), node.id());
     }
 
@@ -260,6 +265,9 @@ final class NodeDecisions {
             for (Worker victim : victims) {
                 events.add(new Event.AllocationReleased(job.id(), attempt.epoch(), victim.rank()));
             }
+            if (!attempt.live()) {
+                ReplicaDecisions.abandon(attempt, exit.message(), events);
+            }
             return;
         }
         events.add(
@@ -276,7 +284,9 @@ final class NodeDecisions {
         }
         SpareDecisions.release(attempt, events);
         int nodeId = victims.getFirst().allocation().nodeId();
-        FailureDecisions.after(state, at, job, exit, end.get().message(), nodeId, events);
+        if (!ReplicaDecisions.abandon(attempt, exit.message(), events)) {
+            FailureDecisions.after(state, at, job, exit, end.get().message(), nodeId, events);
+        }
     }
 
     static Decision drain(ClusterState state, Command.DrainNode c) {
@@ -328,7 +338,9 @@ final class NodeDecisions {
                         && (Repairs.needsPerson(old.source())
                                 || old.source().equals(c.source())
                                 || c.source().equals(DrainSource.HEALTH_CHECK));
-        return covered || state.featureLevel() < FeatureLevel.RELEASE_0_3
+        return covered
+                        || c.source().equals(DrainSource.FAILING_JOBS)
+                        || state.featureLevel() < FeatureLevel.RELEASE_0_3
                 ? Decision.nothing("automation has drained its share of the nodes")
                 : Decision.done(
                         List.of(new Event.DrainDeferred(c.nodeId(), c.reason(), c.source())),
@@ -340,7 +352,7 @@ final class NodeDecisions {
         if (node == null) {
             return Decision.refused(new Rejection.UnknownNode("number " + c.nodeId()));
         }
-        Decision returned = returnNode(state, node, c);
+        Decision returned = withRefusedJobs(state, c, returnNode(state, node, c));
         if (!(state.deferredDrains().get(node.id()) instanceof DeferredDrain deferred)
                 || PoolDecisions.isPool(state, c.by())
                 || c.by().equals(Quarantine.ACTOR)
@@ -350,6 +362,18 @@ final class NodeDecisions {
         var events = new ArrayList<>(returned.events());
         events.add(new Event.DeferredDrainCancelled(node.id(), c.by()));
         return Decision.done(events, node.id());
+    }
+
+    /// An operator's `undrain` says that the node is repaired, also if jobs have only avoided it.
+    private static Decision withRefusedJobs(
+            ClusterState state, Command.UndrainNode c, Decision returned) {
+        if (c.by().equals(Quarantine.ACTOR) || PoolDecisions.isPool(state, c.by())) {
+            return returned;
+        }
+        var events = new ArrayList<>(returned.events());
+        return events.addAll(StartRefusals.repaired(state, c.nodeId()))
+                ? Decision.done(events, c.nodeId())
+                : returned;
     }
 
     private static Decision returnNode(ClusterState state, Node node, Command.UndrainNode c) {

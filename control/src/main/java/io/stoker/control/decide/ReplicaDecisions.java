@@ -9,6 +9,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.LostAfter;
 import io.stoker.model.Rejection;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
@@ -142,6 +143,20 @@ public final class ReplicaDecisions {
                 0,
                 stop.reason(),
                 events);
+    }
+
+    /// Ends a replica that may still run on an unreachable node. Its service submits another job,
+    /// so that no job runs twice.
+    ///
+    /// @return whether the attempt is that of such a replica
+    static boolean abandon(Attempt attempt, String message, List<Event> events) {
+        Job job = attempt.job();
+        if (attempt.inheritedLostAfterMillis() != LostAfter.UNTIL_REPLACED
+                || job.state().terminal()) {
+            return false;
+        }
+        JobEnds.finish(job.id(), JobState.CANCELLED, Cause.NODE, 0, message, events);
+        return true;
     }
 
     private static boolean hasNewFailure(ServiceStatus before, ServiceStatus after) {

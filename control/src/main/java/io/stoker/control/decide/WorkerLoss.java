@@ -87,7 +87,8 @@ public final class WorkerLoss {
                         new WorkerExit(
                                 exit.code(),
                                 exit.cause(),
-                                exit.message() + "; not replaced: " + obstacle.get()));
+                                exit.message() + "; not replaced: " + obstacle.get(),
+                                exit.refused()));
             }
             if (state.policy().recovers()) {
                 events.add(loss.choice());
@@ -110,7 +111,7 @@ public final class WorkerLoss {
         boolean killed =
                 exit.cause() == Cause.USER_ERROR
                         && (exit.code() == SIGKILL_CODE || exit.code() == SIGTERM_CODE);
-        return exit.cause().blame() == Cause.Blame.JOB && !killed;
+        return exit.cause().blame() == Cause.Blame.JOB && !killed && !exit.refused();
     }
 
     private boolean isRetried() {
@@ -127,6 +128,7 @@ public final class WorkerLoss {
     /// {@return whether the successor of a worker that failed so should run on another node}
     public static boolean avoidsNode(Job job, WorkerExit exit) {
         return exit.cause().blame() == Cause.Blame.INFRASTRUCTURE
+                || exit.refused()
                 || action(job, exit) == FailureRules.Action.AVOID_NODE;
     }
 

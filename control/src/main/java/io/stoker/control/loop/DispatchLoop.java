@@ -14,6 +14,7 @@ import io.stoker.model.Checkpoints;
 import io.stoker.model.Event;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
+import io.stoker.model.LostAfter;
 import io.stoker.model.Order;
 import io.stoker.model.PodEvent;
 import io.stoker.model.Realm;
@@ -429,9 +430,23 @@ public final class DispatchLoop implements Loop {
                         worker.attempt().epoch(),
                         allocation,
                         channels.withChannel(
-                                JobFeature.forNodes(withTimeLeft(now, worker)), worker, state),
+                                JobFeature.forNodes(
+                                        withLostAfter(withTimeLeft(now, worker), worker, state)),
+                                worker,
+                                state),
                         muster.seenBy(worker),
                         muster.recovery()));
+    }
+
+    /// Agents of every release read the job's own label. Pods have no lease.
+    private static JobSpec withLostAfter(JobSpec spec, Worker worker, ClusterState state) {
+        long millis = worker.attempt().inheritedLostAfterMillis();
+        return millis != 0
+                        && state.node(worker.allocation().nodeId()) instanceof Node node
+                        && node.spec().leaseMillis() != 0
+                ? LostAfter.with(
+                        spec, millis == LostAfter.UNTIL_REPLACED ? LostAfter.MAX_MILLIS : millis)
+                : spec;
     }
 
     /// A node counts the time limit from the worker's own start.

@@ -5,7 +5,6 @@ import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.LostAfter;
 import io.stoker.model.NodeLease;
 import io.stoker.model.NodeState;
 import io.stoker.model.RecoveryCommand.ExcludeSilentWorkers;
@@ -195,7 +194,8 @@ public final class LeaseLoop implements Loop {
                 continue;
             }
             if (wasPaused) {
-                heard(now, id);
+                heardAt[id] = Math.max(heardAt[id], now);
+                queries.forgetUnconfirmed(id);
                 continue;
             }
             long silence = now - heardAt[id];
@@ -237,8 +237,7 @@ public final class LeaseLoop implements Loop {
             return;
         }
         node.holders().stream()
-                .filter(one ->
-                        !one.left() && !one.spare() && LostAfter.millis(one.job().spec()) == 0)
+                .filter(one -> !one.left() && !one.spare() && one.attempt().lostAfterMillis() == 0)
                 .map(Worker::attempt)
                 .filter(one -> one.live() && one.workerRetries().isPresent())
                 .distinct()

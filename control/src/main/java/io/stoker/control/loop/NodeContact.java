@@ -54,6 +54,13 @@ final class NodeContact {
                 && lastAt[nodeId] >= silentSince + maxGapMillis;
     }
 
+    /// {@return whether one node has had a gap since this leader last heard another}
+    boolean sharedOutage(long now, int nodeId, int silentId) {
+        long silentSince = silentId < lastAt.length ? lastAt[silentId] : 0;
+        return silentSince != 0
+                && (unbrokenMillis(now, nodeId) == 0 || resumedAt[nodeId] > silentSince);
+    }
+
     /// {@return whether the node has had the chance to report what happened during its last gap}
     boolean caughtUp(long now, int nodeId) {
         return unbrokenMillis(now, nodeId) >= MIN_SPACING_MILLIS;

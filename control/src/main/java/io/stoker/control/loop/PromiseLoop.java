@@ -3,6 +3,7 @@ package io.stoker.control.loop;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.FailingNodesChanged;
 import io.stoker.scheduler.reservation.PromisedPlaces;
 import java.util.List;
 
@@ -48,6 +49,7 @@ public final class PromiseLoop implements Loop {
                         Event.JobReleased.class,
                         Event.NodeSelectorChanged.class,
                         Event.RefusedNodesChanged.class,
+                        FailingNodesChanged.class,
                         Event.TimeLimitChanged.class,
                         Event.JobRequeued.class)) {
             on.event(

@@ -6,6 +6,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.FailingNodesChanged;
 import io.stoker.model.Plan;
 import io.stoker.model.PodEvent;
 import io.stoker.model.PriceEvent;
@@ -305,6 +306,7 @@ public final class SchedulingLoop implements Loop {
                     Event.QueueOfJobChanged _,
                     Event.NodeSelectorChanged _,
                     Event.RefusedNodesChanged _,
+                    FailingNodesChanged _,
                     Event.JobScaled _,
                     PodEvent _,
                     Event.JobRightSized _,

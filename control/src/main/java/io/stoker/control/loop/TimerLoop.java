@@ -1,7 +1,7 @@
 package io.stoker.control.loop;
 
 import io.stoker.control.bounds.StaleTimers;
-import io.stoker.control.node.AccountRefusals;
+import io.stoker.control.node.StartRefusals;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -9,6 +9,7 @@ import io.stoker.control.state.Worker;
 import io.stoker.model.Command;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.Event;
+import io.stoker.model.FailingNodesChanged;
 import io.stoker.model.WorkerState;
 import io.stoker.model.feature.RefusedNodes;
 import java.util.PriorityQueue;
@@ -155,9 +156,10 @@ public final class TimerLoop implements Loop {
         on.event(
                 Event.DependenciesChanged.class,
                 rearming((_, e, _, _) -> addDelays(e.jobId(), e.dependencies())));
-        on.event(
-                Event.RefusedNodesChanged.class,
-                rearming((at, e, state, _) -> watchRefusals(at, state.jobs().get(e.jobId()))));
+        Subscriptions.Handler<Event.JobEvent> refusals =
+                rearming((at, e, state, _) -> watchRefusals(at, state.jobs().get(e.jobId())));
+        on.event(Event.RefusedNodesChanged.class, refusals);
+        on.event(FailingNodesChanged.class, refusals);
         on.timeLimit(rearming((_, e, state, _) -> addLimit(state.jobs().get(e.jobId()))));
     }
 
@@ -195,7 +197,7 @@ public final class TimerLoop implements Loop {
                 switch (next.kind()) {
                     case PAUSE -> actions.propose(new Command.EndPause(now, job.id()));
                     case REFUSALS -> {
-                        if (AccountRefusals.isRetryDue(state, now, job)) {
+                        if (StartRefusals.isRetryDue(state, now, job)) {
                             actions.propose(new Command.EndPause(now, job.id()));
                         }
                     }

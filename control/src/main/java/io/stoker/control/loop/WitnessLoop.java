@@ -4,6 +4,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.model.Event;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.NodeLease;
 import io.stoker.model.Order;
 import java.util.BitSet;
@@ -54,6 +55,9 @@ public final class WitnessLoop implements Loop {
                 });
         on.event(
                 Event.NodeLost.class,
+                (at, e, state, actions) -> gone(at, e.nodeId(), state, actions));
+        on.event(
+                NodeFaultEvent.NodeLeaseExpired.class,
                 (at, e, state, actions) -> gone(at, e.nodeId(), state, actions));
         on.event(
                 Event.NodeRemoved.class,

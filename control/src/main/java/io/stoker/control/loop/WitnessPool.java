@@ -3,7 +3,6 @@ package io.stoker.control.loop;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.model.NodeLease;
-import io.stoker.model.NodeState;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -19,7 +18,7 @@ public final class WitnessPool {
     public WitnessPool(ClusterState state) {
         for (int id : state.leases().keySet()) {
             Node node = state.node(id);
-            if (node != null && node.state() != NodeState.LOST) {
+            if (node != null && !node.leaseExpired()) {
                 racks.computeIfAbsent(rack(node), _ -> new ArrayList<>()).add(id);
                 rackOf.put(id, rack(node));
             }

@@ -5,6 +5,8 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.LostAfter;
 import io.stoker.model.NodeLease;
 import io.stoker.model.Order;
 import java.util.List;
@@ -51,16 +53,33 @@ final class WitnessQueries {
         }
     }
 
+    /// The leader was paused. A heartbeat that waited meanwhile still ends a confirmed inquiry, so
+    /// `lostAfter` need not begin again.
+    void forgetUnconfirmed(int nodeId) {
+        if (inquiries.get(nodeId) instanceof Inquiry inquiry
+                && inquiry.expiredAt == Long.MAX_VALUE) {
+            inquiries.remove(nodeId);
+        }
+    }
+
     /// The lease that the leader gave the node has expired.
     void overdue(long now, Node node, NodeLease lease, Actions actions) {
         Inquiry inquiry = inquiries.computeIfAbsent(node.id(), _ -> new Inquiry(now));
         if (inquiry.expiredAt <= now) {
-            lose(now, node, now - inquiry.expiredAt, actions);
+            lose(now, node, now - inquiry.expiredAt, false, actions);
             return;
         }
+        boolean hasReplica =
+                node.holders().stream()
+                        .anyMatch(one ->
+                                one.attempt().inheritedLostAfterMillis()
+                                        == LostAfter.UNTIL_REPLACED);
         for (int witness : lease.witnesses()) {
             boolean revoke = contact.unbrokenMillis(now, witness) >= REVOKE_AFTER_MILLIS;
-            actions.send(new Order.QueryWitness(witness, node.id(), now, revoke));
+            // A replica must outlast an outage from which its node merely returns last.
+            if (revoke || !hasReplica || !contact.sharedOutage(now, witness, node.id())) {
+                actions.send(new Order.QueryWitness(witness, node.id(), now, revoke));
+            }
         }
     }
 
@@ -83,19 +102,21 @@ final class WitnessQueries {
             if (inquiry.denials.values().stream().filter(d -> d.covers(denial.to())).count()
                     >= needed) {
                 inquiry.expiredAt = now;
-                lose(now, node, 0, actions);
+                lose(now, node, 0, state.featureLevel() >= FeatureLevel.RELEASE_0_4, actions);
                 return;
             }
         }
     }
 
-    private static void lose(long now, Node node, long expiredMillis, Actions actions) {
+    /// @param announce whether to journal the expiry even if no worker ends with it
+    private static void lose(
+            long now, Node node, long expiredMillis, boolean announce, Actions actions) {
         List<Worker> workers = node.holders();
         long lost = workers.stream().filter(w -> LeaseDecisions.lost(w, expiredMillis)).count();
         if (lost == workers.size()) {
             String reason = "silent, and its witnesses confirm that its lease expired";
             actions.propose(new Command.LoseNode(now, node.id(), reason, node.incarnation()));
-        } else if (lost > 0) {
+        } else if (lost > 0 || announce) {
             actions.propose(
                     new Command.LoseWorkers(now, node.id(), node.incarnation(), expiredMillis));
         }

@@ -129,7 +129,9 @@ public final class Repairs {
     }
 
     private static boolean ended(DrainSource source, NodeCheck check) {
-        return source.equals(DrainSource.HOOK) ? check.hooksCleared() : !needsPerson(source);
+        return source.equals(DrainSource.HOOK)
+                ? check.hooksCleared()
+                : !needsPerson(source) && !source.equals(DrainSource.FAILING_JOBS);
     }
 
     private static boolean real(FaultImage fault, int nodeId) {

@@ -259,7 +259,10 @@ public final class AgentProtocol {
         if (id == NOT_REGISTERED) {
             return Optional.empty();
         }
-        Optional<NodeImage> node = controller.node(id).filter(one -> one.state() != NodeState.LOST);
+        Optional<NodeImage> node =
+                controller
+                        .node(id)
+                        .filter(one -> one.state() != NodeState.LOST && one.leaseExpiredAt() == 0);
         if (node.isPresent()) {
             controller.tell(new Input.Heartbeat(id));
             offer.ifPresent(one -> applyDeferred(one, node.get()));

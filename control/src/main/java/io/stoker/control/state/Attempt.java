@@ -3,6 +3,7 @@ package io.stoker.control.state;
 import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
+import io.stoker.model.LostAfter;
 import io.stoker.model.Replacement;
 import io.stoker.model.Roster;
 import io.stoker.model.WorkerImage;
@@ -51,6 +52,9 @@ public final class Attempt {
     /// When the gang last grew or shrank, 0 before.
     long resizedAt;
 
+    /// Fixed at placement: its nodes and the leader must agree, however the policy changes.
+    long inheritedLostAfterMillis;
+
     Roster roster = Roster.NONE;
 
     private final Optional<WorkerRetries> workerRetries;
@@ -90,6 +94,15 @@ public final class Attempt {
 
     public Job job() {
         return workers.getFirst().job;
+    }
+
+    public long inheritedLostAfterMillis() {
+        return inheritedLostAfterMillis;
+    }
+
+    /// {@return how long the leader waits for a worker after its node's lease has expired}
+    public long lostAfterMillis() {
+        return LostAfter.millis(job().spec, inheritedLostAfterMillis);
     }
 
     public Roster roster() {
@@ -248,7 +261,8 @@ public final class Attempt {
                 message,
                 savedMillis,
                 keptMillis,
-                roster);
+                roster,
+                inheritedLostAfterMillis);
     }
 
     public List<Worker> workers() {

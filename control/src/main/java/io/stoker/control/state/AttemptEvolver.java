@@ -2,8 +2,15 @@ package io.stoker.control.state;
 
 import io.stoker.control.bounds.Invariant;
 import io.stoker.model.Event;
+import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.LostAfter;
+import io.stoker.model.Realm;
+import io.stoker.model.ReplicaTemplate;
+import io.stoker.model.Service;
+import io.stoker.model.WorkerRetries;
 import io.stoker.model.WorkerState;
+import io.stoker.model.Workload;
 
 /// Applies the start and the end of attempts and their workers.
 final class AttemptEvolver {
@@ -20,6 +27,7 @@ final class AttemptEvolver {
                 job.id,
                 e.workers().size());
         var attempt = new Attempt(job, e.attempt(), e.epoch(), at, e.workers());
+        attempt.inheritedLostAfterMillis = inheritedLostAfterMillis(state, job);
         for (Worker worker : attempt.all()) {
             Ledger.hold(state, worker);
         }
@@ -34,6 +42,26 @@ final class AttemptEvolver {
         state.scheduling.running().placed(job.pending(), e.epoch(), at, e.workers());
         JobEvolver.unpromise(state, job);
         state.waits.refresh(job);
+    }
+
+    /// Built-in workloads end with their agent, and gangs that replace workers must not wait.
+    private static long inheritedLostAfterMillis(ClusterState state, Job job) {
+        JobSpec spec = job.spec;
+        if (state.policy.lostAfterMillis() == 0
+                || spec.realm() != Realm.REAL
+                || spec.workload() instanceof Workload.Builtin
+                || spec.workload().standsForPods()
+                || spec.labels().containsKey(LostAfter.LABEL)
+                || WorkerRetries.of(spec).isPresent()) {
+            return 0;
+        }
+        Service service =
+                state.services().get(spec.labels().getOrDefault(ReplicaTemplate.SERVICE, ""));
+        boolean replica =
+                service != null
+                        && service.status().replicas().stream()
+                                .anyMatch(one -> one.jobId() == job.id);
+        return replica ? LostAfter.UNTIL_REPLACED : state.policy.lostAfterMillis();
     }
 
     static void ended(ClusterState state, long at, Job job, Event.AttemptEnded e) {

@@ -3,6 +3,7 @@ package io.stoker.control.state;
 import io.stoker.model.DecommissionEvent;
 import io.stoker.model.Event;
 import io.stoker.model.IssuerUserEvent;
+import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.PoolEvent;
 import io.stoker.model.PriceEvent;
 import io.stoker.model.SecretEvent;
@@ -35,6 +36,9 @@ public final class Evolver {
                 JobEvolver.evolve(state, at, e);
                 state.notifications.observe(state, at, e);
             }
+            case NodeFaultEvent.NodeLeaseExpired e ->
+                    NodeEvolver.node(state, e.nodeId()).leaseExpiredAt = at;
+            case NodeFaultEvent.NodeAvoided _ -> {}
             case Event.NodeEvent e -> NodeEvolver.evolve(state, at, e);
             case Event.FaultOpened e -> state.faults.opened(state, at, e);
             case Event.FaultClosed e -> state.faults.closed(state, at, e);

@@ -3,6 +3,7 @@ package io.stoker.control.state;
 import io.stoker.control.bounds.Invariant;
 import io.stoker.model.Checkpoints;
 import io.stoker.model.Event;
+import io.stoker.model.FailingNodesChanged;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeSelector;
@@ -14,6 +15,7 @@ import io.stoker.model.feature.OperatorSetting;
 import io.stoker.model.feature.RefusedNodes;
 import io.stoker.model.reason.CancelSource;
 import io.stoker.scheduler.reservation.Claims;
+import java.util.List;
 import java.util.Optional;
 
 /// Applies the events of jobs, and keeps the queue in line with them.
@@ -66,11 +68,8 @@ final class JobEvolver {
                                     marked(state, job, OperatorSetting.NODES, e.by()),
                                     e.role(),
                                     e.selector()));
-            case Event.RefusedNodesChanged e ->
-                    nodesChanged(
-                            state,
-                            job,
-                            new RefusedNodes(e.nodeIds(), e.retryAt()).applyTo(job.spec));
+            case Event.RefusedNodesChanged e -> refuse(state, job, e.nodeIds(), e.retryAt(), false);
+            case FailingNodesChanged e -> refuse(state, job, e.nodeIds(), e.retryAt(), true);
             case Event.TimeLimitChanged e -> timeLimitChanged(state, job, e.limitMillis());
             case Event.QueueOfJobChanged e -> queueChanged(state, job, e);
             case Event.JobRightSized e -> respecify(state, job, e.size().applyTo(job.spec));
@@ -287,6 +286,11 @@ final class JobEvolver {
         }
         Invariant.require(
                 state.finished.removeFirstOccurrence(job), "job %d is not finished", job.id, 0);
+    }
+
+    private static void refuse(
+            ClusterState state, Job job, List<Integer> nodeIds, long retryAt, boolean failing) {
+        nodesChanged(state, job, new RefusedNodes(nodeIds, retryAt).applyTo(job.spec, failing));
     }
 
     private static void nodesChanged(ClusterState state, Job job, JobSpec spec) {

@@ -27,6 +27,7 @@ public final class Node {
     boolean drained;
     String drainReason = "";
     DrainSource drainSource = DrainSource.OPERATOR;
+    long leaseExpiredAt;
     String incarnation;
     long faultyGpus;
 
@@ -50,10 +51,11 @@ public final class Node {
         drained = image.drained();
         drainReason = image.drainReason();
         drainSource = image.drainSource();
+        leaseExpiredAt = image.leaseExpiredAt();
         faultyGpus = image.faultyGpus();
     }
 
-    boolean open() {
+    public boolean open() {
         return state == NodeState.UP && !drained;
     }
 
@@ -204,6 +206,11 @@ public final class Node {
         return drained && !drainedForTest();
     }
 
+    /// {@return whether its lease has expired, so that it must register again}
+    public boolean leaseExpired() {
+        return state == NodeState.LOST || leaseExpiredAt != 0;
+    }
+
     public DrainSource drainSource() {
         return drainSource;
     }
@@ -244,6 +251,7 @@ public final class Node {
                 free.heldMemoryMib(id),
                 free.heldNetworkMbps(id),
                 free.heldScratchMib(id),
-                drainSource);
+                drainSource,
+                leaseExpiredAt);
     }
 }

@@ -24,6 +24,7 @@ final class NodeEvolver {
             case Event.NodeSuspected e ->
                     moveNode(state, at, e.nodeId(), NodeState.SUSPECT, "silent");
             case Event.NodeCleared e -> moveNode(state, at, e.nodeId(), NodeState.UP, "");
+
             case Event.NodeLeaseChanged e -> {
                 state.leases.put(e.lease().nodeId(), e.lease());
                 Node node = node(state, e.lease().nodeId());
@@ -156,6 +157,7 @@ final class NodeEvolver {
             state.tally.moves(at, node.spec, node.state, to);
         }
         node.state = to;
+        node.leaseExpiredAt = 0;
         node.stateReason = reason;
         state.free.setOpen(node.id, node.open());
     }

@@ -196,6 +196,7 @@ public final class StateRestorer {
         attempt.savedMillis = image.savedMillis();
         attempt.keptMillis = image.keptMillis();
         attempt.roster = image.roster();
+        attempt.inheritedLostAfterMillis = image.inheritedLostAfterMillis();
         for (int rank = 0; rank < image.workers().size(); rank++) {
             Worker worker = attempt.at(rank);
             WorkerImage was = image.workers().get(rank);

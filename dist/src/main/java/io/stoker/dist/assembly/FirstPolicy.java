@@ -48,7 +48,7 @@ final class FirstPolicy {
         if (!Files.exists(marker(plan))) {
             return;
         }
-        PolicySpec policy = configured(plan.settings());
+        PolicySpec policy = configured(plan.settings()).withLostAfterMillis(lostAfterMillis(plan));
         // A power cut can bring a deleted marker back.
         boolean untouched =
                 shell.views().policy().equals(PolicySpec.DEFAULT)
@@ -63,6 +63,13 @@ final class FirstPolicy {
             }
         }
         Files.delete(marker(plan));
+    }
+
+    /// The demo kills its own agents to show a recovery.
+    private static long lostAfterMillis(ClusterPlan plan) {
+        return plan.demo().isPresent() && plan.settings().builtIn(Setting.POLICY_LOST_AFTER)
+                ? 0
+                : plan.settings().millis(Setting.POLICY_LOST_AFTER);
     }
 
     private static Path marker(ClusterPlan plan) {

@@ -1,7 +1,9 @@
 package io.stoker.dist.doctor;
 
 import io.stoker.api.cluster.ControllerMember;
+import io.stoker.cli.config.Setting;
 import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.output.Spans;
 import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
@@ -43,6 +45,7 @@ public final class ClusterChecks {
             clock(connection.transport(), connection.server()).ifPresent(checks::add);
             checks.add(controllers(client));
             checks.add(nodes(client));
+            newDefaults(client).ifPresent(checks::add);
             gateway(client).ifPresent(checks::add);
             SharingCheck.of(() -> client).ifPresent(checks::add);
         } catch (ClientException | CliFailure failed) {
@@ -142,6 +145,17 @@ public final class ClusterChecks {
         return down.isEmpty()
                 ? Check.ok("nodes", "none of %d is down".formatted(all.size()))
                 : Check.note("nodes", "down: " + some(down), "run `sudo stoker doctor` there");
+    }
+
+    /// An upgraded cluster keeps its policies.
+    private static Optional<Check> newDefaults(StokerClient client) {
+        return Optional.ofNullable(client.policy().value().spec().lostAfter())
+                .filter(value -> Spans.millis(value) == 0)
+                .map(_ ->
+                        Check.note(
+                                "policies",
+                                "lostAfter is 0, so a few seconds without a network restart a node's jobs",
+                                "stoker policy lostAfter=" + Setting.POLICY_LOST_AFTER.builtIn()));
     }
 
     private static Optional<Check> gateway(StokerClient client) {

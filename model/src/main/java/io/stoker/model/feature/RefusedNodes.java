@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The nodes that have refused a job because they lack its user's account. Stored as a label, which
-/// counts from feature level 14 on.
+/// The nodes that a job stays off: they lack its user's account or, from feature level 16 on, are
+/// *failing* it for another reason. Stored as a label, which counts from level 14 on.
 ///
 /// @param retryAt when they are tried again, epoch ms
 public record RefusedNodes(List<Integer> nodeIds, long retryAt) {
@@ -21,8 +21,11 @@ public record RefusedNodes(List<Integer> nodeIds, long retryAt) {
 
     public static final RefusedNodes NONE = new RefusedNodes(List.of(), 0);
 
+    private static final String FAILING = " failing";
     private static final Pattern FORMAT =
-            Pattern.compile("(\\d{1,9}(?:,\\d{1,9}){0,%d}) until (\\d{1,18})".formatted(MAX_NODES));
+            Pattern.compile(
+                    "(\\d{1,9}(?:,\\d{1,9}){0,%d}) until (\\d{1,18})(?:%s)?"
+                            .formatted(MAX_NODES, FAILING));
 
     public RefusedNodes {
         nodeIds = nodeIds.stream().distinct().sorted().toList();
@@ -45,10 +48,21 @@ public record RefusedNodes(List<Integer> nodeIds, long retryAt) {
         return nodeIds.isEmpty();
     }
 
+    /// {@return whether a job's last refusal had another reason than a missing account}
+    public static boolean areFailing(JobSpec job) {
+        return job.labels().getOrDefault(LABEL, "").endsWith(FAILING);
+    }
+
     public JobSpec applyTo(JobSpec job) {
+        return applyTo(job, false);
+    }
+
+    public JobSpec applyTo(JobSpec job, boolean failing) {
         String ids = nodeIds.stream().map(String::valueOf).collect(Collectors.joining(","));
         var labels = new TreeMap<>(job.labels());
-        labels.compute(LABEL, (_, _) -> isEmpty() ? null : ids + " until " + retryAt);
+        labels.compute(
+                LABEL,
+                (_, _) -> isEmpty() ? null : ids + " until " + retryAt + (failing ? FAILING : ""));
         return job.withLabels(labels);
     }
 }

@@ -15,6 +15,7 @@ public record DrainSource(Kind kind, String pool) {
     public static final DrainSource NODE_TEST = new DrainSource(Kind.NODE_TEST, "");
     public static final DrainSource STUCK_WORKER = new DrainSource(Kind.STUCK_WORKER, "");
     public static final DrainSource HOOK = new DrainSource(Kind.HOOK, "");
+    public static final DrainSource FAILING_JOBS = new DrainSource(Kind.FAILING_JOBS, "");
     public static final DrainSource KUBERNETES = new DrainSource(Kind.KUBERNETES, "");
 
     public enum Kind {
@@ -42,7 +43,7 @@ public record DrainSource(Kind kind, String pool) {
         return new DrainSource(Kind.POOL, pool);
     }
 
-    /// {@return whether an agent's report caused the drain}
+    /// {@return whether agents' reports caused the drain}
     public boolean isAutomatic() {
         return switch (kind) {
             case HEALTH_CHECK, DISK_FULL, KERNEL_LOG, HOOK, NOT_READY, STUCK_WORKER -> true;

@@ -37,7 +37,7 @@ public final class Rules {
     /// A waiting job shows the reason of the first rule that refuses it.
     private static final List<Entry> ALL =
             List.of(
-                    new Entry(AccountRule::new, When.REFUSED_NODES, AccountRule::scope),
+                    new Entry(RefusedNodesRule::new, When.REFUSED_NODES, RefusedNodesRule::scope),
                     new Entry(ReservationRule::new, When.ALWAYS, ReservationRule::scope),
                     new Entry(MaintenanceRule::new, When.RESERVATIONS, null),
                     new Entry(SelectorRule::new, When.ALWAYS, SelectorRule::scope),

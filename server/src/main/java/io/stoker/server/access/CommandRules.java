@@ -139,6 +139,7 @@ final class CommandRules {
                     Command.SetWitnesses _,
                     Command.AnnounceStop _,
                     Command.LoseWorkers _,
+                    Command.AvoidNode _,
                     Command.RunSchedule _,
                     Command.TurnReservation _,
                     Command.SetSigningKey _,

@@ -13,6 +13,7 @@ import io.stoker.model.GeneratorSpec;
 import io.stoker.model.IssuerUserEvent;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
+import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.NodeImage;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
@@ -140,6 +141,7 @@ final class GuardedViews implements Views {
                     SecretEvent _ ->
                     who.unlimited();
             case Event.NodeEvent _,
+                    NodeFaultEvent _,
                     Event.FaultEvent _,
                     Event.ReservationEvent _,
                     DecommissionEvent _,

@@ -2,7 +2,9 @@ package io.stoker.server.access;
 
 import io.stoker.model.DecommissionEvent;
 import io.stoker.model.Event;
+import io.stoker.model.FailingNodesChanged;
 import io.stoker.model.IssuerUserEvent;
+import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.PodEvent;
 import io.stoker.model.PoolEvent;
 import io.stoker.model.PriceEvent;
@@ -37,6 +39,8 @@ final class PrivateEvents {
                     Event.KeyForgotten _,
                     Event.FaultOpened _,
                     Event.FaultClosed _,
+                    NodeFaultEvent.NodeLeaseExpired _,
+                    NodeFaultEvent.NodeAvoided _,
                     Event.QueueChanged _,
                     Event.QueueDeleted _,
                     Event.ScheduleDeleted _,
@@ -105,6 +109,7 @@ final class PrivateEvents {
                     Event.QueueOfJobChanged _,
                     Event.NodeSelectorChanged _,
                     Event.RefusedNodesChanged _,
+                    FailingNodesChanged _,
                     Event.JobScaled _,
                     Event.JobRightSized _,
                     Event.RecoveryChosen _,

@@ -114,7 +114,8 @@ final class PrivateFields {
                         attempt.message()),
                 attempt.savedMillis(),
                 attempt.keptMillis(),
-                hidden(attempt.roster()));
+                hidden(attempt.roster()),
+                attempt.inheritedLostAfterMillis());
     }
 
     private static Roster hidden(Roster roster) {

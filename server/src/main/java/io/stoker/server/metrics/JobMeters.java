@@ -39,6 +39,7 @@ final class JobMeters {
     final Counter lostWork;
     final Counter transitions;
     final Counter faults;
+    final Counter refusedStarts;
     final Histogram queueWait;
     final Histogram startup;
     final Histogram run;
@@ -205,6 +206,12 @@ final class JobMeters {
                         "from",
                         "to",
                         "reason");
+        refusedStarts =
+                counter(
+                        registry,
+                        "stoker_refused_starts_total",
+                        "Workers that a node could not start, and that another might",
+                        "node");
         faults =
                 counter(
                         registry,

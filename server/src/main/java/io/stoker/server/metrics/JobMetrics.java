@@ -113,8 +113,7 @@ final class JobMetrics implements Views.EventListener {
             case Event.QueueOfJobChanged e when jobs.get(e.jobId()) instanceof JobTrack job ->
                     job.queue = e.queue();
             case PodEvent e -> podsChanged(at, e);
-            case Event.WorkerExited e ->
-                    held(e.epoch(), e.rank()).ifPresent(hold -> hold.exit = e.exit().cause());
+            case Event.WorkerExited e -> exited(e);
             case Event.DeadlineAtRisk e -> {
                 JobTrack job = jobs.get(e.jobId());
                 if (job != null) {
@@ -152,6 +151,17 @@ final class JobMetrics implements Views.EventListener {
             default -> {
                 // Counted by type only.
             }
+        }
+    }
+
+    private void exited(Event.WorkerExited e) {
+        held(e.epoch(), e.rank()).ifPresent(hold -> hold.exit = e.exit().cause());
+        if (e.exit().refused()) {
+            Ranks.of(views, e.jobId(), e.epoch()).workers().stream()
+                    .skip(e.rank())
+                    .findFirst()
+                    .flatMap(worker -> views.node(worker.allocation().nodeId()))
+                    .ifPresent(node -> meters.refusedStarts.labelValues(node.spec().name()).inc());
         }
     }
 

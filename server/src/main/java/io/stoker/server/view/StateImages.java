@@ -8,6 +8,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.HeldName;
 import io.stoker.model.JobImage;
+import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeTestStatus;
 import io.stoker.model.PodEvent;
@@ -90,6 +91,7 @@ final class StateImages {
         switch (event) {
             case Event.JobEvent e -> touchJob(e, state);
             case Event.NodeEvent e -> touchedNodes.add(e.nodeId());
+            case NodeFaultEvent e -> touchedNodes.add(e.nodeId());
             case Event.FaultEvent e -> {
                 touchedFaults.add(e.faultId());
                 state.fault(e.faultId()).ifPresent(fault -> touchedNodes.add(fault.nodeId()));

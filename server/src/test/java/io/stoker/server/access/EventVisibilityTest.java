@@ -9,6 +9,7 @@ import io.stoker.model.Event;
 import io.stoker.model.IssuerUserEvent;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
+import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.NodeLocations;
 import io.stoker.model.Pool;
 import io.stoker.model.PoolEvent;
@@ -63,6 +64,7 @@ class EventVisibilityTest {
                                     PoolStatus.NEW),
                             "root"),
                     new Event.NodeSuspected(0),
+                    new NodeFaultEvent.NodeLeaseExpired(0),
                     new Event.FaultClosed(1, "root"),
                     new Event.ReservationEnded("talk", ""),
                     new Event.PowerBudgetDeleted(Level.CLUSTER, "", "root"),

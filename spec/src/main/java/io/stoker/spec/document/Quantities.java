@@ -90,6 +90,18 @@ public final class Quantities {
         }
     }
 
+    /// {@return a duration in the largest unit that is exact, such as `90s` or `2m`}
+    public static String durationText(long millis) {
+        if (millis % 1_000 != 0) {
+            return millis + "ms";
+        }
+        long seconds = millis / 1_000;
+        if (seconds == 0 || seconds % 60 != 0) {
+            return seconds + "s";
+        }
+        return seconds % 3_600 == 0 ? seconds / 3_600 + "h" : seconds / 60 + "m";
+    }
+
     private static int timeUnit(String name) {
         int unit = TIME_UNITS.size() - 1;
         while (unit >= 0 && !TIME_UNITS.get(unit).names().matcher(name).matches()) {

@@ -11,6 +11,7 @@ import io.stoker.model.AttemptImage;
 import io.stoker.model.JobImage;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.feature.RefusedNodes;
 import io.stoker.scheduler.cost.BetterHours;
 import io.stoker.scheduler.explain.Standing;
 import io.stoker.server.api.job.JobShape;
@@ -54,7 +55,8 @@ public final class WhyShape {
                 standing.map(WhyShape::position).orElse(waits ? position(job) : null),
                 waits ? all.getFirst() : null,
                 all,
-                waits ? summary(primary, all.getFirst().message()) : summary(job),
+                (waits ? summary(primary, all.getFirst().message()) + refusal(job) : summary(job))
+                        + SilentNodes.note(job, views, now),
                 views.decision(job.id()).map(DecisionId::toString).orElse(null),
                 JobShape.deadline(job),
                 advice.map(tried -> !tried.startsNow().isEmpty()).orElse(null),
@@ -81,6 +83,13 @@ public final class WhyShape {
                 .filter(more -> !more.code().equals(primary.code()))
                 .forEach(more -> all.add(AdviceShape.reason(more)));
         return all;
+    }
+
+    /// A mistyped path looks like a node's fault until the other nodes have had room to try it.
+    private static String refusal(JobImage job) {
+        return RefusedNodes.areFailing(job.spec()) && !job.attempts().isEmpty()
+                ? "; last attempt: " + job.attempts().getLast().message()
+                : "";
     }
 
     private static Why.HistoryEntry ended(AttemptImage attempt) {

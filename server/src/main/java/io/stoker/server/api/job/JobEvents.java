@@ -8,6 +8,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Checkpoints;
 import io.stoker.model.Event;
+import io.stoker.model.FailingNodesChanged;
 import io.stoker.model.JobState;
 import io.stoker.model.PodEvent;
 import io.stoker.model.Promise;
@@ -60,6 +61,7 @@ final class JobEvents {
             case Event.TimeLimitChanged e -> limitChanged(job, e);
             case Event.QueueOfJobChanged e -> queueChanged(job, e);
             case Event.NodeSelectorChanged e -> selectorChanged(job, e);
+            case FailingNodesChanged e -> failing(job, e, views);
             case Event.RefusedNodesChanged e -> refused(job, e, views);
             case Event.JobRightSized e ->
                     EventText.of(
@@ -132,6 +134,16 @@ final class JobEvents {
                 ? of("%s may try the nodes that lacked its account again", job)
                 : of(
                                 "%s stays off %s, where its user has no account",
+                                job, String.join(", ", nodes))
+                        .with("retryAt", Json.time(e.retryAt()));
+    }
+
+    private static EventText failing(String job, FailingNodesChanged e, Views views) {
+        List<String> nodes = e.nodeIds().stream().map(id -> Names.node(views, id)).toList();
+        return nodes.isEmpty()
+                ? of("%s may try all nodes again", job)
+                : of(
+                                "%s stays off %s, where it or similar work could not run",
                                 job, String.join(", ", nodes))
                         .with("retryAt", Json.time(e.retryAt()));
     }

@@ -6,6 +6,7 @@ import static io.stoker.server.api.resource.EventText.tail;
 import io.stoker.model.Allocation;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
+import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.NodeLease;
 import io.stoker.model.NodeTestStatus;
 import io.stoker.model.PodEvent;
@@ -109,5 +110,22 @@ final class NodeEvents {
                             .mapToInt(FaultImage::nodeId);
             default -> IntStream.of(EventShape.nodeOf(event)).filter(id -> id >= 0);
         };
+    }
+
+    static EventText describe(NodeFaultEvent event, Views views) {
+        String node = Names.node(views, event.nodeId());
+        EventText text =
+                switch (event) {
+                    case NodeFaultEvent.NodeLeaseExpired _ ->
+                            of(
+                                    "the lease of node %s has expired; its jobs move after their lostAfter",
+                                    node);
+                    case NodeFaultEvent.NodeAvoided e ->
+                            of(
+                                            "node %s failed %d jobs of one user whose work runs elsewhere; that user's jobs avoid it",
+                                            node, e.failures())
+                                    .with("untilAt", Json.time(e.untilAt()));
+                };
+        return text.warning(true).with("nodeId", event.nodeId());
     }
 }

@@ -18,6 +18,7 @@ import io.stoker.model.DecommissionEvent;
 import io.stoker.model.Event;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuSpec;
+import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.Rejection;
@@ -176,6 +177,7 @@ public final class NodeRoutes implements ResourceApi {
         return List.of(
                 new EventFamily<>(
                         Event.NodeEvent.class, event -> NodeEvents.describe(event, views)),
+                new EventFamily<>(NodeFaultEvent.class, event -> NodeEvents.describe(event, views)),
                 new EventFamily<>(DecommissionEvent.class, NodeRoutes::describe));
     }
 

@@ -19,6 +19,7 @@ import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.view.Views;
 import io.stoker.spec.document.Fields;
+import io.stoker.spec.document.Quantities;
 import io.stoker.spec.text.WeightsFile;
 import java.util.List;
 import java.util.Optional;
@@ -74,7 +75,8 @@ public final class PolicyRoutes implements ResourceApi {
                         now.healthMode(),
                         now.recovery(),
                         now.backfillDepth(),
-                        weightsName(now)),
+                        weightsName(now),
+                        Quantities.durationText(now.lostAfterMillis())),
                 new Policy.Choices(
                         Policies.orderNames(),
                         Policies.placementNames(),
@@ -99,6 +101,9 @@ public final class PolicyRoutes implements ResourceApi {
         }
         if (wanted.order().equals(PolicySpec.LEARNED_ORDER) || !wanted.weights().isEmpty()) {
             asking.requireFeatureLevel(FeatureLevel.SEVENTH, "learned orders");
+        }
+        if (wanted.lostAfterMillis() != 0) {
+            asking.requireFeatureLevel(FeatureLevel.RELEASE_0_4, "defaults for lostAfter");
         }
         if (!wanted.equals(before)) {
             asking.ask(at -> new Command.SetPolicy(at, wanted, Callers.by(request)));
@@ -143,8 +148,12 @@ public final class PolicyRoutes implements ResourceApi {
                         .withUsageHalfLifeMillis(
                                 fields.thousandths("usageHalfLifeSeconds", 0, MAX_MILLIS)
                                         .orElse(before.usageHalfLifeMillis()));
+        long lostAfterMillis = fields.durationMillis("lostAfter").orElse(before.lostAfterMillis());
+        PolicySpec whole =
+                fields.made(
+                        "lostAfter", changed, () -> changed.withLostAfterMillis(lostAfterMillis));
         inner.ifPresent(Fields::finish);
-        return changed;
+        return whole;
     }
 
     private static String weightsName(PolicySpec policy) {

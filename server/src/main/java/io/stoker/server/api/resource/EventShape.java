@@ -5,6 +5,7 @@ import static io.stoker.api.ApiVersion.V1;
 import io.stoker.api.cluster.ClusterEvent;
 import io.stoker.api.cluster.EventList;
 import io.stoker.model.Event;
+import io.stoker.model.NodeFaultEvent;
 import io.stoker.server.http.Json;
 import io.stoker.server.http.Listing;
 import io.stoker.server.http.Reply;
@@ -102,6 +103,7 @@ public final class EventShape {
     public static int nodeOf(Event event) {
         return switch (event) {
             case Event.NodeEvent e -> e.nodeId();
+            case NodeFaultEvent e -> e.nodeId();
             case Event.FaultOpened e -> e.nodeId();
             default -> -1;
         };

@@ -8,11 +8,13 @@ import java.util.BitSet;
 import java.util.List;
 
 /// A job stays off its [RefusedNodes].
-record AccountRule(RuleContext context) implements Rule {
+record RefusedNodesRule(RuleContext context) implements Rule {
 
     static String scope(JobSpec job) {
         RefusedNodes refused = RefusedNodes.of(job);
-        return refused.isEmpty() ? "" : refused.nodeIds().toString();
+        return refused.isEmpty()
+                ? ""
+                : refused.nodeIds() + (RefusedNodes.areFailing(job) ? "f" : "");
     }
 
     @Override
@@ -30,7 +32,11 @@ record AccountRule(RuleContext context) implements Rule {
                 names.add(context.free().spec(node).orElseThrow().name());
             }
         }
-        out.nodes(nodes, new AccountMissing(names));
+        out.nodes(
+                nodes,
+                RefusedNodes.areFailing(run.spec())
+                        ? new FailingNodes(names)
+                        : new AccountMissing(names));
     }
 
     record AccountMissing(List<String> nodes) implements PendingReason.Further {
@@ -42,6 +48,19 @@ record AccountRule(RuleContext context) implements Rule {
         @Override
         public String message() {
             return "its user has no account on %s, so it waits for other nodes"
+                    .formatted(String.join(", ", nodes));
+        }
+    }
+
+    record FailingNodes(List<String> nodes) implements PendingReason.Further {
+        @Override
+        public String code() {
+            return "FailingNodes";
+        }
+
+        @Override
+        public String message() {
+            return "it or similar work could not run on %s, so it waits for other nodes"
                     .formatted(String.join(", ", nodes));
         }
     }

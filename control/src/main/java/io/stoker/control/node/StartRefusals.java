@@ -1,0 +1,216 @@
+package io.stoker.control.node;
+
+import io.stoker.control.repair.Quarantine;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
+import io.stoker.control.state.Node;
+import io.stoker.model.Command;
+import io.stoker.model.Event;
+import io.stoker.model.FailingNodesChanged;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobSpec;
+import io.stoker.model.NodeFaultEvent;
+import io.stoker.model.PendingReason;
+import io.stoker.model.WorkerState;
+import io.stoker.model.feature.RefusedNodes;
+import io.stoker.scheduler.placement.EmptyCluster;
+import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.rule.Exclusions;
+import io.stoker.scheduler.rule.RuleView;
+import io.stoker.scheduler.rule.Rules;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Decides how a job's [RefusedNodes] change.
+public final class StartRefusals {
+
+    private static final long MIN_RETRY_MILLIS = 5 * 60_000;
+
+    /// Bounds on how many refusals of a job that has never run are put down to broken nodes.
+    private static final int MIN_BROKEN_NODES = 2;
+
+    private static final int MAX_BROKEN_NODES = 8;
+
+    private StartRefusals() {}
+
+    /// Adds the events that keep a job, and the further tasks of its array, off a node that lacks
+    /// its account.
+    ///
+    /// @return why the job fails instead
+    public static Optional<String> addMissingAccount(
+            ClusterState state, long at, Job job, int nodeId, List<Event> events) {
+        List<Integer> ids = with(job, nodeId);
+        if (ids.size() >= RefusedNodes.MAX_NODES) {
+            return Optional.of(
+                    "%d nodes have refused it; set nodeSelector to those with the account"
+                            .formatted(ids.size()));
+        }
+        if (!fitsWithout(state, job.spec(), ids)) {
+            return Optional.of("too few other nodes could run it");
+        }
+        keepOff(at, job, ids, false, events);
+        return Optional.empty();
+    }
+
+    /// The same for a node that could not start the job for another reason.
+    ///
+    /// @return false when the job has tried enough nodes, so that the failure is its own
+    public static boolean add(
+            ClusterState state, long at, Job job, int nodeId, List<Event> events) {
+        List<Integer> ids = with(job, nodeId);
+        Job whole = job.array() instanceof Job array ? array : job;
+        boolean hasRun = whole.firstStartedAt() != 0;
+        long plausible =
+                Math.clamp(
+                        Quarantine.maxDrained(state.nodesByName().size()),
+                        MIN_BROKEN_NODES,
+                        MAX_BROKEN_NODES);
+        // A likely typo still tries idle nodes, but neither waits for busy ones nor preempts there.
+        boolean mayWait = hasRun || ids.size() <= plausible;
+        if (ids.size() < RefusedNodes.MAX_NODES
+                && fitsWithout(state, job.spec(), mayWait ? ids : withBusy(state, job, ids))) {
+            keepOff(at, job, ids, true, events);
+            return true;
+        }
+        // One task that starts nowhere says nothing about the nodes.
+        if (whole != job
+                && hasRun
+                && !whole.state().terminal()
+                && RefusedNodes.areFailing(whole.spec())) {
+            events.add(cleared(whole));
+        }
+        return false;
+    }
+
+    /// {@return the events that keep waiting jobs off a failing node} A job that needs the node
+    /// keeps it.
+    public static List<Event> avoid(ClusterState state, Command.AvoidNode c) {
+        var events = new ArrayList<Event>();
+        if (state.node(c.nodeId()) == null) {
+            return events;
+        }
+        if (c.failures() > 0) {
+            events.add(new NodeFaultEvent.NodeAvoided(c.nodeId(), c.failures(), c.untilAt()));
+        }
+        for (long id : c.jobIds()) {
+            if (state.jobs().get(id) instanceof Job job && isUnplaced(job)) {
+                RefusedNodes before = RefusedNodes.of(job.spec());
+                List<Integer> ids = with(job, c.nodeId());
+                if (!ids.equals(before.nodeIds())
+                        && ids.size() < RefusedNodes.MAX_NODES
+                        && fitsWithout(state, job.spec(), ids)) {
+                    events.add(changed(job, ids, Math.max(c.untilAt(), before.retryAt()), true));
+                }
+            }
+        }
+        return events;
+    }
+
+    /// {@return the events that let all waiting jobs try a repaired node again}
+    public static List<Event> repaired(ClusterState state, int nodeId) {
+        var events = new TreeMap<Long, Event>();
+        if (state.featureLevel() >= FeatureLevel.RELEASE_0_4
+                && state.scheduling().windows().selections().anyRefused()) {
+            state.jobs()
+                    .forEach(job -> {
+                        RefusedNodes refused = RefusedNodes.of(job.spec());
+                        if (isUnplaced(job) && refused.nodeIds().contains(nodeId)) {
+                            List<Integer> rest =
+                                    refused.nodeIds().stream().filter(id -> id != nodeId).toList();
+                            events.put(
+                                    job.id(),
+                                    changed(
+                                            job,
+                                            rest,
+                                            refused.retryAt(),
+                                            RefusedNodes.areFailing(job.spec())));
+                        }
+                    });
+        }
+        return List.copyOf(events.values());
+    }
+
+    /// {@return whether a job, or tasks of an array, may yet be placed anywhere}
+    public static boolean isUnplaced(Job job) {
+        return !job.state().terminal() && job.liveAttempt() == null && !job.claimed();
+    }
+
+    /// {@return the event that lets a job try all nodes again}
+    public static Event cleared(Job job) {
+        return changed(job, List.of(), 0, RefusedNodes.areFailing(job.spec()));
+    }
+
+    private static Event changed(Job job, List<Integer> ids, long retryAt, boolean failing) {
+        return failing
+                ? new FailingNodesChanged(job.id(), ids, retryAt)
+                : new Event.RefusedNodesChanged(job.id(), ids, retryAt);
+    }
+
+    private static List<Integer> with(Job job, int nodeId) {
+        var nodes = new TreeSet<>(RefusedNodes.of(job.spec()).nodeIds());
+        nodes.add(nodeId);
+        if (job.array() instanceof Job array) {
+            nodes.addAll(RefusedNodes.of(array.spec()).nodeIds());
+        }
+        return List.copyOf(nodes);
+    }
+
+    private static List<Integer> withBusy(ClusterState state, Job job, List<Integer> ids) {
+        var all = new ArrayList<>(ids);
+        for (Node node : state.knownNodes()) {
+            if (!node.open()
+                    || node.holders().stream()
+                            .anyMatch(worker ->
+                                    worker.job() != job && worker.state() != WorkerState.ORDERED)) {
+                all.add(node.id());
+            }
+        }
+        return all;
+    }
+
+    private static void keepOff(
+            long at, Job job, List<Integer> ids, boolean failing, List<Event> events) {
+        // The time doubles, so that it outlasts any wait for the next node's answer in the end.
+        long retryAt = at + Math.max(MIN_RETRY_MILLIS, at - job.submittedAt());
+        events.add(changed(job, ids, retryAt, failing));
+        if (job.array() instanceof Job array
+                && !array.state().terminal()
+                && !RefusedNodes.of(array.spec()).nodeIds().equals(ids)) {
+            events.add(changed(array, ids, retryAt, failing));
+        }
+    }
+
+    /// {@return whether a waiting job should try its refused nodes again: they may be repaired by
+    /// now, or the nodes that it waited for are gone}
+    public static boolean isRetryDue(ClusterState state, long at, Job job) {
+        RefusedNodes refused = RefusedNodes.of(job.spec());
+        return state.featureLevel() >= FeatureLevel.ACCOUNTS
+                && !refused.isEmpty()
+                && job.listed()
+                && (at >= refused.retryAt() || !fitsWithout(state, job.spec(), refused.nodeIds()));
+    }
+
+    private static boolean fitsWithout(ClusterState state, JobSpec job, List<Integer> refused) {
+        EmptyCluster empty = state.empty();
+        int limit = empty.free().nodeLimit();
+        var nodes = new BitSet();
+        job.reservation()
+                .flatMap(state.scheduling().windows()::find)
+                .ifPresent(own -> {
+                    nodes.set(0, limit);
+                    own.nodes().forEach(nodes::clear);
+                });
+        refused.stream().filter(node -> node < limit).forEach(nodes::set);
+        Rules rules = state.rules();
+        Exclusions excluded = rules.lasting(job);
+        excluded.nodes(nodes, new PendingReason.NotEvaluated());
+        Shape.Key whole = Shape.Key.of(job, List.of(), false);
+        Shape.Key least =
+                job.elastic().active() ? whole.withoutSpares(job.elastic().minWorkers()) : whole;
+        return new RuleView(rules, empty.free()).search(excluded, () -> empty.hasRoomFor(least));
+    }
+}

@@ -1,0 +1,241 @@
+package io.stoker.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.model.ArrayRules;
+import io.stoker.model.Cause;
+import io.stoker.model.Command;
+import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
+import io.stoker.model.NodeFaultEvent;
+import io.stoker.model.NodeImage;
+import io.stoker.model.Order;
+import io.stoker.model.RetryRules;
+import io.stoker.model.WorkerExit;
+import io.stoker.model.WorkerRequest;
+import io.stoker.model.Workload;
+import io.stoker.model.reason.DrainSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+class FailingNodeTest {
+    private static final JobSpec JOB =
+            JobSpec.named("train")
+                    .withWorkload(new Workload.Exec(List.of("train")))
+                    .withWorker(WorkerRequest.gpus(4))
+                    .withRetries(RetryRules.NONE);
+    private static final WorkerExit REFUSED =
+            new WorkerExit(127, Cause.USER_ERROR, "no such file", true);
+    private static final WorkerExit FAILED = WorkerExit.ofCode(1);
+    private static final int RUN_MILLIS = 5_000;
+
+    private final Theatre t = new Theatre();
+    private final Map<Order.StartWorker, Long> running = new LinkedHashMap<>();
+    private Function<Order.StartWorker, WorkerExit> result = _ -> WorkerExit.SUCCESS;
+
+    private void nodes(int count) {
+        t.checksInvariants = count < 100;
+        t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.NEWEST));
+        for (int i = 0; i < count; i++) {
+            t.joinReal("n" + i, 4, 0);
+        }
+    }
+
+    private void broken(int count, WorkerExit exit) {
+        result = order -> order.nodeId() < count ? exit : WorkerExit.SUCCESS;
+    }
+
+    private void pass(int seconds) {
+        for (int i = 0; i < 5 * seconds; i++) {
+            t.pass(200);
+            List<Order.StartWorker> orders = t.ordersOf(Order.StartWorker.class);
+            t.orders.clear();
+            orders.forEach(this::start);
+            new LinkedHashMap<>(running)
+                    .forEach((order, endsAt) -> {
+                        if (t.now >= endsAt) {
+                            running.remove(order);
+                            t.exit(order.jobId(), 0, WorkerExit.SUCCESS);
+                        }
+                    });
+        }
+    }
+
+    private void start(Order.StartWorker order) {
+        WorkerExit exit = result.apply(order);
+        if (!exit.refused()) {
+            t.startAll(order.jobId());
+        }
+        if (exit.cause() == Cause.SUCCESS) {
+            running.put(order, t.now + RUN_MILLIS);
+        } else {
+            t.exit(order.jobId(), 0, exit);
+        }
+    }
+
+    private static JobSpec array(int tasks) {
+        return JOB.withArray(new ArrayRules(List.of(new ArrayRules.Range(1, tasks, 1)), 0));
+    }
+
+    private void submit(int each, String... users) {
+        for (int i = 0; i < each; i++) {
+            for (String user : users) {
+                t.submit(JOB.withUser(user));
+            }
+        }
+    }
+
+    private long ended(JobState state) {
+        return t.state().image().jobs().stream()
+                .filter(job -> job.tasks().isEmpty() && job.state() == state)
+                .count();
+    }
+
+    private List<Integer> drained() {
+        return t.state().image().nodes().stream()
+                .filter(NodeImage::drained)
+                .map(NodeImage::id)
+                .toList();
+    }
+
+    @Test
+    void oneNodeThatRefusesEverythingFailsNoTask() {
+        nodes(3);
+        broken(1, REFUSED);
+        long array = t.submit(array(60));
+
+        pass(200);
+
+        assertThat(ended(JobState.COMPLETED)).isEqualTo(60);
+        JobImage moved = t.job(array + 1);
+        assertThat(moved.retries()).isZero();
+        assertThat(moved.attempts().getFirst().cause()).contains(Cause.NODE);
+        assertThat(moved.attempts().getFirst().message())
+                .isEqualTo("node n0 could not start it: no such file");
+    }
+
+    @Test
+    void aMistypedPathFailsWithinSecondsOnAThousandNodes() {
+        nodes(1_000);
+        broken(1_000, REFUSED);
+        submit(5, "ada", "bob");
+        t.submit(array(100));
+
+        pass(8);
+
+        assertThat(ended(JobState.FAILED)).isEqualTo(110);
+        assertThat(t.job(1).cause()).contains(Cause.USER_ERROR);
+        assertThat(t.job(1).exitCode()).isEqualTo(127);
+        assertThat(drained()).isEmpty();
+    }
+
+    @Test
+    void aMistypedPathDoesNotWaitForEveryBusyNode() {
+        nodes(10);
+        submit(6, "bob");
+        pass(1);
+        broken(10, REFUSED);
+        long job = t.submit(JOB);
+
+        pass(2);
+
+        assertThat(t.stateOf(job)).isEqualTo(JobState.FAILED);
+    }
+
+    @Test
+    void aJobPassesABrokenRackToReachAnIdleNode() {
+        nodes(20);
+        broken(16, REFUSED);
+        long job = t.submit(JOB);
+
+        pass(10);
+
+        assertThat(t.stateOf(job)).isEqualTo(JobState.COMPLETED);
+    }
+
+    @Test
+    void aNodeOnWhichProgramsFailAtOnceIsAvoided() {
+        nodes(3);
+        broken(1, FAILED);
+        t.submit(array(60).withRetries(RetryRules.DEFAULT));
+
+        pass(200);
+
+        assertThat(ended(JobState.COMPLETED)).isEqualTo(60);
+        assertThat(drained()).isEmpty();
+    }
+
+    @Test
+    void aSweepWithBadTasksAvoidsNoNode() {
+        nodes(3);
+        result =
+                order ->
+                        order.jobId() % 20 > 12 || order.jobId() == 3 ? FAILED : WorkerExit.SUCCESS;
+        t.submit(array(100));
+
+        pass(200);
+
+        assertThat(ended(JobState.FAILED)).isEqualTo(36);
+        assertThat(t.events).noneMatch(NodeFaultEvent.NodeAvoided.class::isInstance);
+    }
+
+    @Test
+    void twoUsersFailuresDrainNodesWithinTheLimitAndForHalfAnHour() {
+        nodes(4);
+        broken(2, REFUSED);
+        submit(6, "ada", "bob");
+
+        pass(60);
+        assertThat(ended(JobState.COMPLETED)).isEqualTo(12);
+        assertThat(drained()).hasSize(1).isSubsetOf(0, 1);
+        assertThat(t.state().node(drained().getFirst()).drainSource())
+                .isEqualTo(DrainSource.FAILING_JOBS);
+        t.pass(1_800_000);
+
+        assertThat(drained()).isEmpty();
+    }
+
+    @Test
+    void oneUserCannotKeepANodeFromAnother() {
+        nodes(3);
+        result =
+                order ->
+                        order.nodeId() == 0 && order.spec().user().equals("eve")
+                                ? REFUSED
+                                : WorkerExit.SUCCESS;
+        submit(10, "eve");
+        pass(4);
+        assertThat(drained()).as("while nobody else uses the cluster").containsExactly(0);
+
+        long other = t.submit(JOB.withUser("bob"));
+        pass(1);
+        assertThat(t.job(other).attempts().getFirst().workers().getFirst().allocation().nodeId())
+                .isZero();
+        pass(400);
+        submit(30, "eve");
+        pass(100);
+
+        assertThat(t.events).filteredOn(Event.NodeDrained.class::isInstance).hasSize(1);
+    }
+
+    @Test
+    void undrainLetsWaitingJobsTryARepairedNodeAtOnce() {
+        nodes(2);
+        broken(1, REFUSED);
+        submit(10, "ada");
+        pass(3);
+        assertThat(running).hasSize(1);
+
+        broken(0, REFUSED);
+        t.ask(new Command.UndrainNode(t.now, 0, "root"));
+        pass(1);
+
+        assertThat(running).hasSize(2);
+    }
+}
