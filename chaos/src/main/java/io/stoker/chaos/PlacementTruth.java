@@ -7,6 +7,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.model.Allocation;
 import io.stoker.model.Event;
 import io.stoker.model.Eviction;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.Plan;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.feature.NodeHardware;
@@ -31,8 +32,12 @@ final class PlacementTruth {
     /// For a quota, a gang that was told to stop has given back already.
     private final Map<WorkerKey, Share> staying = new TreeMap<>();
 
+    /// A trial may place jobs before it raises the level, as a cluster does during an upgrade.
+    private int featureLevel = FeatureLevel.FIRST;
+
     void follow(Event event) {
         switch (event) {
+            case Event.FeatureLevelRaised e -> featureLevel = e.level();
             case Event.JobSubmitted e -> submitted.put(e.jobId(), e);
             case Event.QueueChanged e -> queues.put(e.queue().name(), e.queue());
             case Event.NodeJoined e -> notReady.put(e.nodeId(), NodeHardware.notReady(e.spec()));
@@ -59,7 +64,8 @@ final class PlacementTruth {
             int node = one.nodeId();
             require(!drained.get(node), "drains: job %d is placed on drained node %d", job, node);
             require(
-                    (one.gpuMask() & notReady.getOrDefault(node, 0L)) == 0,
+                    featureLevel < FeatureLevel.RELEASE_0_3
+                            || (one.gpuMask() & notReady.getOrDefault(node, 0L)) == 0,
                     "hardware: job %d is placed on a GPU of node %d that is not ready",
                     job,
                     node);

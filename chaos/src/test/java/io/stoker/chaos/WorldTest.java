@@ -26,6 +26,24 @@ class WorldTest {
         assertThat(World.run(Trial.of(1793537740)).violation()).isEmpty();
     }
 
+    /// This seed raises the feature level late, and older levels do not know of GPUs that are not
+    /// ready.
+    @Test
+    void aPlacementIsJudgedByTheFeatureLevelOfItsTime() {
+        List<Happening> steps =
+                List.of(
+                        new Happening(2_775, Happening.Kind.READ, 371_105, 0, 0),
+                        new Happening(2_910, Happening.Kind.HARDWARE, 1, 0, 557),
+                        new Happening(2_933, Happening.Kind.SUBMIT, 40_441, 0, 0),
+                        new Happening(3_020, Happening.Kind.SUBMIT, 726_796, 0, 0));
+        var events = new StringBuilder();
+
+        Verdict verdict = World.run(new Trial(92_095, 3, 3, steps), events::append);
+
+        assertThat(events).containsSubsequence("NodeReturned", "GangPlaced", "FeatureLevelRaised");
+        assertThat(verdict.violation()).isEmpty();
+    }
+
     @Large
     @Test
     void furtherSeedsHaveNoViolation() {
