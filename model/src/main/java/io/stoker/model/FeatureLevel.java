@@ -103,7 +103,9 @@ public final class FeatureLevel {
     private static int of(Command command) {
         return switch (command) {
             case Command.SubmitJob _, Command.SubmitWorkflow _, Command.PutSchedule _ -> FIRST;
-            case Command.DrainNode c when c.source().equals(DrainSource.STUCK_WORKER) ->
+            case Command.DrainNode c
+                    when c.source().equals(DrainSource.STUCK_WORKER)
+                            || c.source().equals(DrainSource.FAILING_JOBS) ->
                     RELEASE_0_4;
             case Command.DrainNode c
                     when !c.source().equals(LegacyCodes.drain(c.by(), c.reason())) ->

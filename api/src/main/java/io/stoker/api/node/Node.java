@@ -61,7 +61,8 @@ public record Node(String apiVersion, String kind, Metadata metadata, Spec spec,
                         "KUBERNETES",
                         "NOT_READY",
                         "NODE_TEST",
-                        "STUCK_WORKER"
+                        "STUCK_WORKER",
+                        "FAILING_JOBS"
                     })
                     @Omitted
                     @Nullable String drainSource) {

@@ -36,7 +36,9 @@ public record DrainSource(Kind kind, String pool) {
         /// The node test has not passed. Outside the limit; any other drain replaces it.
         NODE_TEST,
         /// A stop is overdue; ends when the worker is gone.
-        STUCK_WORKER
+        STUCK_WORKER,
+        /// The node keeps failing work that runs elsewhere. The leader tries it again later.
+        FAILING_JOBS
     }
 
     public static DrainSource ofPool(String pool) {
@@ -46,7 +48,8 @@ public record DrainSource(Kind kind, String pool) {
     /// {@return whether agents' reports caused the drain}
     public boolean isAutomatic() {
         return switch (kind) {
-            case HEALTH_CHECK, DISK_FULL, KERNEL_LOG, HOOK, NOT_READY, STUCK_WORKER -> true;
+            case HEALTH_CHECK, DISK_FULL, KERNEL_LOG, HOOK, NOT_READY, STUCK_WORKER, FAILING_JOBS ->
+                    true;
             case OPERATOR, POOL, KUBERNETES, NODE_TEST -> false;
         };
     }

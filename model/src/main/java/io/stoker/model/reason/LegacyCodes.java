@@ -28,7 +28,13 @@ public final class LegacyCodes {
         String actor =
                 switch (source.kind()) {
                     case OPERATOR, NODE_TEST -> by;
-                    case HEALTH_CHECK, DISK_FULL, KERNEL_LOG, HOOK, NOT_READY, STUCK_WORKER ->
+                    case HEALTH_CHECK,
+                            DISK_FULL,
+                            KERNEL_LOG,
+                            HOOK,
+                            NOT_READY,
+                            STUCK_WORKER,
+                            FAILING_JOBS ->
                             "health check";
                     case POOL -> POOL + source.pool();
                     case KUBERNETES -> "kubernetes";
