@@ -1,6 +1,7 @@
 package io.stoker.agent;
 
 import io.grpc.Channel;
+import io.stoker.agent.AgentLoop.Heard;
 import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.cgroup.Isolation;
 import io.stoker.agent.checkpoints.CheckpointKeeper;
@@ -8,6 +9,7 @@ import io.stoker.agent.container.ImagePulls;
 import io.stoker.agent.core.AgentAction;
 import io.stoker.agent.core.AgentCore;
 import io.stoker.agent.core.AgentInput;
+import io.stoker.agent.core.Predecessor;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
 import io.stoker.agent.gpu.GpuReport;
@@ -15,8 +17,11 @@ import io.stoker.agent.gpu.Gpus;
 import io.stoker.agent.logs.LogKeeper;
 import io.stoker.agent.logs.LogLineReads;
 import io.stoker.agent.logs.LogPieces;
+import io.stoker.agent.loop.Stalls;
+import io.stoker.agent.loop.WorkerSignals;
 import io.stoker.agent.notify.ProgressBoard;
 import io.stoker.agent.notify.Voices;
+import io.stoker.agent.os.TaskQueue;
 import io.stoker.agent.process.LeaseGuard;
 import io.stoker.agent.process.ProcessWorkers;
 import io.stoker.agent.sandbox.ApiFiles;
@@ -30,17 +35,13 @@ import io.stoker.agent.workdir.Retention;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.NodeSpec;
-import io.stoker.model.Timeline.Fork;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.edge.Periodic;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.ToAgent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -51,24 +52,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
-/// A running agent: the shell that feeds [AgentCore] and does what it decides. One thread steps the
-/// core; everything else only puts inputs into its queue.
+/// A running agent: the shell that feeds [AgentCore] and does what it decides. [AgentLoop] steps
+/// the core; everything else only puts inputs into its queue.
 ///
 /// Closing an agent leaves its processes running: the next agent on the same data directory adopts
 /// them. Work inside the agent ends with it.
 public final class Agent implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
-    private static final long LONGEST_WAIT_MILLIS = 60_000;
-    private static final int MOST_AT_ONCE = 1_000;
-    private static final long ANY_STREAM = 0;
     private static final long PREPARE_STOP_MILLIS = 3_000;
     private static final long LINGER_MILLIS = 250;
     private static final long SHUTDOWN_GRACE_MILLIS = 5_000;
-
-    /// An input, and the stream it came over.
-    private record Heard(long stream, AgentInput input) {}
 
     private final AgentConfig config;
     private final DataDirectory directory;
@@ -95,17 +89,14 @@ public final class Agent implements AutoCloseable {
     private final ImagePulls pulls;
     private final Launches launches;
     private final Link link;
-    private final Wire.Speaker speaker;
-    private final AgentCore core;
-    private final Thread thread;
+    private final AgentLoop loop;
+    private final TaskQueue disk = new TaskQueue("stoker-agent-disk");
+    private final TaskQueue served = new TaskQueue("stoker-agent-requests");
     private final ScheduledExecutorService timer;
     private final BlockingQueue<Heard> heard = new LinkedBlockingQueue<>();
-    private volatile boolean registered;
+
     private final KnownWorkers known = new KnownWorkers();
     private final Set<WorkerKey> running = known.running();
-    private volatile boolean closing;
-    private volatile boolean readyToStop;
-    private volatile boolean refusesStarts;
 
     private Agent(AgentConfig config, ControllerLines callable) throws IOException {
         this.config = config;
@@ -167,7 +158,8 @@ public final class Agent implements AutoCloseable {
                                 !config.confinement().user().isEmpty(),
                                 config.credentials()),
                         kept -> say(FromAgent.newBuilder().setCheckpointsKept(kept).build()));
-        this.foreignFiles = new ForeignFiles(directory.path(), directories, checkpoints);
+        this.foreignFiles =
+                new ForeignFiles(directory.path(), directories, checkpoints, journal::cluster);
         Inheritance inheritance =
                 new Inheritance(journal, processes, directories, voices, this::hear, this::keep);
         journal.ends().keySet().forEach(known::ended);
@@ -179,7 +171,7 @@ public final class Agent implements AutoCloseable {
                         processes.setups(),
                         running,
                         this::say);
-        this.lease = new LeaseShell(directory.path(), config.address(), this::tell);
+        this.lease = new LeaseShell(directory.path(), config.address(), cgroups, this::tell);
         this.link =
                 new Link(
                         config,
@@ -191,9 +183,10 @@ public final class Agent implements AutoCloseable {
                                         callable,
                                         api,
                                         () -> tell(new AgentInput.DescriptionChanged())),
+                                disk,
                                 this::serve,
                                 this::stream,
-                                (input, stream) -> heard.add(new Heard(stream, input))));
+                                this::received));
         this.launches =
                 new Launches(
                         vitals,
@@ -212,21 +205,42 @@ public final class Agent implements AutoCloseable {
                         pulls,
                         jobs -> timer.execute(() -> oldFiles.prune(jobs)),
                         list -> SecureLines.learn(config.credentials(), list));
-        this.speaker =
+        var speaker =
                 new Wire.Speaker(
                         tests::description,
                         directory.incarnation(),
                         config.version(),
                         !config.host().registries().allowed().isEmpty());
-        this.core =
-                new AgentCore(
-                        config.core(),
-                        now(),
-                        inheritance.take(directory.path(), lease.state()),
-                        callable.names());
-        this.running.addAll(core.running());
-        writeLease();
-        this.thread = Thread.ofPlatform().daemon().name("stoker-agent").unstarted(this::live);
+        long startedAt = now();
+        Predecessor left = inheritance.take(directory.path(), lease.state());
+        running.addAll(left.running().keySet());
+        lease.adopt(left);
+        var stalls = new Stalls(directory.path(), disk::busyMillis);
+        this.loop =
+                new AgentLoop(
+                        new AgentCore(config.core(), startedAt, left, callable.names()),
+                        heard,
+                        new Sender(
+                                link,
+                                message ->
+                                        Wire.encode(
+                                                message, speaker, vitals, progress, processes,
+                                                stalls),
+                                foreignFiles,
+                                lease,
+                                disk,
+                                stalls),
+                        lease,
+                        new DiskActions(
+                                disk,
+                                journal,
+                                foreignFiles,
+                                launches,
+                                processes,
+                                this::remembered,
+                                this::tell),
+                        new WorkerSignals(processes, inside, lease.table(), this::tell),
+                        stalls);
         Periodic.schedule(timer, oldFiles::prune, 30, 600, TimeUnit.SECONDS);
         pulls.pruneUnused(timer, running);
     }
@@ -247,7 +261,7 @@ public final class Agent implements AutoCloseable {
                     agent.isolation().note());
             agent.tell(new AgentInput.Begin());
             agent.vitals.start();
-            agent.thread.start();
+            agent.loop.start();
             return agent;
         } catch (IOException unusable) {
             throw new UncheckedIOException(unusable.getMessage(), unusable);
@@ -263,12 +277,8 @@ public final class Agent implements AutoCloseable {
     /// agent whose controller may outlive it; with several controllers that happens by itself.
     public void guardLease() {
         if (config.leaseMillis() > 0) {
-            lease.guard(timer, cgroups::guardPrefix);
+            lease.guard();
         }
-    }
-
-    private void writeLease() {
-        lease.write(core.leaseEndsAt(), core.hasWitnesses() ? journal.limits() : Map.of());
     }
 
     /// {@return what this machine offers}
@@ -278,7 +288,7 @@ public final class Agent implements AutoCloseable {
 
     /// {@return whether the controller knows this node now}
     public boolean registered() {
-        return registered;
+        return loop.registered();
     }
 
     /// {@return what the driver last said about each real GPU} Any thread may ask.
@@ -301,139 +311,17 @@ public final class Agent implements AutoCloseable {
         directories.places(key).ifPresent(places -> voices.add(key, places, readTo));
     }
 
-    private void live() {
-        List<Heard> batch = new ArrayList<>();
-        while (!closing) {
-            try {
-                batch.clear();
-                listen(batch);
-                List<AgentAction> actions = new ArrayList<>();
-                if (batch.isEmpty()) {
-                    actions.addAll(core.step(now(), new AgentInput.Tick()));
-                }
-                for (Heard one : batch) {
-                    if (one.stream() == ANY_STREAM || ofThisStream(one, actions)) {
-                        actions.addAll(core.step(now(), one.input()));
-                    }
-                }
-                carryOut(actions);
-            } catch (InterruptedException closed) {
-                return;
-            } catch (RuntimeException | Error violation) {
-                // Errors too, because leases depend on this thread until the process has stopped.
-                if (violation instanceof OutOfMemoryError) {
-                    Thread self = Thread.currentThread();
-                    self.getUncaughtExceptionHandler().uncaughtException(self, violation);
-                }
-                LOG.error("unexpected error in the agent loop; continuing", violation);
-            }
-        }
-    }
-
-    /// What an old stream said last does not count once a new one is asked for.
-    private boolean ofThisStream(Heard one, List<AgentAction> actions) {
-        return one.stream() == link.stream()
-                && actions.stream().noneMatch(AgentAction.OpenStream.class::isInstance);
-    }
-
-    private void listen(List<Heard> batch) throws InterruptedException {
-        long waitMillis = Math.min(core.wakeAt() - now(), LONGEST_WAIT_MILLIS);
-        Heard first = waitMillis > 0 ? heard.poll(waitMillis, TimeUnit.MILLISECONDS) : heard.poll();
-        if (first != null) {
-            batch.add(first);
-            heard.drainTo(batch, MOST_AT_ONCE);
-        }
-    }
-
-    /// What must be remembered is written before anything is done.
-    private void carryOut(List<AgentAction> actions) {
-        for (AgentAction action : actions) {
-            switch (action) {
-                case AgentAction.RememberStart start -> {
-                    journal.start(start.key(), start.process());
-                    running.add(start.key());
-                }
-                case AgentAction.RememberExit end -> {
-                    journal.exit(end.key(), end.exit(), end.report());
-                    processes.exitTime(end.key()).record(0);
-                    known.ended(end.key());
-                }
-                case AgentAction.RememberCheckpoint one -> {
-                    journal.checkpoint(one.key(), one.checkpoint(), one.report());
-                    keep(one.key(), one.checkpoint());
-                }
-                case AgentAction.RememberRead read -> journal.read(read.key(), read.readTo());
-                case AgentAction.RememberSeen seen -> journal.seen(seen.report());
-                case AgentAction.RememberTerm newest ->
-                        journal.term(newest.cluster(), newest.term());
-                case AgentAction.RememberFiles(var files) -> forget(files.fork());
-                case AgentAction.RememberFault one -> journal.fault(one.fault());
-                case AgentAction.RememberLimits one -> journal.limits(one.key(), one.limits());
-                case AgentAction.RememberWitnesses one -> lease.remember(one.state());
-                default -> {} // The next pass has a case for every kind.
-            }
-        }
-        journal.flushOrLog();
-        writeLease();
-        actions.forEach(this::carryOut);
-        registered = core.registered();
-        if (core.severalControllers()) {
-            guardLease();
-        } else if (registered) {
-            lease.forgetOldLease();
-        }
-        readyToStop = core.readyToStop();
-        refusesStarts = core.refusesStarts();
-    }
-
-    private void carryOut(AgentAction action) {
+    private void remembered(AgentAction action) {
         switch (action) {
-            case AgentAction.OpenStream open -> link.open(open.controller());
-            case AgentAction.CloseStream close -> link.close(close.reason());
-            case AgentAction.Say(var message) -> {
-                if (lease.maySay(message)) {
-                    FromAgent encoded = Wire.encode(message, speaker, vitals, progress, processes);
-                    link.send(foreignFiles.describe(encoded, journal.cluster()));
-                }
-            }
-            case AgentAction.RememberFiles(var files) -> foreignFiles.remember(files.lineage());
-            case AgentAction.AskWitness ask -> lease.ask(ask);
-            case AgentAction.GrantLease grant -> lease.grant(grant);
-            case AgentAction.Launch launch -> launches.start(launch.order());
-            case AgentAction.AbortStart(var key, var exit) -> processes.starts().abort(key, exit);
-            case AgentAction.Tell tell -> {
-                if (inside.runs(tell.key())) {
-                    inside.tell(tell.key(), tell.stage());
-                } else if (!processes.tell(
-                        tell.key(), tell.stage(), tell.cause(), tell.leftMillis())) {
-                    tell(new AgentInput.NoticeUnheard(tell.key()));
-                }
-            }
-            // Work inside the agent has nothing to save.
-            case AgentAction.AskToSave ask -> {
-                if (!processes.askToSave(ask.key(), ask.why(), ask.leftMillis())) {
-                    tell(new AgentInput.NoticeUnheard(ask.key()));
-                }
-            }
-            case AgentAction.Advise advise ->
-                    processes.advise(advise.key(), advise.intervalMillis());
-            // Work inside the agent has a size of its own and asks nobody for its gang.
-            case AgentAction.ShowGang show -> processes.showGang(show.key(), show.gang());
-            case AgentAction.Note note ->
-                    LOG.atLevel(Level.valueOf(note.level().name())).log(note.text());
-            case AgentAction.RememberStart _,
-                    AgentAction.RememberExit _,
-                    AgentAction.RememberCheckpoint _,
-                    AgentAction.RememberRead _,
-                    AgentAction.RememberSeen _,
-                    AgentAction.RememberFault _,
-                    AgentAction.RememberLimits _,
-                    AgentAction.RememberWitnesses _,
-                    AgentAction.RememberTerm _ -> {}
+            case AgentAction.RememberStart start -> running.add(start.key());
+            case AgentAction.RememberExit end -> known.ended(end.key());
+            case AgentAction.RememberCheckpoint one -> keep(one.key(), one.checkpoint());
+            case AgentAction.RememberFiles(var files) -> known.forget(files.fork());
+            default -> {}
         }
     }
 
-    private boolean serve(ToAgent message) {
+    private void serve(ToAgent message) {
         checkpoints.heard(message, running);
         vitals.heard(message);
         tests.heard(message);
@@ -442,7 +330,7 @@ public final class Agent implements AutoCloseable {
             var location = message.getStart().getLocation();
             host.locate(location.getBlock(), location.getRack());
         }
-        return requests.serve(message);
+        served.execute(() -> requests.serve(message));
     }
 
     private boolean idle() {
@@ -451,12 +339,6 @@ public final class Agent implements AutoCloseable {
 
     private long stream() {
         return link.stream();
-    }
-
-    private void forget(Fork fork) {
-        journal.forget(fork);
-        progress.drop(key -> key.beyond(fork));
-        known.forget(fork);
     }
 
     private void say(FromAgent message) {
@@ -469,8 +351,17 @@ public final class Agent implements AutoCloseable {
         }
     }
 
+    private void received(AgentInput input, long stream) {
+        // Before the first heartbeat, which would give an old job's values to a new one.
+        if (input instanceof AgentInput.Heard(_, AgentInput.Registered registered)
+                && stream == stream()) {
+            progress.drop(key -> key.beyond(registered.files().fork()));
+        }
+        heard.add(new Heard(stream, input));
+    }
+
     private void tell(AgentInput input) {
-        heard.add(new Heard(ANY_STREAM, input));
+        heard.add(new Heard(AgentLoop.ANY_STREAM, input));
     }
 
     private static long now() {
@@ -486,7 +377,7 @@ public final class Agent implements AutoCloseable {
         long graceMillis = machineStops ? SHUTDOWN_GRACE_MILLIS : 0;
         stopWorkers(key -> machineStops || inside.runs(key), Cause.NODE, graceMillis);
         tell(new AgentInput.PrepareStop());
-        await(() -> readyToStop, PREPARE_STOP_MILLIS);
+        await(loop::readyToStop, PREPARE_STOP_MILLIS);
         // Nodes that have this one as a witness now ask it for extensions of their own.
         await(() -> false, LINGER_MILLIS);
         if (!running.isEmpty()) {
@@ -503,7 +394,7 @@ public final class Agent implements AutoCloseable {
     /// Starts are refused first, because the leader gives freed GPUs to the next job at once.
     private void stopWorkers(Predicate<WorkerKey> selected, Cause cause, long graceMillis) {
         tell(new AgentInput.RefuseStarts());
-        await(() -> refusesStarts || closing, PREPARE_STOP_MILLIS);
+        await(loop::refusesStarts, PREPARE_STOP_MILLIS);
         List<WorkerKey> ending = running.stream().filter(selected).toList();
         ending.forEach(key -> tell(new AgentInput.StopOrdered(key, cause, graceMillis)));
         await(() -> ending.stream().noneMatch(running::contains), graceMillis + 2_000);
@@ -533,18 +424,12 @@ public final class Agent implements AutoCloseable {
 
     @Override
     public void close() {
-        if (closing) {
+        if (loop.closed()) {
             return;
         }
-        closing = true;
-        // Not by an interrupt: that would close the journal under the last write.
-        tell(new AgentInput.Tick());
-        try {
-            thread.join(Duration.ofSeconds(5));
-        } catch (InterruptedException hurry) {
-            Thread.currentThread().interrupt();
-        }
-        registered = false;
+        loop.close();
+        disk.close();
+        served.close();
         link.close("the agent stops");
         tests.close();
         vitals.close();
@@ -571,6 +456,9 @@ public final class Agent implements AutoCloseable {
     private final class Ears implements WorkerListener {
         @Override
         public void up(WorkerKey key, long pid) {
+            if (pid > 0) {
+                lease.table().started(key, pid);
+            }
             hear(key, 0);
             tell(new AgentInput.WorkerUp(key, pid));
         }

@@ -23,10 +23,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Lines go to the operating system at once, so that they outlive the process; they are not forced
 /// to the disk, because a machine that loses them has lost its workers too, which the boot id
-/// tells. One writer: the thread that steps [AgentCore].
+/// tells. One writer: the queue of [DiskActions].
 final class AgentJournal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AgentJournal.class);
     private static final long REWRITE_BYTES = 8 << 20;
@@ -58,14 +58,14 @@ final class AgentJournal implements AutoCloseable {
     private final Path file;
     private final Map<WorkerKey, Boolean> started = new LinkedHashMap<>();
     private final Map<WorkerKey, Long> readTo = new LinkedHashMap<>();
-    private Map<WorkerKey, WorkerLimits> limits = Map.of();
+    private final Map<WorkerKey, WorkerLimits> limits = new LinkedHashMap<>();
     private final Map<Long, Message> unseen = new LinkedHashMap<>();
     private final Recent<WorkerKey, WorkerExit> ends = new Recent<>(MOST_ENDS);
     private final StringBuilder buffer = new StringBuilder();
     private FileChannel channel;
     private long nextReport = 1;
     private long rewriteAtBytes = REWRITE_BYTES;
-    private String cluster = "";
+    private volatile String cluster = "";
     private long newestTerm;
 
     /// Whether lines could not be written: then the file is written anew, from what is known here.
@@ -149,28 +149,20 @@ final class AgentJournal implements AutoCloseable {
         line(checkpointLine(key, checkpoint, report));
     }
 
-    /// {@return the limits of workers that did not end; the map never changes}
+    /// {@return the limits of workers that did not end}
     Map<WorkerKey, WorkerLimits> limits() {
-        return limits;
+        return Collections.unmodifiableMap(limits);
     }
 
     void limits(WorkerKey key, WorkerLimits value) {
-        changeLimits(all -> all.put(key, value));
+        limits.put(key, value);
         line(limitsLine(key, value));
-    }
-
-    private void changeLimits(Consumer<Map<WorkerKey, WorkerLimits>> change) {
-        Map<WorkerKey, WorkerLimits> all = new LinkedHashMap<>(limits);
-        change.accept(all);
-        limits = all;
     }
 
     private void forget(WorkerKey key) {
         started.remove(key);
         readTo.remove(key);
-        if (limits.containsKey(key)) {
-            changeLimits(all -> all.remove(key));
-        }
+        limits.remove(key);
     }
 
     void fault(Message.GpuFault fault) {
@@ -228,6 +220,12 @@ final class AgentJournal implements AutoCloseable {
             incomplete = false;
             old.close();
         }
+    }
+
+    /// Makes the smallest write there is, and repeats a flush that failed.
+    void touch() {
+        file.toFile().setLastModified(System.currentTimeMillis());
+        flushOrLog();
     }
 
     /// Flushes, and logs only the first of several failures in a row.
@@ -408,7 +406,7 @@ final class AgentJournal implements AutoCloseable {
                                 Long.parseLong(all[6]),
                                 Long.parseLong(all[7]),
                                 Long.parseLong(all[8]));
-                changeLimits(known -> known.put(key(all), one));
+                limits.put(key(all), one);
             }
             case "fault" -> {
                 String[] all = line.split(" ", 4);

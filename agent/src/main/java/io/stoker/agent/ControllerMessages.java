@@ -1,60 +1,52 @@
 package io.stoker.agent;
 
 import io.stoker.agent.core.AgentInput;
+import io.stoker.agent.os.TaskQueue;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.proto.ToAgent;
-import java.io.IOException;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Passes each message of the controller to the part of the agent that handles it.
+/// Passes each message of the controller to the part of the agent that handles it. The core gets it
+/// at once, because answers to heartbeats share the stream; the other parts may need the disk.
 final class ControllerMessages implements Link.Hearer {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerMessages.class);
 
     private final ForeignFiles foreignFiles;
     private final ClusterFollower cluster;
-    private final Predicate<ToAgent> served;
+    private final TaskQueue disk;
+    private final Consumer<ToAgent> parts;
     private final LongSupplier newestStream;
     private final ObjLongConsumer<AgentInput> core;
 
-    /// The stream whose orders do not count, because files of other jobs are in their way.
-    private volatile long refused = -1;
-
-    /// @param served sees a message first, and says whether it needs nothing more
+    /// @param disk the queue of [DiskActions]
+    /// @param parts sees a message on that queue, before the actions that follow from it
     /// @param core takes an input with the number of its stream
     ControllerMessages(
             ForeignFiles foreignFiles,
             ClusterFollower cluster,
-            Predicate<ToAgent> served,
+            TaskQueue disk,
+            Consumer<ToAgent> parts,
             LongSupplier newestStream,
             ObjLongConsumer<AgentInput> core) {
         this.foreignFiles = foreignFiles;
         this.cluster = cluster;
-        this.served = served;
+        this.disk = disk;
+        this.parts = parts;
         this.newestStream = newestStream;
         this.core = core;
     }
 
     @Override
     public void heard(long stream, ToAgent message) {
-        try {
-            foreignFiles.setAside(
-                    message.getRegistered(), () -> stream == newestStream.getAsLong());
-        } catch (IOException failed) {
-            refused = stream;
-            String why =
-                    "files of an earlier cluster or journal cannot be set aside (%s); move them by hand"
-                            .formatted(failed);
-            core.accept(new AgentInput.Refused("foreign_files", why), stream);
-        }
-        if (stream == newestStream.getAsLong()) {
-            cluster.heard(message);
-        }
-        if (stream == refused || served.test(message)) {
-            return;
+        boolean current = stream == newestStream.getAsLong();
+        switch (message.getMessageCase()) {
+            case REPORT_SEEN, HEARTBEATS_SEEN, QUERY_WITNESS -> {}
+            case HEARTBEAT_SEEN -> disk.executeUnlessBlocked(() -> serve(stream, current, message));
+            default -> disk.execute(() -> serve(stream, current, message));
         }
         try {
             Wire.decode(message).ifPresent(input -> core.accept(input, stream));
@@ -68,5 +60,21 @@ final class ControllerMessages implements Link.Hearer {
     @Override
     public void ended(long stream, String reason) {
         core.accept(new AgentInput.Disconnected(reason), stream);
+    }
+
+    private void serve(long stream, boolean current, ToAgent message) {
+        if (current && message.hasRegistered()) {
+            foreignFiles.setAside(message.getRegistered());
+            foreignFiles
+                    .failure()
+                    .ifPresent(why ->
+                            core.accept(new AgentInput.Refused("foreign_files", why), stream));
+        }
+        if (current) {
+            cluster.heard(message);
+        }
+        if (foreignFiles.failure().isEmpty()) {
+            parts.accept(message);
+        }
     }
 }

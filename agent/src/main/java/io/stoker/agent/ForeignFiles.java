@@ -1,6 +1,7 @@
 package io.stoker.agent;
 
 import io.stoker.agent.checkpoints.CheckpointKeeper;
+import io.stoker.agent.os.TaskQueue;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.model.Timeline.Fork;
 import io.stoker.model.edge.AtomicFile;
@@ -9,6 +10,7 @@ import io.stoker.protocol.proto.FileVerdict;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.Registered;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -20,7 +22,11 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -33,6 +39,7 @@ import org.slf4j.LoggerFactory;
 final class ForeignFiles {
     private static final Logger LOG = LoggerFactory.getLogger(ForeignFiles.class);
     private static final int MAX_LINEAGE_BYTES = 4_096;
+    private static final long SHARED_READ_MILLIS = 1_000;
 
     /// A job's folder, a worker's folder, or the note of a job's `keepOutputs`.
     private static final Pattern NUMBERED =
@@ -42,51 +49,73 @@ final class ForeignFiles {
     private final Directories directories;
     private final CheckpointKeeper checkpoints;
     private final boolean sharesOutputs;
+    private final Supplier<String> cluster;
+    private final Executor reader = TaskQueue.pool("stoker-lineage", 1, 1);
+    private Optional<String> failure = Optional.empty();
     private volatile String lineage;
     private boolean stored = true;
-    private volatile String sharedLineage = "";
+    private volatile String sharedLineage;
 
-    ForeignFiles(Path data, Directories directories, CheckpointKeeper checkpoints) {
+    ForeignFiles(
+            Path data,
+            Directories directories,
+            CheckpointKeeper checkpoints,
+            Supplier<String> cluster) {
+        this.cluster = cluster;
         this.data = data;
         this.directories = directories;
         this.checkpoints = checkpoints;
         this.sharesOutputs = !directories.outputs().equals(data.resolve("outputs"));
         this.lineage = read(data.resolve("timelines"));
+        this.sharedLineage = sharesOutputs ? read(sharedFile()) : "";
     }
 
-    /// Adds to a registration in which timelines the folders were used.
-    FromAgent describe(FromAgent message, String cluster) {
-        if (!message.hasRegister()) {
-            return message;
+    /// Adds to a registration in which timelines the folders were used. If the shared folder hangs,
+    /// its last known lineage counts.
+    CompletableFuture<FromAgent> describe(FromAgent message) {
+        if (!sharesOutputs) {
+            return CompletableFuture.completedFuture(withLineage(message));
         }
-        if (sharesOutputs) {
-            sharedLineage = read(sharedFile());
-        }
+        return CompletableFuture.supplyAsync(() -> read(sharedFile()), reader)
+                .completeOnTimeout(sharedLineage, SHARED_READ_MILLIS, TimeUnit.MILLISECONDS)
+                .thenApply(found -> {
+                    sharedLineage = found;
+                    return withLineage(message);
+                });
+    }
+
+    private FromAgent withLineage(FromAgent message) {
         FromAgent.Builder described = message.toBuilder();
         described
                 .getRegisterBuilder()
                 .getFilesBuilder()
-                .setCluster(cluster)
+                .setCluster(cluster.get())
                 .setLineage(lineage)
                 .setOutputsLineage(sharedLineage);
         return described.build();
     }
 
-    /// Moves the files. Must end before any order of the same stream is carried out.
-    ///
-    /// @param current whether the answer is that of the newest stream
-    /// @throws IOException when files remain that new jobs would find
-    void setAside(Registered answer, BooleanSupplier current) throws IOException {
-        if (answer.hasFiles()) {
-            synchronized (this) {
-                if (current.getAsBoolean()) {
-                    setAside(answer);
-                }
+    /// Moves the files. Runs on the queue of [DiskActions], before any order of the same stream.
+    void setAside(Registered answer) {
+        try {
+            if (answer.hasFiles()) {
+                moveAll(answer);
             }
+            failure = Optional.empty();
+        } catch (IOException | UncheckedIOException failed) {
+            failure =
+                    Optional.of(
+                            "files of an earlier cluster or journal cannot be set aside (%s); move them by hand"
+                                    .formatted(failed));
         }
     }
 
-    private void setAside(Registered answer) throws IOException {
+    /// {@return why files remain that new jobs would find}
+    Optional<String> failure() {
+        return failure;
+    }
+
+    private void moveAll(Registered answer) throws IOException {
         Fork fork = Wire.fork(answer.getFiles());
         List<Path> found = new ArrayList<>(beyond(directories.workers(), fork));
         found.addAll(beyond(directories.checkpoints(), fork));

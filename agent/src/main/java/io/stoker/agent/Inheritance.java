@@ -86,13 +86,8 @@ record Inheritance(
                                     exit.cause() == Cause.NODE
                                             ? ExitTime.ageMillis(data.resolve("lease"))
                                             : 0);
-                    boolean timedOut = LeaseGuard.timedOut(data, key);
-                    journal.exit(
-                            key,
-                            timedOut
-                                    ? new WorkerExit(exit.code(), limits.cause(), exit.message())
-                                    : exit,
-                            report++);
+
+                    journal.exit(key, explained(data, key, exit, limits), report++);
                 }
             }
         }
@@ -125,5 +120,18 @@ record Inheritance(
                 .places(key)
                 .map(places -> voices.lastWords(key, places, journal.readTo(key)))
                 .orElse(List.of());
+    }
+
+    private static WorkerExit explained(
+            Path data, WorkerKey key, WorkerExit exit, WorkerLimits limits) {
+        if (LeaseGuard.timedOut(data, key)) {
+            return new WorkerExit(exit.code(), limits.cause(), exit.message());
+        }
+        return exit.code() != 0 && LeaseGuard.expired(data, key)
+                ? new WorkerExit(
+                        exit.code(),
+                        Cause.NODE,
+                        "killed at the end of its node's lease: the agent was not running")
+                : exit;
     }
 }

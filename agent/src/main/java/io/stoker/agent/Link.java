@@ -1,6 +1,7 @@
 package io.stoker.agent;
 
 import io.grpc.Channel;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -35,6 +36,8 @@ final class Link {
         void ended(long stream, String reason);
     }
 
+    private static final long SILENT_NANOS = 2_000_000_000;
+
     private final AgentConfig config;
     private final ControllerLines controllers;
     private final Hearer hearer;
@@ -65,7 +68,7 @@ final class Link {
         if (channel instanceof ManagedChannel managed) {
             managed.resetConnectBackoff();
         }
-        Incoming incoming = new Incoming(number);
+        Incoming incoming = new Incoming(number, channel);
         newest = Optional.of(incoming);
         AgentsGrpc.newStub(channel).connect(incoming);
         sending.lock();
@@ -94,6 +97,18 @@ final class Link {
                 .ifPresentOrElse(way -> way.send(message.getHeartbeat()), () -> write(message));
     }
 
+    /// Drops the message if its stream has been replaced.
+    void sendOn(long number, FromAgent message) {
+        sending.lock();
+        try {
+            if (number == stream) {
+                write(message);
+            }
+        } finally {
+            sending.unlock();
+        }
+    }
+
     private void write(FromAgent message) {
         sending.lock();
         try {
@@ -107,6 +122,7 @@ final class Link {
     }
 
     void close(String reason) {
+        newest.ifPresent(Incoming::dropSilentConnection);
         newest.ifPresent(Incoming::over);
         sending.lock();
         try {
@@ -119,14 +135,28 @@ final class Link {
 
     private final class Incoming implements ClientResponseObserver<FromAgent, ToAgent> {
         private final long number;
+        private final Channel channel;
+        private volatile long heardAtNanos = System.nanoTime();
         private volatile boolean unpacks;
         private final GangLists gangs = new GangLists();
         private Optional<HeartbeatWay> heartbeats = Optional.empty();
         private boolean over;
         private Optional<ClientCallStreamObserver<FromAgent>> call = Optional.empty();
 
-        Incoming(long number) {
+        Incoming(long number, Channel channel) {
             this.number = number;
+            this.channel = channel;
+        }
+
+        /// After an outage, TCP waits about as long again before it retransmits. So the next stream
+        /// gets a new connection, while calls on the old one go on.
+        synchronized void dropSilentConnection() {
+            if (!over
+                    && System.nanoTime() - heardAtNanos > SILENT_NANOS
+                    && channel instanceof ManagedChannel managed
+                    && managed.getState(false) == ConnectivityState.READY) {
+                managed.enterIdle();
+            }
         }
 
         /// {@return the way of heartbeats; empty under a leader that knows of no aggregators}
@@ -163,6 +193,7 @@ final class Link {
 
         @Override
         public void onNext(ToAgent message) {
+            heardAtNanos = System.nanoTime();
             if (message.hasRegistered()) {
                 unpacks = message.getRegistered().getFeatureLevel() >= FeatureLevel.RELEASE_0_3;
                 registered(message.getRegistered());

@@ -23,8 +23,8 @@ record SideRequests(
         Consumer<EndedJobs> ended,
         Consumer<String> revocations) {
 
-    /// {@return false for a message of another kind} Never blocks.
-    boolean serve(ToAgent message) {
+    /// Ignores a message of another kind.
+    void serve(ToAgent message) {
         switch (message.getMessageCase()) {
             case READ_LOG -> answer(reply -> reply.setLog(pieces.read(message.getReadLog())));
             case READ_LINES -> answer(reply -> reply.setLines(lines.read(message.getReadLines())));
@@ -36,11 +36,8 @@ record SideRequests(
             case GANG_WORD -> slurm.heard(message.getGangWord());
             case ENDED_JOBS -> ended.accept(message.getEndedJobs());
             case REVOCATIONS -> revocations.accept(message.getRevocations());
-            default -> {
-                return false;
-            }
+            default -> {}
         }
-        return true;
     }
 
     private void pull(String image) {

@@ -10,6 +10,7 @@ import io.stoker.agent.health.HealthConfig;
 import io.stoker.agent.health.SiteChecks;
 import io.stoker.agent.health.Uptime;
 import io.stoker.agent.kernel.KernelLog;
+import io.stoker.agent.loop.Stalls;
 import io.stoker.agent.machine.Baseline;
 import io.stoker.agent.os.DiskSpace;
 import io.stoker.model.Allocation;
@@ -224,10 +225,21 @@ final class Vitals implements AutoCloseable {
     }
 
     /// {@return what the next heartbeat should carry} Only the agent's own thread asks.
-    Optional<Health> news(List<WorkerWait> waits) {
+    Optional<Health> news(List<WorkerWait> waits, Stalls stalls) {
         Health measured = health();
         Health health = new Health(measured.findings(), measured.check().withWaits(waits));
         NodeCheck check = health.check();
+        if (stalls.diskStalled()) {
+            check =
+                    new NodeCheck(
+                            stalls.diskProblem(),
+                            check.checked(),
+                            check.hooksCleared(),
+                            check.gpus(),
+                            DrainSource.NOT_READY);
+            health = new Health(health.findings(), check);
+            repeat();
+        }
         List<Object> timeless =
                 List.of(
                         health.findings(),

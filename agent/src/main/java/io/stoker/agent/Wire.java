@@ -4,6 +4,7 @@ import io.stoker.agent.core.AgentAction.Message;
 import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.gpu.GpuReading;
+import io.stoker.agent.loop.Stalls;
 import io.stoker.agent.notify.ProgressBoard;
 import io.stoker.agent.notify.Said;
 import io.stoker.agent.probe.ReplicaProbes;
@@ -78,7 +79,8 @@ final class Wire {
             Speaker speaker,
             Vitals vitals,
             ProgressBoard progress,
-            ProcessWorkers processes) {
+            ProcessWorkers processes,
+            Stalls stalls) {
         FromAgent.Builder out = FromAgent.newBuilder();
         switch (message) {
             case Message.Hello hello -> {
@@ -88,7 +90,7 @@ final class Wire {
             }
             case Message.Heartbeat heartbeat ->
                     out.setHeartbeat(
-                            heartbeat(heartbeat, vitals, progress)
+                            heartbeat(heartbeat, vitals, progress, stalls)
                                     .addAllSilent(
                                             processes.silent().stream().map(Wire::encode).toList())
                                     .addAllReplicas(
@@ -121,7 +123,10 @@ final class Wire {
                                     .setRefused(exited.exit().refused())
                                     .setCause(exited.exit().cause().name())
                                     .setMessage(exited.exit().message())
-                                    .setAgoMillis(processes.exitTime(exited.key()).agoMillis())
+                                    .setAgoMillis(
+                                            exited.exit().refused()
+                                                    ? 0
+                                                    : processes.exitTime(exited.key()).agoMillis())
                                     .setReport(exited.report()));
             case Message.GpuFault fault ->
                     out.setFault(
@@ -222,12 +227,14 @@ final class Wire {
     }
 
     private static Heartbeat.Builder heartbeat(
-            Message.Heartbeat heartbeat, Vitals vitals, ProgressBoard progress) {
+            Message.Heartbeat heartbeat, Vitals vitals, ProgressBoard progress, Stalls stalls) {
         Readings readings = vitals.last();
         Heartbeat.Builder out =
                 Heartbeat.newBuilder()
                         .setSequence(heartbeat.sequence())
                         .setSlow(WorkerWaitCodec.encode(heartbeat.waits()))
+                        .setPauseMillis(stalls.pauseMillis())
+                        .setDiskStallMillis(stalls.diskMillis())
                         .setDiskFreeBytes(vitals.disk().freeBytes())
                         .setDiskTotalBytes(vitals.disk().totalBytes())
                         .setCpuUtilizationRatio(readings.host().cpuRatio())
@@ -235,7 +242,7 @@ final class Wire {
         progress.take().forEach(one -> out.addProgress(encode(one)));
         progress.joined().forEach(key -> out.addJoined(encode(key)));
         readings.gpus().forEach(gpu -> out.addGpus(encode(gpu)));
-        vitals.news(heartbeat.waits())
+        vitals.news(heartbeat.waits(), stalls)
                 .ifPresent(health ->
                         out.setHealth(FindingCodec.encode(health.findings()))
                                 .setVerdict(NodeCheckCodec.encode(health.check())));

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
@@ -38,12 +39,14 @@ public final class Credentials {
     private static final String KEY = "key.pem";
     private static final String CERTIFICATE = "certificate.pem";
     private static final long LOOK_EVERY_MILLIS = 1_000;
+    private static final long MAX_LOOK_MILLIS = 500;
 
     private final Path own;
     private final Path common;
     private final InstantSource clock;
     private final Consumer<UntrustedException> refused;
     private final OwnKeys keys;
+    private final AtomicBoolean looking = new AtomicBoolean();
     private volatile Loaded loaded;
     private volatile long lookedAt;
 
@@ -128,23 +131,44 @@ public final class Credentials {
         KeyFiles.write(common.resolve(Authority.REVOKED), revocations);
     }
 
+    /// Handshakes and heartbeats call this, so another thread reads the files. A stalled disk
+    /// delays one caller briefly, and the others go on with what was loaded.
     private Loaded newest() {
-        Loaded now = loaded;
         long millis = clock.millis();
         if (Math.abs(millis - lookedAt) < LOOK_EVERY_MILLIS) {
-            return now;
-        }
-        synchronized (this) {
-            lookedAt = millis;
-            try {
-                if (!stamps().equals(loaded.stamps())) {
-                    loaded = load();
-                }
-            } catch (IOException halfWritten) {
-                // What was good goes on; the files are looked at again in a second.
-                return loaded;
-            }
             return loaded;
+        }
+        lookedAt = millis;
+        if (Thread.holdsLock(this)) {
+            loadIfChanged();
+        } else if (looking.compareAndSet(false, true)) {
+            Thread reader =
+                    Thread.ofPlatform()
+                            .daemon()
+                            .name("stoker-credentials")
+                            .start(() -> {
+                                try {
+                                    loadIfChanged();
+                                } finally {
+                                    looking.set(false);
+                                }
+                            });
+            try {
+                reader.join(MAX_LOOK_MILLIS);
+            } catch (InterruptedException hurry) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        return loaded;
+    }
+
+    private synchronized void loadIfChanged() {
+        try {
+            if (!stamps().equals(loaded.stamps())) {
+                loaded = load();
+            }
+        } catch (IOException halfWritten) {
+            // What was good goes on; the files are looked at again in a second.
         }
     }
 

@@ -46,36 +46,39 @@ public sealed interface AgentAction {
     /// Show a worker its gang, which grew or shrank.
     record ShowGang(WorkerKey key, Order.Gang gang) implements AgentAction {}
 
+    /// A fact that is stored before the other actions of its step that depend on it.
+    sealed interface Remember extends AgentAction {}
+
     /// Remember that a worker was started, across the agent's own death.
-    record RememberStart(WorkerKey key, boolean process) implements AgentAction {}
+    record RememberStart(WorkerKey key, boolean process) implements Remember {}
 
     /// Remember that a worker ended, until the controller has seen the report.
-    record RememberExit(WorkerKey key, WorkerExit exit, long report) implements AgentAction {}
+    record RememberExit(WorkerKey key, WorkerExit exit, long report) implements Remember {}
 
     /// Remember what became of a checkpoint, until the controller has seen the report.
     record RememberCheckpoint(WorkerKey key, CheckpointReport checkpoint, long report)
-            implements AgentAction {}
+            implements Remember {}
 
     /// Remember up to where a worker's words were read.
-    record RememberRead(WorkerKey key, long readTo) implements AgentAction {}
+    record RememberRead(WorkerKey key, long readTo) implements Remember {}
 
     /// The controller has seen the report: it need not be remembered.
-    record RememberSeen(long report) implements AgentAction {}
+    record RememberSeen(long report) implements Remember {}
 
     /// Remember the newest leader that was obeyed, across the agent's own death.
-    record RememberTerm(String cluster, long term) implements AgentAction {}
+    record RememberTerm(String cluster, long term) implements Remember {}
 
     /// Forget the workers beyond the fork, and then store the lineage.
-    record RememberFiles(AgentInput.Files files) implements AgentAction {}
+    record RememberFiles(AgentInput.Files files) implements Remember {}
 
     /// Remember a GPU fault until the controller has seen the report.
-    record RememberFault(Message.GpuFault fault) implements AgentAction {}
+    record RememberFault(Message.GpuFault fault) implements Remember {}
 
     /// Remember the times to enforce for a worker without a leader.
-    record RememberLimits(WorkerKey key, WorkerLimits limits) implements AgentAction {}
+    record RememberLimits(WorkerKey key, WorkerLimits limits) implements Remember {}
 
     /// Store this durably before any [GrantLease] or [Message.AcceptWitnesses] is sent.
-    record RememberWitnesses(WitnessState state) implements AgentAction {}
+    record RememberWitnesses(WitnessState state) implements Remember {}
 
     /// Send a request to one of this node's witnesses.
     record AskWitness(Order.Witness witness, LeaseMessage request) implements AgentAction {}

@@ -132,6 +132,11 @@ public final class AgentCore {
         return out.drain();
     }
 
+    /// Notes that the agent did not run for a time, which explains a lease that ran out.
+    public void paused(long now, long millis) {
+        lease.paused(now, millis);
+    }
+
     private void take(long now, AgentInput input) {
         switch (input) {
             case AgentInput.Begin() -> connectAt = now;
@@ -171,6 +176,8 @@ public final class AgentCore {
             case AgentInput.WitnessQueried queried -> witnesses.query(now, queried.order());
             case AgentInput.FromPeer peer ->
                     witnesses.received(now, peer.nodeId(), peer.message(), stopping());
+            case AgentInput.LeaseEnforced enforced ->
+                    enforced.workers().forEach(key -> workers.expire(now, key));
             case AgentInput.RefuseStarts() -> refusesStarts = true;
             case AgentInput.PrepareStop() -> {
                 refusesStarts = true;
@@ -292,6 +299,11 @@ public final class AgentCore {
     /// {@return when workers must be gone if the controller is not heard again}
     public long leaseEndsAt() {
         return workers.leaseEndsAt();
+    }
+
+    /// {@return whether this node was configured with a lease}
+    public boolean leased() {
+        return settings.leaseMillis() > 0;
     }
 
     /// {@return whether other controllers may take over from the one that leads}
@@ -468,7 +480,9 @@ public final class AgentCore {
                         : Math.max(lease.millis() / 2, 3 * heartbeatMillis);
         if (!lease.none() && silentMillis > patienceMillis) {
             out.add(new AgentAction.CloseStream("no answer to heartbeats"));
-            disconnected(now, "no answer to heartbeats for " + silentMillis + " ms");
+            disconnected(
+                    now,
+                    lease.pause(now).orElse("no answer to heartbeats for " + silentMillis + " ms"));
             return;
         }
         if (now >= heartbeatAt && stopping()) {

@@ -190,4 +190,7 @@ public sealed interface AgentInput {
     /// The report of a worker's end is held up.
     record StopWaits(WorkerKey key, String what, String detail, long extraMillis)
             implements Progress {}
+
+    /// The lease guard may have killed these workers, whatever becomes of the lease.
+    record LeaseEnforced(List<WorkerKey> workers) implements AgentInput {}
 }

@@ -49,6 +49,7 @@ final class HeldWorker {
     /// Whether its gang goes on without it, and refuses its checkpoints.
     boolean removed;
 
+    private Optional<String> stopMessage = Optional.empty();
     private long askedAt = -1;
     private long awaitedUntil;
     private long saveMillis;
@@ -91,6 +92,13 @@ final class HeldWorker {
         return true;
     }
 
+    /// Gives the reason for the stop that follows, unless another stop has begun.
+    void leaseExpired(String why) {
+        if (stopCause.isEmpty()) {
+            stopMessage = Optional.of("stopped at the end of its node's lease: " + why);
+        }
+    }
+
     /// Makes a stop that has begun shorter; never makes it longer.
     void hurry(long now, long graceMillis) {
         if (now + graceMillis < killAt) {
@@ -119,7 +127,8 @@ final class HeldWorker {
     WorkerExit ended(WorkerExit exit) {
         return stopCause
                 .filter(cause -> exit.cause() != Cause.OUT_OF_MEMORY)
-                .map(cause -> new WorkerExit(exit.code(), cause, exit.message()))
+                .map(cause ->
+                        new WorkerExit(exit.code(), cause, stopMessage.orElse(exit.message())))
                 .orElse(exit);
     }
 

@@ -1,6 +1,7 @@
 package io.stoker.agent.core;
 
 import java.util.LinkedHashMap;
+import java.util.Optional;
 
 /// This node's claim to be alive, seen from its own side. It counts from the moment the last
 /// acknowledged heartbeat was *sent*, so it runs out here before the controller, which counts from
@@ -23,6 +24,8 @@ final class Lease {
     private long millis;
     private long renewedAt;
     private long heardAt;
+    private long resumedAt = Long.MIN_VALUE;
+    private long pausedMillis;
 
     /// When workers must be gone by the witnesses' extensions.
     private long extendedUntil = Long.MIN_VALUE;
@@ -138,5 +141,25 @@ final class Lease {
 
     long killAt() {
         return Math.max(renewedAt + usable(millis), Math.max(extendedUntil, keptUntil));
+    }
+
+    void paused(long now, long forMillis) {
+        pausedMillis = forMillis + (resumedAt > renewedAt ? pausedMillis : 0);
+        resumedAt = now;
+    }
+
+    /// {@return the words for a pause that makes up most of the time since the last renewal}
+    Optional<String> pause(long now) {
+        return resumedAt > renewedAt && 2 * pausedMillis >= now - renewedAt
+                ? Optional.of("the agent was paused for %d s".formatted(pausedMillis / 1_000))
+                : Optional.empty();
+    }
+
+    /// {@return why the lease was not renewed}
+    String cause(long now) {
+        return pause(now)
+                .orElse(
+                        "the node reached no controller for %d s, and no majority of its witnesses"
+                                .formatted((now - renewedAt) / 1_000));
     }
 }

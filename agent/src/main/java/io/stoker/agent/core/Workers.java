@@ -333,6 +333,13 @@ final class Workers {
         }
     }
 
+    void expire(long now, WorkerKey key) {
+        if (workers.get(key) instanceof HeldWorker worker) {
+            worker.leaseExpired(lease.cause(now));
+            ask(now, key, Cause.NODE, 0);
+        }
+    }
+
     void watchLease(long now) {
         nextLimitAt = lease.none() || workers.isEmpty() ? Long.MAX_VALUE : lease.termAt();
         if (now < nextLimitAt) {
@@ -347,6 +354,7 @@ final class Workers {
                 nextLimitAt = Math.min(nextLimitAt, lease.termAt() + extraMillis);
             } else if (worker.lostAt == Long.MAX_VALUE) {
                 worker.lostAt = lease.killAt() + extraMillis;
+                worker.leaseExpired(lease.cause(now));
                 ask(now, key, Cause.NODE, Math.max(0, worker.lostAt - now));
                 stopped++;
             }
@@ -354,9 +362,8 @@ final class Workers {
         if (stopped > 0) {
             out.note(
                     Level.ERROR,
-                    ("no controller for %d ms, and no extension from a majority of witnesses:"
-                                    + " stopping %d workers before the lease of %d ms is over")
-                            .formatted(now - lease.renewedAt(), stopped, lease.millis()));
+                    "%s: stopping %d workers, because the lease of %d ms is over"
+                            .formatted(lease.cause(now), stopped, lease.millis()));
         }
     }
 

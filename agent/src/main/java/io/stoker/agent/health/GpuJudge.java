@@ -34,6 +34,8 @@ public final class GpuJudge {
 
     private record Noted(Finding finding, long at) {}
 
+    private record Verdict(int gpu, String problem, long resetAt) {}
+
     private final Baseline baseline;
     private final FaultListener listener;
 
@@ -49,6 +51,10 @@ public final class GpuJudge {
     private List<Finding> detected = List.of();
     private long detectAt;
 
+    // Heartbeats read these without the lock, which is held during I/O.
+    private volatile List<Finding> findings = List.of();
+    private volatile List<Verdict> verdicts = List.of();
+
     public GpuJudge(Baseline baseline, FaultListener listener) {
         this.baseline = baseline;
         this.listener = listener;
@@ -59,6 +65,7 @@ public final class GpuJudge {
     /// becomes a fault only if it lasts beyond that.
     synchronized void maintenance(boolean value) {
         maintenance = value;
+        publish();
     }
 
     /// {@return the UUIDs of the GPUs that had a fault since their last reset}
@@ -68,6 +75,7 @@ public final class GpuJudge {
 
     synchronized void resetByCommand(List<String> uuids) {
         records.stream().filter(gpu -> uuids.contains(gpu.uuid)).forEach(GpuRecord::resetByCommand);
+        publish();
     }
 
     private GpuRecord recordOf(GpuSpec spec) {
@@ -135,10 +143,16 @@ public final class GpuJudge {
                                             sample(specs.get(i), readings.get(i), status.get(i)))
                                     .toList());
         }
+        publish();
     }
 
     /// Takes an error from the kernel log. A fault is reported with the next sample.
     public synchronized void logged(long now, KernelEvent event, Incident incident) {
+        judge(now, event, incident);
+        publish();
+    }
+
+    private void judge(long now, KernelEvent event, Incident incident) {
         if (event.ofSwitch()) {
             if (event.kind() == KernelEvent.Kind.SXID && incident.first().ofSwitch()) {
                 ofNode(now, event, event.action().fatal());
@@ -186,27 +200,38 @@ public final class GpuJudge {
         }
     }
 
-    public synchronized List<Finding> findings() {
-        return Stream.concat(detected.stream(), noted.values().stream().map(Noted::finding))
-                .limit(Finding.MAX_PER_NODE)
-                .toList();
+    private void publish() {
+        findings =
+                Stream.concat(detected.stream(), noted.values().stream().map(Noted::finding))
+                        .limit(Finding.MAX_PER_NODE)
+                        .toList();
+        List<Verdict> next = new ArrayList<>();
+        for (int i = 0; i < status.size(); i++) {
+            GpuRecord gpu = records.get(i);
+            if (!gpu.problem().isEmpty() || conclusive(status.get(i)) && !gpu.faulted()) {
+                next.add(new Verdict(i, gpu.problem(), gpu.resetAt()));
+            }
+        }
+        verdicts = next;
+    }
+
+    public List<Finding> findings() {
+        return findings;
     }
 
     /// {@return the real GPUs that are broken, and those that are sound since a reset}
     ///
     /// @param passedAt when the site's check last began and passed; a later reset is not checked
     ///   yet
-    public synchronized List<NodeCheck.Gpu> verdicts(long now, long passedAt) {
-        List<NodeCheck.Gpu> verdicts = new ArrayList<>();
-        for (int i = 0; i < status.size(); i++) {
-            GpuRecord gpu = records.get(i);
-            if (!gpu.problem().isEmpty()) {
-                verdicts.add(new NodeCheck.Gpu(i, gpu.problem(), 0));
-            } else if (conclusive(status.get(i)) && !gpu.faulted() && gpu.resetAt() <= passedAt) {
-                verdicts.add(new NodeCheck.Gpu(i, "", now - gpu.resetAt()));
-            }
-        }
-        return verdicts;
+    public List<NodeCheck.Gpu> verdicts(long now, long passedAt) {
+        return verdicts.stream()
+                .filter(one -> !one.problem().isEmpty() || one.resetAt() <= passedAt)
+                .map(one ->
+                        new NodeCheck.Gpu(
+                                one.gpu(),
+                                one.problem(),
+                                one.problem().isEmpty() ? now - one.resetAt() : 0))
+                .toList();
     }
 
     private static GpuSample sample(GpuSpec spec, GpuReading reading, GpuStatus status) {

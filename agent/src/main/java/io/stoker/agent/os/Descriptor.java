@@ -17,6 +17,8 @@ public record Descriptor(int number) implements AutoCloseable {
     private static final int CLOSE_ON_EXEC = 0x80000;
     private static final int PATH_ONLY = 0x200000;
 
+    private static final int MEMFD_CLOSE_ON_EXEC = 0x1;
+
     private static final MethodHandle OPEN =
             Libc.function(
                     "open",
@@ -31,6 +33,15 @@ public record Descriptor(int number) implements AutoCloseable {
                             ValueLayout.JAVA_INT,
                             ValueLayout.ADDRESS,
                             ValueLayout.JAVA_LONG));
+    private static final MethodHandle PWRITE =
+            Libc.function(
+                    "pwrite",
+                    FunctionDescriptor.of(
+                            ValueLayout.JAVA_LONG,
+                            ValueLayout.JAVA_INT,
+                            ValueLayout.ADDRESS,
+                            ValueLayout.JAVA_LONG,
+                            ValueLayout.JAVA_LONG));
     private static final MethodHandle CLOSE =
             Libc.function(
                     "close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
@@ -43,6 +54,48 @@ public record Descriptor(int number) implements AutoCloseable {
     /// Opens a named pipe so that neither this nor [#write] waits for its other end.
     public static Descriptor nonBlocking(Path pipe) throws IOException {
         return open(pipe, READ_WRITE | NON_BLOCKING | NO_TERMINAL);
+    }
+
+    /// Makes a file on no mounted file system, which lasts while any process has it open.
+    public static Descriptor inMemory(String name) throws IOException {
+        int number;
+        try (Arena arena = Arena.ofConfined()) {
+            number =
+                    (int)
+                            Libc.function(
+                                            "memfd_create",
+                                            FunctionDescriptor.of(
+                                                    ValueLayout.JAVA_INT,
+                                                    ValueLayout.ADDRESS,
+                                                    ValueLayout.JAVA_INT))
+                                    .invokeExact(arena.allocateFrom(name), MEMFD_CLOSE_ON_EXEC);
+        } catch (Throwable unexpected) {
+            throw new IllegalStateException("memfd_create(2) threw", unexpected);
+        }
+        if (number < 0) {
+            throw new IOException("memfd_create(2) failed; check the limit of open files");
+        }
+        return new Descriptor(number);
+    }
+
+    /// Writes at the start of the file, in one system call.
+    public void overwrite(byte[] bytes) {
+        long written;
+        try (Arena arena = Arena.ofConfined()) {
+            written =
+                    (long)
+                            PWRITE.invokeExact(
+                                    number,
+                                    arena.allocateFrom(ValueLayout.JAVA_BYTE, bytes),
+                                    (long) bytes.length,
+                                    0L);
+        } catch (Throwable unexpected) {
+            throw new IllegalStateException("pwrite(2) threw", unexpected);
+        }
+        if (written != bytes.length) {
+            throw new IllegalStateException(
+                    "pwrite(2) wrote %d of %d bytes".formatted(written, bytes.length));
+        }
     }
 
     private static Descriptor open(Path file, int flags) throws IOException {

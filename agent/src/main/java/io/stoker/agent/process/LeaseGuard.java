@@ -1,88 +1,69 @@
 package io.stoker.agent.process;
 
+import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.core.WorkerKey;
-import io.stoker.agent.core.WorkerLimits;
 import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.os.Signals;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.edge.AtomicFile;
 import io.stoker.model.edge.Periodic;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongUnaryOperator;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ends a node's workers at the end of its lease when its agent cannot: it was killed, or is
-/// frozen. After the lease the cluster gives the node's GPUs away and starts the jobs again
-/// elsewhere, and no job may run twice.
+/// Ends a node's workers at the end of its lease, whatever state its agent is in. After the lease
+/// the cluster starts the jobs again elsewhere, and no job may run twice.
 ///
-/// The agent writes down again and again when its lease ends, and the [WorkerLimits] of its
-/// workers. A small shell program (`guard.sh`), which outlives it, reads that twice a second, and
-/// more often near that end. While the agent runs it leaves everything to it; when the next agent
-/// has taken over it ends.
+/// A shell program (`guard.sh`) outlives the agent and follows its [GuardTable]. The file `lease`
+/// has `AGENT STORED_END GUARD_PID`. It leads the next agent to that table, and tells the previous
+/// agent's guard to end.
 public final class LeaseGuard {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseGuard.class);
     private static final long RENEW_MILLIS = 500;
 
-    /// How much earlier than the agent would: the guard looks only now and then.
-    private static final long EARLY_MILLIS = 700;
-
     /// Longer than any lease: a node without one wrote down an end that never comes.
     private static final long LONGEST_MILLIS = 24 * 3_600_000L;
 
-    /// What the guard enforces, on the clock of [#now].
-    public record Deadlines(long leaseEndsAt, Map<WorkerKey, WorkerLimits> limits) {}
-
     private final Path data;
-    private final Supplier<Deadlines> deadlines;
-    private final ProcessStat self;
-    private final List<String> prefix;
-    private Optional<Process> guard = Optional.empty();
-    private boolean ended;
+    private final GuardTable table;
+    private final Cgroups cgroups;
+
+    /// Two threads, so that a guard is replaced also while the disk is stalled.
+    private final ScheduledExecutorService timer =
+            Executors.newScheduledThreadPool(
+                    2, Thread.ofPlatform().daemon().name("stoker-guard").factory());
+
+    private Optional<Path> tableFile = Optional.empty();
+    private volatile Optional<Process> guard = Optional.empty();
     private boolean warned;
 
-    private LeaseGuard(
-            Path data, Supplier<Deadlines> deadlines, ProcessStat self, List<String> prefix) {
-        this.prefix = prefix;
-        this.data = data;
-        this.deadlines = deadlines;
-        this.self = self;
-    }
-
-    /// Guards the lease of an agent from now on.
+    /// Guards the lease of an agent from now on. Does not block.
     ///
     /// @param data the agent's data directory
-    /// @param deadlines the newest ones
-    /// @param timer runs short tasks
-    /// @param prefix words before the guard's command, which take it out of the agent's service
-    /// @throws IllegalStateException where there is no `/proc`
-    public static LeaseGuard begin(
-            Path data,
-            Supplier<Deadlines> deadlines,
-            ScheduledExecutorService timer,
-            List<String> prefix) {
-        ProcessStat self =
-                ProcessStat.of(ProcessHandle.current().pid())
-                        .orElseThrow(() -> new IllegalStateException("this host has no /proc"));
-        LeaseGuard guard = new LeaseGuard(data, deadlines, self, prefix);
-        Periodic.schedule(timer, guard::renew, 0, RENEW_MILLIS, TimeUnit.MILLISECONDS);
-        return guard;
+    public LeaseGuard(Path data, GuardTable table, Cgroups cgroups) {
+        this.data = data;
+        this.table = table;
+        this.cgroups = cgroups;
+        Periodic.schedule(timer, this::keepRunning, 0, RENEW_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /// {@return how long the workers of the agent before this one may still run, in milliseconds;
@@ -91,12 +72,33 @@ public final class LeaseGuard {
     /// @param data the agents' data directory
     public static OptionalLong leftMillis(Path data) {
         try {
-            String[] words = Files.readString(data.resolve("lease")).strip().split("\\s");
-            long left = (Long.parseLong(words[1]) - uptimeHundredths()) * 10 + EARLY_MILLIS;
-            return OptionalLong.of(Math.min(left, LONGEST_MILLIS));
+            String[] words = header(data.resolve("lease"));
+            long end = Long.parseLong(fromGuard(words).orElse(words[1]));
+            long left = Math.min(end - GuardTable.uptimeMillis() / 10, LONGEST_MILLIS / 10) * 10;
+            return OptionalLong.of(Math.min(left + GuardTable.STORED_EARLY_MILLIS, LONGEST_MILLIS));
         } catch (IOException | NumberFormatException | ArrayIndexOutOfBoundsException none) {
             return OptionalLong.empty();
         }
+    }
+
+    /// The guard's table is newer than the file, by much if the disk was stalled.
+    private static Optional<String> fromGuard(String[] stored) {
+        try {
+            Path input = Path.of("/proc", stored[2], "fd/0");
+            if (!Files.readSymbolicLink(input).toString().startsWith("/memfd:" + GuardTable.NAME)) {
+                return Optional.empty();
+            }
+            String[] live = header(input);
+            return Optional.of(live[1]).filter(_ -> live[0].equals(stored[0]));
+        } catch (IOException
+                | InvalidPathException
+                | ArrayIndexOutOfBoundsException goneOrOlderRelease) {
+            return Optional.empty();
+        }
+    }
+
+    private static String[] header(Path file) throws IOException {
+        return Files.readString(file).lines().findFirst().orElse("").split(" ");
     }
 
     /// Forgets the end of a lease that nobody guards any more, so that no later agent counts on it.
@@ -110,15 +112,24 @@ public final class LeaseGuard {
         }
     }
 
-    /// No workers are left: there is nothing to guard.
-    public synchronized void end() {
-        ended = true;
-        guard.ifPresent(shell -> {
-            // Its `sleep` too, which would keep the guard's control group from being removed.
-            List<ProcessHandle> children = shell.children().toList();
-            shell.destroy();
-            children.forEach(ProcessHandle::destroy);
-        });
+    /// Leaves the guard with the newest deadlines, or ends it when no worker is left.
+    public void handOver(boolean workersLeft) {
+        guard.ifPresent(_ -> timer.execute(this::store));
+        timer.shutdown();
+        try {
+            timer.awaitTermination(5, TimeUnit.SECONDS);
+        } catch (InterruptedException hurry) {
+            Thread.currentThread().interrupt();
+        }
+        table.close();
+        if (!workersLeft) {
+            // Its children too, which would keep the guard's control group from being removed.
+            guard.filter(Process::isAlive)
+                    .ifPresent(shell -> {
+                        new Signals().toGroup(shell.pid(), Signals.KILL);
+                        shell.destroyForcibly();
+                    });
+        }
     }
 
     /// {@return milliseconds of the monotonic clock, which all agents of one boot share}
@@ -134,6 +145,11 @@ public final class LeaseGuard {
     /// {@return whether the guard stopped a worker at its time limit or deadline}
     public static boolean timedOut(Path data, WorkerKey key) {
         return Files.exists(data.resolve("workers/" + key.directoryName() + "/timed-out"));
+    }
+
+    /// {@return whether the guard killed a worker at the end of its lease}
+    public static boolean expired(Path data, WorkerKey key) {
+        return Files.exists(data.resolve("workers/" + key.directoryName() + "/lease-expired"));
     }
 
     /// Kills the processes of workers that an agent's journal does not know, as after its data
@@ -168,12 +184,27 @@ public final class LeaseGuard {
                 .orElse(key.directoryName());
     }
 
-    /// Writes the newest deadlines.
-    ///
-    /// @return whether that worked
-    public synchronized boolean renew() {
+    private void keepRunning() {
         try {
-            String text = text(deadlines.get(), uptimeHundredths(), now());
+            if (tableFile.isEmpty()) {
+                tableFile = Optional.of(table.open());
+            }
+            table.syncClock();
+            if (guard.filter(Process::isAlive).isEmpty()) {
+                boolean first = guard.isEmpty();
+                guard = Optional.of(start(tableFile.get()));
+                if (first) {
+                    Periodic.schedule(timer, this::store, 0, RENEW_MILLIS, TimeUnit.MILLISECONDS);
+                }
+            }
+        } catch (IOException failed) {
+            throw new UncheckedIOException("the lease guard cannot start", failed);
+        }
+    }
+
+    private synchronized void store() {
+        String text = table.stored() + " " + guard.map(Process::pid).orElse(0L) + "\n";
+        try {
             try {
                 // In one step: whoever is frozen half way must not leave half a line.
                 AtomicFile.of(data.resolve("lease")).write(text);
@@ -184,11 +215,7 @@ public final class LeaseGuard {
                     file.setLength(text.length());
                 }
             }
-            if (!ended && guard.filter(Process::isAlive).isEmpty()) {
-                guard = Optional.of(start());
-            }
             warned = false;
-            return true;
         } catch (IOException unwritten) {
             if (!warned) {
                 LOG.warn(
@@ -196,64 +223,31 @@ public final class LeaseGuard {
                         unwritten.toString());
             }
             warned = true;
-            return false;
         }
     }
 
-    private String text(Deadlines newest, long uptime, long now) {
-        LongUnaryOperator onUptime = at -> uptime + at / 10 - now / 10;
-        long end = onUptime.applyAsLong(newest.leaseEndsAt()) - EARLY_MILLIS / 10;
-        StringBuilder text = new StringBuilder(owner() + " " + end + "\n");
-        newest.limits()
-                .forEach((key, limits) -> {
-                    long term = onUptime.applyAsLong(limits.stopAt());
-                    text.append(mark(data, key))
-                            .append(' ')
-                            .append(end + limits.extraMillis() / 10)
-                            .append(' ')
-                            .append(term)
-                            .append(' ')
-                            .append(term + limits.graceMillis() / 10)
-                            .append('\n');
-                });
-        return text.toString();
-    }
-
-    static String script() throws IOException {
+    private static String script() throws IOException {
         try (InputStream in =
                 Objects.requireNonNull(LeaseGuard.class.getResourceAsStream("guard.sh"))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
-    private String owner() {
-        return self.pid() + "." + self.startTicks();
-    }
-
-    private Process start() throws IOException {
-        ProcessBuilder shell =
-                new ProcessBuilder(
-                        List.of(
-                                "setsid",
-                                "/bin/sh",
-                                "-c",
-                                script(),
-                                "stoker-guard",
-                                data.toString(),
-                                Long.toString(self.pid()),
-                                Long.toString(self.startTicks())));
-        shell.command(Stream.concat(prefix.stream(), shell.command().stream()).toList());
+    private Process start(Path input) throws IOException {
+        List<String> command = new ArrayList<>(cgroups.guardPrefix());
+        command.addAll(
+                List.of(
+                        "setsid",
+                        "bash",
+                        "-c",
+                        script(),
+                        "stoker-guard",
+                        data.toString(),
+                        table.agent()));
+        cgroups.parents().forEach(parent -> command.add(parent.toString()));
+        ProcessBuilder shell = new ProcessBuilder(command).directory(Path.of("/").toFile());
         shell.environment().keySet().removeIf(name -> !name.equals("PATH"));
-        return shell.redirectInput(Redirect.from(Path.of("/dev/null").toFile()))
-                .redirectOutput(Redirect.DISCARD)
-                .redirectError(Redirect.DISCARD)
-                .start();
-    }
-
-    /// {@return time since the machine started, hundredths of a second: the one clock that the
-    /// agent and a shell share and nobody sets}
-    private static long uptimeHundredths() throws IOException {
-        String text = Files.readString(Path.of("/proc/uptime"));
-        return Long.parseLong(text.substring(0, text.indexOf(' ')).replace(".", ""));
+        // The script sleeps by reading from the pipe of its standard error.
+        return shell.redirectInput(input.toFile()).redirectOutput(Redirect.DISCARD).start();
     }
 }

@@ -49,6 +49,9 @@ public final class SilenceWatch {
 
     private final Map<WorkerKey, Signs> workers = new LinkedHashMap<>();
 
+    /// Heartbeats read this without the lock, which is held during I/O.
+    private volatile List<Silence> silent = List.of();
+
     /// Looks at the workers whose turn it is.
     ///
     /// @param now milliseconds of a clock that never goes back
@@ -65,6 +68,7 @@ public final class SilenceWatch {
                 }
             }
         });
+        silent = findSilent();
     }
 
     private static void look(long now, LiveWorker worker, Signs signs) {
@@ -102,7 +106,11 @@ public final class SilenceWatch {
 
     /// {@return the workers that were silent for half of what they may, or longer, when they were
     /// looked at last: a look that comes late makes nobody silent}
-    synchronized List<Silence> silent() {
+    List<Silence> silent() {
+        return silent;
+    }
+
+    private List<Silence> findSilent() {
         List<Silence> all = new ArrayList<>();
         workers.forEach((key, signs) -> {
             long silentMillis = signs.lookedAt - signs.aliveAt;

@@ -161,7 +161,9 @@ public final class WorkerStarts {
     }
 
     /// Ends a worker whose program has not run, whatever its start waits for. Does not block.
-    public void abort(WorkerKey key, WorkerExit exit) {
+    ///
+    /// @return whether it is certain already that the worker gets no process
+    public boolean abort(WorkerKey key, WorkerExit exit) {
         PendingStart start = pending.get(key);
         boolean aborted = start != null && start.abort();
         aborters.execute(() -> {
@@ -173,6 +175,7 @@ public final class WorkerStarts {
                 workers.tell(key, AgentAction.Stage.KILL, exit.cause(), 0);
             }
         });
+        return aborted;
     }
 
     /// A new process can hang while it enters its workdir. Its shim then finds the worker taken.

@@ -49,14 +49,20 @@ final class Aggregator extends AggregatorsGrpc.AggregatorsImplBase implements Au
     /// Listens on a port that is free.
     ///
     /// @param host the address on which this node is reached, and the only one listened on
+    /// @param bound that address, resolved
     /// @param gatherMillis time between two bundles
-    Aggregator(String host, PeerSecret secret, long gatherMillis, Consumer<FromAgent> leader)
+    Aggregator(
+            String host,
+            InetSocketAddress bound,
+            PeerSecret secret,
+            long gatherMillis,
+            Consumer<FromAgent> leader)
             throws IOException {
         this.leader = leader;
         this.host = host;
         this.server =
-                secret.guard(NettyServerBuilder.forAddress(new InetSocketAddress(host, 0)))
-                        .executor(Executors.newVirtualThreadPerTaskExecutor())
+                secret.guard(NettyServerBuilder.forAddress(bound))
+                        .directExecutor()
                         .maxInboundMessageSize(MOST_BYTES)
                         .maxConcurrentCallsPerConnection(MOST_CALLS)
                         .addService(this)

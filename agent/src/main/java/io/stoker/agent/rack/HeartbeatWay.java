@@ -13,7 +13,10 @@ import io.stoker.protocol.proto.Sealed;
 import io.stoker.protocol.proto.ToAgent;
 import io.stoker.trust.Credentials;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -34,6 +37,7 @@ public final class HeartbeatWay implements AutoCloseable {
     private static final int BUNDLES_A_PERIOD = 5;
 
     private final String host;
+    private final CompletableFuture<InetSocketAddress> bound;
     private final PeerSecret secret;
     private final Seal seal;
     private final int nodeId;
@@ -60,6 +64,7 @@ public final class HeartbeatWay implements AutoCloseable {
             Consumer<FromAgent> stream,
             Consumer<ToAgent> hearer) {
         this.host = host;
+        this.bound = resolve(host);
         this.secret = new PeerSecret(credentials);
         secret.set(registered.getPeerSecret());
         this.nodeId = registered.getNodeId();
@@ -67,6 +72,18 @@ public final class HeartbeatWay implements AutoCloseable {
         this.periodMillis = Math.max(BUNDLES_A_PERIOD, registered.getHeartbeatMillis());
         this.stream = stream;
         this.hearer = hearer;
+    }
+
+    /// A name server may hang, and heartbeats need this object's lock.
+    private static CompletableFuture<InetSocketAddress> resolve(String host) {
+        try {
+            return CompletableFuture.completedFuture(
+                    new InetSocketAddress(InetAddress.ofLiteral(host), 0));
+        } catch (IllegalArgumentException aName) {
+            return CompletableFuture.supplyAsync(
+                    () -> new InetSocketAddress(host, 0),
+                    Thread.ofPlatform().daemon().name("stoker-resolver")::start);
+        }
     }
 
     /// Sends a heartbeat, and does not wait.
@@ -116,12 +133,16 @@ public final class HeartbeatWay implements AutoCloseable {
         if (!wanted) {
             own.ifPresent(Aggregator::close);
             own = Optional.empty();
-        } else if (own.isEmpty()) {
+        } else if (own.isEmpty() && bound.isDone()) {
             try {
                 own =
                         Optional.of(
                                 new Aggregator(
-                                        host, secret, periodMillis / BUNDLES_A_PERIOD, stream));
+                                        host,
+                                        bound.join(),
+                                        secret,
+                                        periodMillis / BUNDLES_A_PERIOD,
+                                        stream));
                 LOG.info("this node carries its neighbours' heartbeats, at {}", ownAddress());
             } catch (IOException anotherWill) {
                 LOG.warn("this node cannot be an aggregator: {}", anotherWill.toString());

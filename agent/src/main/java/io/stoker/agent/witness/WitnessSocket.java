@@ -3,6 +3,8 @@ package io.stoker.agent.witness;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.LeaseMessage;
+import io.stoker.agent.os.TaskQueue;
+import io.stoker.model.NodeLease;
 import io.stoker.model.Order;
 import io.stoker.protocol.Seal;
 import io.stoker.protocol.WitnessContact;
@@ -19,7 +21,9 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class WitnessSocket implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WitnessSocket.class);
     private static final int MAX_DATAGRAM_BYTES = 256;
+    private static final int MAX_UNSENT = 1_024;
     private static final long MAX_EXTENSION_MILLIS = 86_400_000;
 
     private final DatagramSocket socket;
@@ -38,6 +43,10 @@ public final class WitnessSocket implements AutoCloseable {
     private final Map<Integer, Seal> witnesses = new ConcurrentHashMap<>();
     private final Map<Integer, SocketAddress> askers = new ConcurrentHashMap<>();
     private final Map<String, InetAddress> resolved = new ConcurrentHashMap<>();
+    private final Set<String> resolving = ConcurrentHashMap.newKeySet();
+    private final Executor resolvers =
+            TaskQueue.pool("stoker-resolver", 2 * NodeLease.MAX_WITNESSES, Integer.MAX_VALUE);
+    private final Executor sender = TaskQueue.pool("stoker-datagrams", 1, MAX_UNSENT);
 
     private WitnessSocket(DatagramSocket socket, WitnessContact own, Consumer<AgentInput> inputs) {
         this.socket = socket;
@@ -93,8 +102,7 @@ public final class WitnessSocket implements AutoCloseable {
                     Seal seal = new Seal(self, contact.key());
                     witnesses.put(witness.nodeId(), seal);
                     Sealed sealed = seal.close(Seal.From.NODE, encode(request));
-                    Thread.startVirtualThread(
-                            () -> sendTo(witness.address(), contact.port(), sealed));
+                    sendTo(witness.address(), contact.port(), sealed);
                 });
     }
 
@@ -104,14 +112,21 @@ public final class WitnessSocket implements AutoCloseable {
         if (known != null) {
             send(new InetSocketAddress(known, port), sealed);
         }
+        if (resolving.add(host)) {
+            resolvers.execute(() -> resolveAndSend(host, port, sealed));
+        }
+    }
+
+    private void resolveAndSend(String host, int port, Sealed sealed) {
         try {
             InetAddress found = InetAddress.getByName(host);
-            resolved.put(host, found);
-            if (!found.equals(known)) {
+            if (!found.equals(resolved.put(host, found))) {
                 send(new InetSocketAddress(found, port), sealed);
             }
         } catch (UnknownHostException unknown) {
             LOG.debug("cannot resolve the witness {}", host);
+        } finally {
+            resolving.remove(host);
         }
     }
 
@@ -127,7 +142,12 @@ public final class WitnessSocket implements AutoCloseable {
         return new Seal(asker, own.forNode(asker).key());
     }
 
+    /// A send blocks while the socket's buffer is full.
     private void send(SocketAddress to, Sealed sealed) {
+        sender.execute(() -> write(to, sealed));
+    }
+
+    private void write(SocketAddress to, Sealed sealed) {
         byte[] bytes = sealed.toByteArray();
         try {
             socket.send(new DatagramPacket(bytes, bytes.length, to));

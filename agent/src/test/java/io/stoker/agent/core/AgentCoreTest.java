@@ -247,7 +247,12 @@ class AgentCoreTest {
         assertThat(said(registered))
                 .contains(
                         new Message.Exited(
-                                WORKER, new WorkerExit(137, Cause.NODE, "exit code 137"), 2));
+                                WORKER,
+                                new WorkerExit(
+                                        137,
+                                        Cause.NODE,
+                                        "stopped at the end of its node's lease: the node reached no controller for 10 s, and no majority of its witnesses"),
+                                2));
     }
 
     @Test

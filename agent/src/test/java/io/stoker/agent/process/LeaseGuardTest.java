@@ -2,8 +2,12 @@ package io.stoker.agent.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.agent.TestWaits;
+import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.agent.core.WorkerLimits;
 import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.Cause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,19 +16,31 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the guard's script for an agent that is gone.
+/// Runs the real guard, with this JVM as its agent.
 class LeaseGuardTest {
-    private static final String NEVER = "900000000000000000";
+    private static final long NEVER = Long.MAX_VALUE;
 
     @TempDir Path data;
 
     private final List<Process> started = new ArrayList<>();
 
+    private GuardTable table;
+    private LeaseGuard guard;
+
+    @BeforeEach
+    void createTable() {
+        table = new GuardTable(data.resolve("workers"));
+    }
+
     @AfterEach
     void killAll() throws InterruptedException {
+        if (guard != null) {
+            guard.handOver(false);
+        }
         for (Process process : started) {
             process.destroyForcibly().waitFor();
         }
@@ -39,20 +55,23 @@ class LeaseGuardTest {
         return started.getLast();
     }
 
-    private Process guard(String lease) throws IOException {
-        Files.writeString(data.resolve("lease"), "1.gone " + lease + "\n");
-        started.add(
-                new ProcessBuilder(
-                                "/bin/sh",
-                                "-c",
-                                LeaseGuard.script(),
-                                "guard",
-                                data.toString(),
-                                "1",
-                                "gone")
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start());
-        return started.getLast();
+    private WorkerKey row(int job, long stopAt, long graceMillis, long extraMillis) {
+        var key = new WorkerKey(job, job, 0);
+        table.add(key);
+        table.limit(key, new WorkerLimits(stopAt, Cause.TIMEOUT, graceMillis, 0, extraMillis));
+        return key;
+    }
+
+    /// {@return the guard's process id}
+    private long guard(long leaseEndsAt) throws IOException {
+        table.publish(leaseEndsAt, true);
+        guard = new LeaseGuard(data, table, new Cgroups.None("a test"));
+        TestWaits.await().until(() -> Files.exists(data.resolve("lease")));
+        return Long.parseLong(Files.readString(data.resolve("lease")).strip().split(" ")[2]);
+    }
+
+    private static void awaitEnd(long pid) {
+        TestWaits.await().until(() -> ProcessHandle.of(pid).isEmpty());
     }
 
     private static int exitCode(Process process) throws InterruptedException {
@@ -65,9 +84,18 @@ class LeaseGuardTest {
         Process spared = worker("1.1.0", "true");
         Process plain = worker("2.2.0", "true");
 
-        guard("0\n1.1.0 %1$s %1$s %1$s".formatted(NEVER));
+        row(1, NEVER, 0, 3_600_000);
+        WorkerKey expired = row(2, NEVER, 0, 0);
+        Process unlisted = worker("3.3.0", "true");
+        guard(LeaseGuard.now());
 
         assertThat(exitCode(plain)).isEqualTo(137);
+        assertThat(exitCode(unlisted)).isEqualTo(137);
+        assertThat(table.publish(NEVER, true)).containsExactly(expired);
+        TestWaits.await().until(() -> LeaseGuard.expired(data, expired));
+        assertThat(WorkerDirectory.of(data.resolve("workers"), expired).claim())
+                .as("a late shim can still start")
+                .isFalse();
         assertThat(spared.waitFor(1, TimeUnit.SECONDS)).isFalse();
     }
 
@@ -77,14 +105,17 @@ class LeaseGuardTest {
         Process ignores = worker("2.2.0", "trap '' TERM");
         Process unlimited = worker("1.1.01", "true");
 
-        Process guard = guard("%1$s\n1.1.0 %1$s 0 %1$s\n2.2.0 %1$s 0 0".formatted(NEVER));
+        row(1, 0, NEVER, 0);
+        row(2, 0, 0, 0);
+        long pid = guard(NEVER);
+        table.close();
 
         assertThat(exitCode(obeys)).isEqualTo(143);
         assertThat(exitCode(ignores)).isEqualTo(137);
         assertThat(LeaseGuard.timedOut(data, new WorkerKey(1, 1, 0))).isTrue();
         assertThat(unlimited.isAlive()).isTrue();
         unlimited.destroy();
-        assertThat(exitCode(guard)).isZero();
+        awaitEnd(pid);
     }
 
     @Test
@@ -122,8 +153,36 @@ class LeaseGuardTest {
                         "1.1.0",
                         "for _ in $(seq 200); do sleep 60 & done; sh -c 'echo; exec sleep 60'; exit 0");
 
-        guard("%1$s\n1.1.0 %1$s 0 %1$s".formatted(NEVER));
+        row(1, 0, NEVER, 0);
+        guard(NEVER);
 
         assertThat(exitCode(script)).isEqualTo(143);
+    }
+
+    @Test
+    void killsAWorkerByItsGroupWhileItsFilesBlockAndItsEnvironmentIsUnknown() throws Exception {
+        Process worker =
+                worker(
+                        "1.1.0",
+                        "cd ${STOKER_NOTIFY%/*}; mkfifo pid ended lease-expired; exec setsid env -i sh -c 'echo; read -r _'");
+        table.started(row(1, NEVER, 0, 500), worker.pid());
+
+        guard(LeaseGuard.now());
+
+        assertThat(exitCode(worker)).isEqualTo(137);
+    }
+
+    @Test
+    void theNextAgentReadsTheLeaseFromTheGuardAndThenReplacesIt() throws Exception {
+        Process worker = worker("1.1.0", "true");
+        long pid = guard(LeaseGuard.now() + 3_600_000);
+        guard.handOver(true);
+        Files.writeString(data.resolve("lease"), table.agent() + " 0 " + pid + "\n");
+
+        assertThat(LeaseGuard.leftMillis(data).orElseThrow()).isBetween(1L, 3_600_100L);
+        createTable();
+        guard(NEVER);
+        awaitEnd(pid);
+        assertThat(worker.isAlive()).isTrue();
     }
 }

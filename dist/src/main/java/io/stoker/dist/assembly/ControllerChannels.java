@@ -3,6 +3,7 @@ package io.stoker.dist.assembly;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
 import io.stoker.agent.ControllerLines;
 import io.stoker.agent.trust.SecureLines;
 import io.stoker.cli.config.Address;
@@ -22,7 +23,12 @@ import java.util.stream.Stream;
 /// channel to an agents' port is made here.
 final class ControllerChannels implements ControllerLines, AutoCloseable {
     private static final int MAX_MESSAGE_BYTES = 16 << 20;
-    private static final int KEEP_ALIVE_SECONDS = 5;
+
+    /// The minimum of grpc-java.
+    private static final int KEEP_ALIVE_SECONDS = 10;
+
+    /// A new attempt finds a returned network sooner than the kernel's growing pauses do.
+    private static final int CONNECT_MILLIS = 3_000;
 
     private final List<String> names;
     private final Optional<Credentials> credentials;
@@ -115,6 +121,7 @@ final class ControllerChannels implements ControllerLines, AutoCloseable {
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveWithoutCalls(true)
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .build();
     }
 

@@ -67,8 +67,8 @@ public final class Logging {
         context.reset();
         ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.toLevel(plan.level()));
-        root.addAppender(file(context, plan));
-        root.addAppender(console(context, plan));
+        root.addAppender(QueuedAppender.around(context, file(context, plan)));
+        root.addAppender(QueuedAppender.around(context, console(context, plan)));
         if (!Level.TRACE.equals(root.getLevel())) {
             QUIET.forEach((name, level) -> context.getLogger(name).setLevel(level));
         }

@@ -1,5 +1,6 @@
 package io.stoker.dist.logging;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -7,7 +8,11 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -76,5 +81,24 @@ class LoggingTest {
         assertThat(json.at("message").text()).isEqualTo("a \"b\"\nc");
         assertThat(json.at("logger").text()).isEqualTo("io.stoker.Test");
         assertThat(json.at("error").text()).contains("no disk");
+    }
+
+    @Test
+    void aFullPipeBlocksNoCallerAndTheLogCountsWhatItDropped() throws Exception {
+        Pipe pipe = Pipe.open();
+        PrintStream console = System.err;
+        System.setErr(new PrintStream(Channels.newOutputStream(pipe.sink()), true, UTF_8));
+        try (var _ = pipe.sink();
+                var reader = new BufferedReader(Channels.newReader(pipe.source(), UTF_8))) {
+            Logging.start(new Logging.Plan("info", false, folder.resolve("up.log"), false));
+            for (int line = 0; line < 3 * QueuedAppender.MAX_WAITING; line++) {
+                LoggerFactory.getLogger("io.stoker.Test").info("x".repeat(100));
+            }
+
+            assertThat(reader.lines().anyMatch(line -> line.contains("lines were dropped")))
+                    .isTrue();
+        } finally {
+            System.setErr(console);
+        }
     }
 }

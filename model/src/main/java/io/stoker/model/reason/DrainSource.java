@@ -31,7 +31,8 @@ public record DrainSource(Kind kind, String pool) {
         POOL,
         /// The Kubernetes node is cordoned or not ready.
         KUBERNETES,
-        /// The GPU driver does not work. Outside the limit, because all nodes can boot together.
+        /// The GPU driver or the agent's disk does not answer. Outside the limit, because all nodes
+        /// can boot together.
         NOT_READY,
         /// The node test has not passed. Outside the limit; any other drain replaces it.
         NODE_TEST,
