@@ -33,9 +33,9 @@ class FailingNodeTest {
     private static final WorkerExit REFUSED =
             new WorkerExit(127, Cause.USER_ERROR, "no such file", true);
     private static final WorkerExit FAILED = WorkerExit.ofCode(1);
-    private static final int RUN_MILLIS = 5_000;
 
     private final Theatre t = new Theatre();
+    private int runMillis = 5_000;
     private final Map<Order.StartWorker, Long> running = new LinkedHashMap<>();
     private Function<Order.StartWorker, WorkerExit> result = _ -> WorkerExit.SUCCESS;
 
@@ -73,7 +73,7 @@ class FailingNodeTest {
             t.startAll(order.jobId());
         }
         if (exit.cause() == Cause.SUCCESS) {
-            running.put(order, t.now + RUN_MILLIS);
+            running.put(order, t.now + runMillis);
         } else {
             t.exit(order.jobId(), 0, exit);
         }
@@ -172,6 +172,18 @@ class FailingNodeTest {
     }
 
     @Test
+    void longTasksDoNotUseUpTheirRetriesOnTestingTheNode() {
+        nodes(3);
+        broken(1, FAILED);
+        runMillis = 3_600_000;
+        t.submit(array(12).withRetries(RetryRules.DEFAULT));
+
+        pass(7 * 3_600);
+
+        assertThat(ended(JobState.COMPLETED)).isEqualTo(12);
+    }
+
+    @Test
     void aSweepWithBadTasksAvoidsNoNode() {
         nodes(3);
         result =
@@ -196,6 +208,8 @@ class FailingNodeTest {
         assertThat(drained()).hasSize(1).isSubsetOf(0, 1);
         assertThat(t.state().node(drained().getFirst()).drainSource())
                 .isEqualTo(DrainSource.FAILING_JOBS);
+        assertThat(t.state().image().forPlanning(FeatureLevel.RELEASE_0_3).nodes())
+                .noneMatch(node -> node.drainSource().needsRelease04());
         t.pass(1_800_000);
 
         assertThat(drained()).isEmpty();

@@ -6,7 +6,6 @@ import io.stoker.model.feature.JobQueues;
 import io.stoker.model.feature.Matrix;
 import io.stoker.model.feature.NvlinkGang;
 import io.stoker.model.feature.SetupCommand;
-import io.stoker.model.reason.DrainSource;
 import io.stoker.model.reason.LegacyCodes;
 import io.stoker.model.route.Adapters;
 import io.stoker.model.route.EngineKey;
@@ -103,10 +102,7 @@ public final class FeatureLevel {
     private static int of(Command command) {
         return switch (command) {
             case Command.SubmitJob _, Command.SubmitWorkflow _, Command.PutSchedule _ -> FIRST;
-            case Command.DrainNode c
-                    when c.source().equals(DrainSource.STUCK_WORKER)
-                            || c.source().equals(DrainSource.FAILING_JOBS) ->
-                    RELEASE_0_4;
+            case Command.DrainNode c when c.source().needsRelease04() -> RELEASE_0_4;
             case Command.DrainNode c
                     when !c.source().equals(LegacyCodes.drain(c.by(), c.reason())) ->
                     RELEASE_0_3;

@@ -113,6 +113,30 @@ public record NodeImage(
                 LegacyCodes.drain(drainReason));
     }
 
+    /// {@return this image, without a drain source that a reader of this feature level would
+    /// refuse}
+    NodeImage readableAt(int featureLevel) {
+        return featureLevel >= FeatureLevel.RELEASE_0_4 || !drainSource.needsRelease04()
+                ? this
+                : new NodeImage(
+                        id,
+                        spec,
+                        state,
+                        stateSince,
+                        stateReason,
+                        drained,
+                        drainReason,
+                        incarnation,
+                        faultyGpus,
+                        heldMilli,
+                        heldCpuMilli,
+                        heldMemoryMib,
+                        heldNetworkMbps,
+                        heldScratchMib,
+                        DrainSource.HEALTH_CHECK,
+                        leaseExpiredAt);
+    }
+
     /// Part of the state's digest, so a code that the message implies is left out.
     @Override
     public String toString() {

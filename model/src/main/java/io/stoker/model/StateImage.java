@@ -237,7 +237,7 @@ public record StateImage(
                 nextNodeId,
                 nextFaultId,
                 jobs.stream().map(job -> job.withSpec(forPlanning(job.spec()))).toList(),
-                nodes,
+                nodes.stream().map(node -> node.readableAt(maxLevel)).toList(),
                 queues,
                 faults,
                 List.of(),

@@ -417,7 +417,7 @@ public enum Setting {
             "lease",
             "8s",
             Kind.SPAN,
-            "time without a heartbeat after which a node is lost and its jobs restart elsewhere"),
+            "time without a heartbeat after which the jobs of a node restart elsewhere, plus their lostAfter"),
     AGGREGATE_FROM(
             "aggregateFrom",
             "32",

@@ -266,7 +266,7 @@ final class NodeDecisions {
                 events.add(new Event.AllocationReleased(job.id(), attempt.epoch(), victim.rank()));
             }
             if (!attempt.live()) {
-                ReplicaDecisions.abandon(attempt, exit.message(), events);
+                ReplicaDecisions.abandon(state, attempt, exit.message(), events);
             }
             return;
         }
@@ -284,7 +284,7 @@ final class NodeDecisions {
         }
         SpareDecisions.release(attempt, events);
         int nodeId = victims.getFirst().allocation().nodeId();
-        if (!ReplicaDecisions.abandon(attempt, exit.message(), events)) {
+        if (!ReplicaDecisions.abandon(state, attempt, exit.message(), events)) {
             FailureDecisions.after(state, at, job, exit, end.get().message(), nodeId, events);
         }
     }

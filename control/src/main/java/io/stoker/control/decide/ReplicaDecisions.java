@@ -149,9 +149,12 @@ public final class ReplicaDecisions {
     /// so that no job runs twice.
     ///
     /// @return whether the attempt is that of such a replica
-    static boolean abandon(Attempt attempt, String message, List<Event> events) {
+    static boolean abandon(
+            ClusterState state, Attempt attempt, String message, List<Event> events) {
         Job job = attempt.job();
+        // A copy of the state for `whatif` has no services, and moves the job instead.
         if (attempt.inheritedLostAfterMillis() != LostAfter.UNTIL_REPLACED
+                || state.services().isEmpty()
                 || job.state().terminal()) {
             return false;
         }

@@ -36,6 +36,7 @@ public final class FailingNodeLoop implements Loop {
     private static final int FAILURES_NEEDED = 4;
     private static final int MAX_COUNTED_OF_ONE_USER = 2;
     private static final long FIRST_AVOID_MILLIS = 5 * 60_000;
+    private static final long FAILED_JOB_AVOID_MILLIS = 24 * 3_600_000;
     private static final long DRAIN_MILLIS = 30 * 60_000;
     private static final long REVIEW_MILLIS = 100;
     private static final int MAX_JOBS_IN_COMMAND = 1_000;
@@ -240,9 +241,12 @@ public final class FailingNodeLoop implements Loop {
         TreeMap<Integer, Avoidance> nodes = avoided.computeIfAbsent(user, _ -> new TreeMap<>());
         nodes.values().removeIf(one -> one.untilAt() < now - UserEvidence.KEPT_MILLIS);
         Avoidance last = nodes.getOrDefault(nodeId, new Avoidance(0, 0));
-        int failures = (int) evidence.against(now, nodeId, last.untilAt()).count();
+        List<Long> failed =
+                evidence.against(now, nodeId, last.untilAt()).map(one -> one.jobId).toList();
+        int failures = failed.size();
         long others = nodes.values().stream().filter(one -> now < one.untilAt()).count();
-        if (failures < FAILURES_NEEDED
+        boolean stillBroken = last.since() > workedAt.getOrDefault(nodeId, 0L);
+        if (failures < (stillBroken ? 1 : FAILURES_NEEDED)
                 || others >= Quarantine.maxDrained(state.nodesByName().size())) {
             return;
         }
@@ -253,6 +257,9 @@ public final class FailingNodeLoop implements Loop {
                                 FIRST_AVOID_MILLIS,
                                 UserEvidence.KEPT_MILLIS);
         nodes.put(nodeId, new Avoidance(now, untilAt));
+        // These jobs are first in line, and would use up their retries on testing the node.
+        actions.propose(
+                new Command.AvoidNode(now, nodeId, failed, 0, now + FAILED_JOB_AVOID_MILLIS));
         var ids = new ArrayList<Long>();
         state.jobs()
                 .forEach(job -> {

@@ -55,6 +55,7 @@ final class HealthShape {
                     faults,
                     risk.risk(),
                     node.state() == NodeState.SUSPECT
+                            || node.drainSource().isAutomatic()
                             || !risk.findings().isEmpty()
                             || !refusedDrains.isEmpty());
         }
