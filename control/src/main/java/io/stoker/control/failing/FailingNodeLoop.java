@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Gatherers;
 
 /// Finds nodes that keep failing work which runs elsewhere. Such a node is first avoided by the
 /// jobs of the user who met the failures. A user can make jobs fail on any one node, so a drain
@@ -142,12 +143,20 @@ public final class FailingNodeLoop implements Loop {
         if (avoided.get(job.spec().user()) instanceof TreeMap<Integer, Avoidance> nodes) {
             nodes.forEach((nodeId, one) -> {
                 if (now < one.untilAt()) {
-                    actions.propose(
-                            new Command.AvoidNode(
-                                    now, nodeId, List.of(job.id()), 0, one.untilAt()));
+                    long untilAt =
+                            failedOn(job, nodeId) ? now + FAILED_JOB_AVOID_MILLIS : one.untilAt();
+                    keepOff(now, nodeId, List.of(job.id()), untilAt, actions);
                 }
             });
         }
+    }
+
+    /// Such a job is first in line, and would use up its retries on testing the node.
+    private static boolean failedOn(Job job, int nodeId) {
+        return job.attempts().stream()
+                .anyMatch(one ->
+                        one.cause() == Cause.USER_ERROR
+                                && one.at(0).allocation().nodeId() == nodeId);
     }
 
     private void exited(long now, Event.WorkerExited e, Job job, Actions actions) {
@@ -241,9 +250,7 @@ public final class FailingNodeLoop implements Loop {
         TreeMap<Integer, Avoidance> nodes = avoided.computeIfAbsent(user, _ -> new TreeMap<>());
         nodes.values().removeIf(one -> one.untilAt() < now - UserEvidence.KEPT_MILLIS);
         Avoidance last = nodes.getOrDefault(nodeId, new Avoidance(0, 0));
-        List<Long> failed =
-                evidence.against(now, nodeId, last.untilAt()).map(one -> one.jobId).toList();
-        int failures = failed.size();
+        int failures = (int) evidence.against(now, nodeId, last.untilAt()).count();
         long others = nodes.values().stream().filter(one -> now < one.untilAt()).count();
         boolean stillBroken = last.since() > workedAt.getOrDefault(nodeId, 0L);
         if (failures < (stillBroken ? 1 : FAILURES_NEEDED)
@@ -257,23 +264,27 @@ public final class FailingNodeLoop implements Loop {
                                 FIRST_AVOID_MILLIS,
                                 UserEvidence.KEPT_MILLIS);
         nodes.put(nodeId, new Avoidance(now, untilAt));
-        // These jobs are first in line, and would use up their retries on testing the node.
-        actions.propose(
-                new Command.AvoidNode(now, nodeId, failed, 0, now + FAILED_JOB_AVOID_MILLIS));
-        var ids = new ArrayList<Long>();
+        actions.propose(new Command.AvoidNode(now, nodeId, List.of(), failures, untilAt));
+        var failed = new ArrayList<Long>();
+        var rest = new ArrayList<Long>();
         state.jobs()
                 .forEach(job -> {
                     if (counts(job)
                             && job.spec().user().equals(user)
                             && StartRefusals.isUnplaced(job)) {
-                        ids.add(job.id());
+                        (failedOn(job, nodeId) ? failed : rest).add(job.id());
                     }
                 });
-        for (int from = 0; from == 0 || from < ids.size(); from += MAX_JOBS_IN_COMMAND) {
-            List<Long> part = ids.subList(from, Math.min(ids.size(), from + MAX_JOBS_IN_COMMAND));
-            actions.propose(
-                    new Command.AvoidNode(now, nodeId, part, from == 0 ? failures : 0, untilAt));
-        }
+        keepOff(now, nodeId, failed, now + FAILED_JOB_AVOID_MILLIS, actions);
+        keepOff(now, nodeId, rest, untilAt, actions);
+    }
+
+    private static void keepOff(
+            long now, int nodeId, List<Long> jobs, long untilAt, Actions actions) {
+        jobs.stream()
+                .gather(Gatherers.windowFixed(MAX_JOBS_IN_COMMAND))
+                .forEach(part ->
+                        actions.propose(new Command.AvoidNode(now, nodeId, part, 0, untilAt)));
     }
 
     private void drain(long now, Node node, ClusterState state, Actions actions) {

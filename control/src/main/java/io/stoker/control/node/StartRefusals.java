@@ -100,7 +100,7 @@ public final class StartRefusals {
             if (state.jobs().get(id) instanceof Job job && isUnplaced(job)) {
                 RefusedNodes before = RefusedNodes.of(job.spec());
                 List<Integer> ids = with(job, c.nodeId());
-                if (!ids.equals(before.nodeIds())
+                if ((!ids.equals(before.nodeIds()) || c.untilAt() > before.retryAt())
                         && ids.size() < RefusedNodes.MAX_NODES
                         && fitsWithout(state, job.spec(), ids)) {
                     events.add(changed(job, ids, Math.max(c.untilAt(), before.retryAt()), true));

@@ -85,7 +85,7 @@ class NodeFaultsApiTest {
     void aNodeThatFailsJobsIsNotHealthy() {
         server.cluster.ask(at -> Repairs.drain(at, node, DrainSource.FAILING_JOBS, "it fails"));
 
-        assertThat(server.get("/api/v1/nodes/n1/health").json().findValue("state").asText())
+        assertThat(server.get("/api/v1/health/nodes/n1").json().findValue("state").asText())
                 .isEqualTo("degraded");
     }
 }
