@@ -6,7 +6,7 @@
   <properties>
     <!-- These tests mostly wait: for elections, and up to a second for each journal that closes. -->
     <forkCount>3</forkCount>
-    <slow.tests>BackupTest, DamagedJournalTest, FirstReleaseTest, GuardedMembersTest, JournalReplayTest,
+    <slow.tests>BackupTest, DamagedJournalTest, ElectionTimeoutTest, FirstReleaseTest, GuardedMembersTest, JournalReplayTest,
       KilledJournalTest, LaggardTest, LeadConfirmationTest, MembershipTest, RatisJournalTest,
       RollingUpgradeTest</slow.tests>
   </properties>

@@ -51,6 +51,11 @@ final class JournalMachine extends BaseStateMachine {
     /// memory.
     private static final int MOST_UNAPPLIED = 4_096;
 
+    /// Each election and change of members writes such an entry, and Ratis syncs a file for each
+    /// one that it replays. On slow disks that delays a start, so a snapshot is due after this
+    /// many.
+    private static final int MAX_CONFIGURATIONS = 4;
+
     private static final Logger LOG = LoggerFactory.getLogger(JournalMachine.class);
 
     private final JournalConfig.Limits limits;
@@ -71,6 +76,7 @@ final class JournalMachine extends BaseStateMachine {
     private volatile long commands;
     private long commandsSinceSnapshot;
     private long bytesSinceSnapshot;
+    private int configurationsSinceSnapshot;
     private volatile boolean leading;
 
     private volatile int featureLevel = FeatureLevel.FIRST;
@@ -231,6 +237,11 @@ final class JournalMachine extends BaseStateMachine {
             long term, long index, RaftConfigurationProto configuration) {
         // A leader's first entry is such a one, and tells its term.
         newestTerm = term;
+        if (configuration.getPeersCount() > 1) {
+            synchronized (handOver) {
+                configurationsSinceSnapshot++;
+            }
+        }
         String self = getId().toString();
         if (configuration.getOldPeersCount() == 0
                 && configuration.getPeersList().stream()
@@ -353,6 +364,7 @@ final class JournalMachine extends BaseStateMachine {
         synchronized (handOver) {
             commandsSinceSnapshot = 0;
             bytesSinceSnapshot = 0;
+            configurationsSinceSnapshot = 0;
             boolean nothingYet = handedOver.getIndex() < 0 || commands == 0;
             return new SnapshotTaker.Moment(
                     handedOver,
@@ -427,7 +439,8 @@ final class JournalMachine extends BaseStateMachine {
             updateLastAppliedTermIndex(handedOver);
             snapshotDue =
                     commandsSinceSnapshot >= limits.snapshotCommands()
-                            || bytesSinceSnapshot >= limits.snapshotBytes();
+                            || bytesSinceSnapshot >= limits.snapshotBytes()
+                            || configurationsSinceSnapshot >= MAX_CONFIGURATIONS;
         }
         proposal.committed().complete(first);
         if (snapshotDue) {
@@ -452,7 +465,7 @@ final class JournalMachine extends BaseStateMachine {
         unapplied.add(applied);
     }
 
-    private void follow() {
+    void follow() {
         if (leading) {
             leading = false;
             listener.leading(false, ledTerm);

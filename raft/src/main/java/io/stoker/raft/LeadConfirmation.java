@@ -2,8 +2,10 @@ package io.stoker.raft;
 
 import io.stoker.raft.api.JournalException;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,6 +32,16 @@ final class LeadConfirmation {
     /// A new way from a leader to a follower.
     void opened(LogAppender appender) {
         appenders.put(appender.getFollowerId(), appender);
+    }
+
+    /// {@return the follower that has written most; empty unless this member leads others}
+    Optional<DiskWatch.Follower> furthest() {
+        return appenders.values().stream()
+                .filter(LogAppender::isRunning)
+                .map(one ->
+                        new DiskWatch.Follower(
+                                one.getFollowerId(), one.getFollower().getMatchIndex()))
+                .max(Comparator.comparingLong(DiskWatch.Follower::written));
     }
 
     /// A follower answered.

@@ -1,10 +1,12 @@
 package io.stoker.raft;
 
 import io.stoker.raft.api.JournalException;
+import io.stoker.raft.storage.Seat;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
@@ -20,17 +22,15 @@ final class LeadWatch implements AutoCloseable {
 
     private static final long LOOK_MILLIS = 100;
 
-    /// Longer than Ratis waits, and long enough for a busy machine: nothing can be lost meanwhile.
-    private static final long LONELY_MILLIS = 2 * RatisSettings.ELECTION_MILLIS_MAX;
-
     /// One look may come right after this process was paused, when nobody can have been heard of.
     private static final int LOOKS_WITHOUT_MAJORITY = 2;
 
     /// Ratis first stops, then says why.
     private static final int LOOKS_AFTER_STOP = 10;
 
-    /// A write that takes longer comes from a disk that is about to fail, or from a frozen one.
-    private static final long SLOW_DISK_MILLIS = 2_000;
+    private static final long SLOW_DISK_MILLIS = 1_000;
+    private static final long HAND_OVER_MILLIS = 2_000;
+    private static final long WARN_AGAIN_MILLIS = 60_000;
 
     /// Where all have just started, the leader asks at this pace whether another is done before it.
     private static final long PASS_AGAIN_NANOS = 1_000_000_000L;
@@ -46,13 +46,16 @@ final class LeadWatch implements AutoCloseable {
     private final CommonLevel levels;
     private final LeaderLoss loss;
     private final Succession succession;
+    private final LeadConfirmation followers;
+    private final DiskWatch disk = new DiskWatch(now());
     private final Thread thread;
     private volatile boolean stopping;
 
     // Of the watching thread alone.
     private long passedAt = System.nanoTime() - PASS_AGAIN_NANOS;
-    private long lastFlushed = -1;
-    private long flushedAt = System.nanoTime();
+    private long diskWarningAt = now();
+    private long leaderWarningAt = now();
+    private long handOverAt = now();
 
     LeadWatch(
             Membership membership,
@@ -60,7 +63,9 @@ final class LeadWatch implements AutoCloseable {
             JournalMachine machine,
             CommonLevel levels,
             LeaderLoss loss,
-            Succession succession) {
+            Succession succession,
+            LeadConfirmation followers) {
+        this.followers = followers;
         this.loss = loss;
         this.levels = levels;
         this.succession = succession;
@@ -80,7 +85,7 @@ final class LeadWatch implements AutoCloseable {
         int looks = 0;
         while (!stopping) {
             membership.noteLeadership();
-            loss.checkSilence();
+            watchElections();
             lonely = leadsAlone() ? lonely + 1 : 0;
             if (lonely >= LOOKS_WITHOUT_MAJORITY) {
                 lonely = 0;
@@ -94,9 +99,7 @@ final class LeadWatch implements AutoCloseable {
             if (electedTooEarly()) {
                 passOn();
             }
-            if (diskStandsStill()) {
-                giveAway();
-            }
+            watchDisk();
             if (++looks % LOOKS_BETWEEN_LEVELS == 0 && machine.mayRaise()) {
                 Thread.ofVirtual().name("journal-level").start(this::offerLevel);
             }
@@ -140,47 +143,74 @@ final class LeadWatch implements AutoCloseable {
         levels.ask().ifPresent(machine::offer);
     }
 
-    /// The others acknowledge entries without this disk, so nothing is lost; but they pile up here.
-    private boolean diskStandsStill() {
-        long now = System.nanoTime();
-        if (!division.getInfo().isLeader()) {
-            flushedAt = now;
-            return false;
+    private void watchElections() {
+        if (division.getInfo().isCandidate()) {
+            RatisSettings.endFirstTimeout(division);
         }
-        try {
-            long flushed = division.getRaftLog().getFlushIndex();
-            if (flushed != lastFlushed || flushed >= division.getRaftLog().getNextIndex() - 1) {
-                lastFlushed = flushed;
-                flushedAt = now;
-            }
-        } catch (IllegalStateException closedMeanwhile) {
-            flushedAt = now;
+        if (division.getInfo().isLeader() && LeaderLoss.leaderRemoved(division)) {
+            machine.follow();
         }
-        return now - flushedAt > TimeUnit.MILLISECONDS.toNanos(SLOW_DISK_MILLIS);
+        loss.checkSilence();
+        long silentMillis = membership.heardMillis();
+        if (silentMillis > 4 * membership.electionMillis() && now() >= leaderWarningAt) {
+            leaderWarningAt = now() + WARN_AGAIN_MILLIS;
+            LOG.warn(
+                    "No leader for {} s: a majority of the controllers must run, reach each other, and sync a vote to disk within electionTimeout ({} ms)",
+                    silentMillis / 1_000,
+                    membership.electionMillis());
+        }
     }
 
-    private void giveAway() {
-        flushedAt = System.nanoTime();
-        boolean alone = division.getRaftConf().getCurrentPeers().size() == 1;
+    private void watchDisk() {
+        try {
+            long appended = division.getRaftLog().getNextIndex() - 1;
+            disk.sample(
+                    now(), appended, division.getRaftLog().getFlushIndex(), followers.furthest());
+        } catch (IllegalStateException closedMeanwhile) {
+            return;
+        }
+        if (disk.waitingMillis() > SLOW_DISK_MILLIS && now() >= diskWarningAt) {
+            diskWarningAt = now() + WARN_AGAIN_MILLIS;
+            LOG.warn(
+                    "Slow disk: a write to the journal in {} takes longer than {} ms; give the controller a disk that nothing else keeps busy",
+                    division.getRaftStorage().getStorageDir().getRoot().getParent(),
+                    SLOW_DISK_MILLIS);
+        }
+        if (division.getInfo().isLeader() && now() >= handOverAt) {
+            disk.muchFasterFollower().ifPresent(this::giveAway);
+        }
+    }
+
+    private void giveAway(RaftPeerId faster) {
+        handOverAt = now() + membership.electionMillis();
         LOG.warn(
-                "A write to this controller's disk takes longer than {} ms{}",
-                SLOW_DISK_MILLIS,
-                alone ? "" : "; transferring leadership");
-        membership.handOver(SLOW_DISK_MILLIS);
+                "A write has waited {} ms for this controller's disk; transferring leadership to {}, whose disk is faster",
+                disk.waitingMillis(),
+                Seat.name(faster.toString()));
+        membership.handOver(faster, HAND_OVER_MILLIS);
+    }
+
+    long syncMillis() {
+        return disk.longestMillis();
+    }
+
+    private static long now() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     private boolean leadsAlone() {
         // One that was removed just now stops by itself.
         return division.getInfo().isLeader()
                 && division.getRaftConf().getPeer(division.getId()) != null
-                && division.getInfo().getRoleInfoProto().getRoleElapsedTimeMs() > LONELY_MILLIS
-                && !membership.majorityHeard(LONELY_MILLIS);
+                && division.getInfo().getRoleInfoProto().getRoleElapsedTimeMs()
+                        > membership.electionMillis()
+                && !membership.majorityHeard(membership.electionMillis());
     }
 
     private void stepDown() {
         LOG.warn(
                 "No majority of the controllers answered for {} ms; this one steps down",
-                LONELY_MILLIS);
+                membership.electionMillis());
         try {
             membership.stepDown();
         } catch (IOException closed) {

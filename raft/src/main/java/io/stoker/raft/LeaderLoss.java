@@ -1,5 +1,8 @@
 package io.stoker.raft;
 
+import static io.stoker.raft.PreVotes.envelope;
+import static io.stoker.raft.PreVotes.lastEntry;
+
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.storage.Seat;
 import java.io.IOException;
@@ -10,38 +13,30 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.grpc.server.GrpcServices;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.ServerTransportFilter;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
-import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Elects the next leader at once when the leader's process is gone.
+/// Starts an election sooner than Ratis, whose timer takes one to four election timeouts.
 ///
-/// When a process dies, its operating system closes its connections: every follower notices within
-/// a millisecond. If nothing listens at the leader's address any more, nobody needs to wait for the
-/// silence of [RatisSettings#ELECTION_MILLIS_MIN], which is long because it must not be taken for a
-/// busy machine. The followers ask each other how far they are, and the one that is furthest
-/// stands. If it does not, the silence still counts.
-///
-/// After [#SILENT_MILLIS] without a word the followers ask for votes in turn, and the first whom a
-/// majority would elect stands. Ratis alone notices silence after up to two of its timeouts.
+/// - When the leader's process dies, its connections close and nothing listens at its address. The
+///   followers compare their logs at once, and the one that is furthest stands.
+/// - After an election timeout of silence, the followers ask for pre-votes in turn, and the first
+///   whom a majority would elect stands.
+/// - A member that knows no leader, as after a start, does so without waiting for the timeout.
 ///
 /// Among equals the lead goes round by name. So it does not return to the member that died last,
 /// which may still be applying its log, has compiled nothing yet, and may die again.
@@ -49,14 +44,15 @@ final class LeaderLoss extends ServerTransportFilter implements GrpcServices.Cus
 
     private static final int PROBE_MILLIS = 200;
     private static final long TURN_MILLIS = 200;
-    private static final long SILENT_MILLIS = 700;
-    private static final long ASK_AGAIN_NANOS = 3_000_000_000L;
+    private static final long SUSPECT_MILLIS = 2 * RatisSettings.HEARTBEAT_MILLIS;
+    private static final long ASK_AGAIN_NANOS = 500_000_000L;
     private static final int LOOKS = 4;
     private static final long LOOK_AGAIN_NANOS = 50_000_000;
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLoss.class);
 
     private final AtomicBoolean looking = new AtomicBoolean();
     private long greetedUnder = -1;
+    private boolean askedOverdue;
     private long askedAt = System.nanoTime() - ASK_AGAIN_NANOS;
     private volatile @Nullable RaftServer server;
     private volatile RaftServer.@Nullable Division division;
@@ -80,22 +76,40 @@ final class LeaderLoss extends ServerTransportFilter implements GrpcServices.Cus
 
     @Override
     public void transportTerminated(Attributes connection) {
-        lookSoon(false);
+        lookSoon(LOOKS);
     }
 
     /// Called several times a second, by one thread.
     void checkSilence() {
         RaftServer.Division own = Objects.requireNonNull(division);
         long agoMillis = electionTimerMillis(own);
-        if (agoMillis < RatisSettings.ELECTION_MILLIS_MIN / 2) {
+        boolean overdue = overdue(own);
+        if (agoMillis < RatisSettings.HEARTBEAT_MILLIS) {
             greet(own);
-        } else if (System.nanoTime() - askedAt > ASK_AGAIN_NANOS
-                && agoMillis > SILENT_MILLIS + TURN_MILLIS * before(own)) {
-            // Seldom: questions whose answers get lost must not keep the others from standing.
-            if (lookSoon(true)) {
-                askedAt = System.nanoTime();
-            }
         }
+        boolean due = System.nanoTime() - askedAt > ASK_AGAIN_NANOS || overdue && !askedOverdue;
+        if (due && (agoMillis > SUSPECT_MILLIS || leaderRemoved(own)) && lookSoon(1)) {
+            askedAt = System.nanoTime();
+            askedOverdue = overdue;
+        }
+    }
+
+    /// {@return whether this member has waited long enough for a leader, and it is its turn}
+    private static boolean overdue(RaftServer.Division own) {
+        long timeout =
+                own.getInfo().getLeaderId() == null
+                        ? SUSPECT_MILLIS
+                        : RatisSettings.electionMillis(own);
+        return electionTimerMillis(own) > timeout + TURN_MILLIS * before(own);
+    }
+
+    /// Ratis lets a leader that has removed itself send heartbeats for another election timeout.
+    static boolean leaderRemoved(RaftServer.Division own) {
+        RaftPeerId leader = own.getInfo().getLeaderId();
+        RaftConfiguration members = own.getRaftConf();
+        return leader != null
+                && members.getPeer(leader) == null
+                && own.getRaftLog().getLastCommittedIndex() >= members.getLogEntryIndex();
     }
 
     /// {@return how many followers have their turn before this one}
@@ -123,16 +137,12 @@ final class LeaderLoss extends ServerTransportFilter implements GrpcServices.Cus
                 && own.getInfo().isFollower()
                 && members != greetedUnder) {
             greetedUnder = members;
-            try {
-                askOthers(own, leader);
-            } catch (IllegalStateException closedMeanwhile) {
-                LOG.debug("The journal is closed already", closedMeanwhile);
-            }
+            new PreVotes(own, leader);
         }
     }
 
     /// {@return whether a look began}
-    private boolean lookSoon(boolean silent) {
+    private boolean lookSoon(int looks) {
         RaftServer.Division own = division;
         if (own != null
                 && own.getInfo().isAlive()
@@ -144,7 +154,7 @@ final class LeaderLoss extends ServerTransportFilter implements GrpcServices.Cus
                     .name("journal-election")
                     .start(() -> {
                         try {
-                            look(silent);
+                            look(own, looks);
                         } finally {
                             looking.set(false);
                         }
@@ -154,31 +164,58 @@ final class LeaderLoss extends ServerTransportFilter implements GrpcServices.Cus
         return false;
     }
 
-    private void look(boolean silent) {
-        RaftServer.Division own = Objects.requireNonNull(division);
-        RaftPeerId leader = own.getInfo().getLeaderId();
-        RaftPeer peer = leader == null ? null : own.getRaftConf().getPeer(leader);
-        if (peer == null || leader.equals(own.getId())) {
-            return;
-        }
+    private void look(RaftServer.Division own, int looks) {
+        RaftPeerId leader = leaderOrSelf(own);
         try {
             // A dying process closes its sockets one by one, and its last entries may still be
             // under way.
-            for (int look = 0;
-                    look < (silent ? 1 : LOOKS) && leader.equals(own.getInfo().getLeaderId());
-                    look++) {
-                if (silent ? wanted(own, leader) : gone(peer) && furthest(own, leader)) {
+            for (int look = 0; look < looks && mayReplace(own, leader); look++) {
+                if (shouldStand(own, leader) && mayReplace(own, leader)) {
                     LOG.info(
-                            "The leader {} is gone; this controller starts an election",
-                            Seat.name(leader + ""));
+                            "{}; this controller starts an election",
+                            leader.equals(own.getId())
+                                    ? "There is no leader"
+                                    : "The leader " + Seat.name(leader.toString()) + " is gone");
                     stand(own, leader);
                     return;
                 }
                 LockSupport.parkNanos(LOOK_AGAIN_NANOS);
             }
-        } catch (IOException | IllegalStateException waitsForSilence) {
+        } catch (IOException | IllegalStateException | InterruptedException waitsForSilence) {
             LOG.info("No election at once: {}", waitsForSilence.toString());
         }
+    }
+
+    private static RaftPeerId leaderOrSelf(RaftServer.Division own) {
+        return Objects.requireNonNullElse(own.getInfo().getLeaderId(), own.getId());
+    }
+
+    /// In a term without entries an election is under way, which may wait for slow disks.
+    private static boolean mayReplace(RaftServer.Division own, RaftPeerId leader) {
+        return own.getInfo().isFollower()
+                && leader.equals(leaderOrSelf(own))
+                && own.getRaftConf().getPeer(own.getId()) != null
+                && lastEntry(own).getTerm() == own.getInfo().getCurrentTerm();
+    }
+
+    private static boolean shouldStand(RaftServer.Division own, RaftPeerId leader)
+            throws InterruptedException {
+        boolean gone =
+                leaderRemoved(own)
+                        || !leader.equals(own.getId())
+                                && own.getRaftConf().getPeer(leader) instanceof RaftPeer peer
+                                && gone(peer);
+        if (!gone && !overdue(own)) {
+            return false;
+        }
+        List<RequestVoteReplyProto> answers = new PreVotes(own, leader).await();
+        if (answers.stream().anyMatch(one -> one.getTerm() > own.getInfo().getCurrentTerm())) {
+            return false;
+        }
+        long votes = answers.stream().filter(one -> one.getServerReply().getSuccess()).count();
+        // The leader may have come back while answers were waited for.
+        return gone && furthest(own, leader, answers)
+                || PreVotes.majority(own, votes) && overdue(own);
     }
 
     /// {@return whether the machine answers, and says that nobody listens}
@@ -196,84 +233,39 @@ final class LeaderLoss extends ServerTransportFilter implements GrpcServices.Cus
 
     /// {@return whether enough of the others answer, and none of them has more entries, or as many
     /// and its turn before this one}
-    private boolean furthest(RaftServer.Division own, RaftPeerId leader) {
-        List<Answer> answers = answers(own, leader);
+    private static boolean furthest(
+            RaftServer.Division own, RaftPeerId leader, List<RequestVoteReplyProto> answers) {
         Standing self = new Standing(lastEntry(own), own.getId().toString());
         Comparator<Standing> order = Standing.after(leader.toString());
-        return majority(own, answers.size())
-                && answers.stream().allMatch(other -> order.compare(self, other.standing()) < 0);
-    }
-
-    /// {@return whether a majority misses the leader and would elect this member} It must stand
-    /// then: each who says yes begins to count the silence anew.
-    private boolean wanted(RaftServer.Division own, RaftPeerId leader) {
-        return majority(own, answers(own, leader).stream().filter(Answer::wouldVote).count())
-                // The leader may have come back while answers were waited for.
-                && electionTimerMillis(own) > SILENT_MILLIS;
+        return PreVotes.majority(own, answers.size())
+                && answers.stream().allMatch(other -> order.compare(self, Standing.of(other)) < 0);
     }
 
     /// {@return the time since the leader's last message or this member's last vote; 0 unless it
-    /// follows a leader}
+    /// follows}
     private static long electionTimerMillis(RaftServer.Division own) {
-        if (!own.getInfo().isFollower() || own.getInfo().getLeaderId() == null) {
+        var role = own.getInfo().getRoleInfoProto();
+        if (!role.hasFollowerInfo()) {
             return 0;
         }
-        var follower = own.getInfo().getRoleInfoProto().getFollowerInfo();
-        return follower.getLeaderInfo().getLastRpcElapsedTimeMs();
+        var leader = role.getFollowerInfo().getLeaderInfo();
+        return leader.hasId() ? leader.getLastRpcElapsedTimeMs() : role.getRoleElapsedTimeMs();
     }
-
-    private static boolean majority(RaftServer.Division own, long others) {
-        return 2 * (others + 1) > own.getRaftConf().getCurrentPeers().size();
-    }
-
-    private List<Answer> answers(RaftServer.Division own, RaftPeerId leader) {
-        return askOthers(own, leader).stream().flatMap(answer -> answer.join().stream()).toList();
-    }
-
-    private List<CompletableFuture<Optional<Answer>>> askOthers(
-            RaftServer.Division own, RaftPeerId leader) {
-        return own.getRaftConf().getCurrentPeers().stream()
-                .map(RaftPeer::getId)
-                .filter(id -> !id.equals(leader) && !id.equals(own.getId()))
-                .map(id -> ask(own, id))
-                .toList();
-    }
-
-    private record Answer(Standing standing, boolean wouldVote) {}
 
     /// How far a member is.
     record Standing(TermIndex last, String id) {
+
+        static Standing of(RequestVoteReplyProto reply) {
+            return new Standing(
+                    TermIndex.valueOf(reply.getLastEntry()),
+                    reply.getServerReply().getReplyId().toStringUtf8());
+        }
 
         /// {@return the order in which members should follow this leader}
         static Comparator<Standing> after(String leader) {
             return Comparator.comparing(Standing::last)
                     .reversed()
                     .thenComparing(Standing::id, turns(leader));
-        }
-    }
-
-    /// Asks as if for a vote before an election: the answer, yes or no, names the last entry.
-    private CompletableFuture<Optional<Answer>> ask(RaftServer.Division own, RaftPeerId id) {
-        RequestVoteRequestProto request =
-                RequestVoteRequestProto.newBuilder()
-                        .setServerRequest(envelope(own, own.getId(), id))
-                        .setCandidateTerm(own.getInfo().getCurrentTerm())
-                        .setCandidateLastEntry(lastEntry(own).toProto())
-                        .setPreVote(true)
-                        .build();
-        return CompletableFuture.supplyAsync(
-                        () -> answer(id, request),
-                        command -> Thread.ofPlatform().daemon().start(command))
-                .completeOnTimeout(Optional.empty(), PROBE_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    private Optional<Answer> answer(RaftPeerId id, RequestVoteRequestProto request) {
-        try {
-            var reply = Objects.requireNonNull(server).getServerRpc().requestVote(request);
-            var standing = new Standing(TermIndex.valueOf(reply.getLastEntry()), id.toString());
-            return Optional.of(new Answer(standing, reply.getServerReply().getSuccess()));
-        } catch (IOException | RuntimeException silent) {
-            return Optional.empty();
         }
     }
 
@@ -306,24 +298,5 @@ final class LeaderLoss extends ServerTransportFilter implements GrpcServices.Cus
                 .setServerRequest(envelope(own, leader, follower))
                 .setLeaderLastEntry(lastEntry(own).toProto())
                 .build();
-    }
-
-    private static RaftRpcRequestProto envelope(
-            RaftServer.Division own, RaftPeerId from, RaftPeerId to) {
-        return RaftRpcRequestProto.newBuilder()
-                .setRequestorId(from.toByteString())
-                .setReplyId(to.toByteString())
-                .setRaftGroupId(
-                        ProtoUtils.toRaftGroupIdProtoBuilder(own.getMemberId().getGroupId()))
-                .build();
-    }
-
-    private static TermIndex lastEntry(RaftServer.Division own) {
-        TermIndex last = own.getRaftLog().getLastEntryTermIndex();
-        if (last != null) {
-            return last;
-        }
-        SnapshotInfo snapshot = own.getStateMachine().getLatestSnapshot();
-        return snapshot == null ? TermIndex.INITIAL_VALUE : snapshot.getTermIndex();
     }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -49,10 +50,25 @@ public final class ListeningTransport implements RpcType {
         @Override
         public LogAppender newLogAppender(
                 RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-            LogAppender appender =
-                    super.newLogAppender(server, new Ears(state, listener), follower);
+            LogAppender appender = new FixedHeartbeats(server, new Ears(state, listener), follower);
             listener.opened(appender);
             return appender;
+        }
+    }
+
+    /// Ratis would send a heartbeat only twice in an election timeout.
+    private static final class FixedHeartbeats extends GrpcLogAppender {
+        FixedHeartbeats(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
+            super(server, state, follower);
+        }
+
+        @Override
+        public long getHeartbeatWaitTimeMs() {
+            long quiet =
+                    Math.min(
+                            getFollower().getLastHeartbeatSendTime().elapsedTimeMs(),
+                            getFollower().getLastRpcResponseTime().elapsedTimeMs());
+            return Math.min(super.getHeartbeatWaitTimeMs(), RatisSettings.HEARTBEAT_MILLIS - quiet);
         }
     }
 
@@ -84,7 +100,7 @@ public final class ListeningTransport implements RpcType {
             // Called once in each turn of the thread that feeds this follower, which turns up to
             // thousands of times a second for one that is away.
             if (follower.getLastRpcResponseTime().elapsedTimeMs()
-                    > RatisSettings.ELECTION_MILLIS_MIN) {
+                    > 2 * RatisSettings.HEARTBEAT_MILLIS) {
                 LockSupport.parkNanos(AWAY_PAUSE_NANOS);
             }
         }

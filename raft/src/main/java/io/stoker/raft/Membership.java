@@ -120,6 +120,10 @@ public final class Membership {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - heardAt);
     }
 
+    public long electionMillis() {
+        return RatisSettings.electionMillis(division);
+    }
+
     /// Called several times a second, so that a former leader knows when it last led.
     void noteLeadership() {
         if (division.getInfo().isLeader()) {
@@ -274,13 +278,12 @@ public final class Membership {
             return true;
         }
         Optional<RaftPeer> peer = successors().stream().findFirst();
-        if (peer.isEmpty()) {
-            return false;
-        }
+        return peer.isPresent() && handOver(peer.get().getId(), millis);
+    }
+
+    boolean handOver(RaftPeerId to, long millis) {
         try {
-            return transfer(peer.get().getId(), millis)
-                    .get(millis, TimeUnit.MILLISECONDS)
-                    .isSuccess();
+            return transfer(to, millis).get(millis, TimeUnit.MILLISECONDS).isSuccess();
         } catch (InterruptedException hurried) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException | IOException without) {
@@ -295,8 +298,7 @@ public final class Membership {
         return status().members().stream()
                 .filter(seen -> !seen.member().name().equals(self.name()))
                 .filter(seen ->
-                        seen.silentMillis().orElse(Long.MAX_VALUE)
-                                < RatisSettings.ELECTION_MILLIS_MAX)
+                        seen.silentMillis().orElse(Long.MAX_VALUE) < RatisSettings.AWAY_MILLIS)
                 .sorted(
                         Comparator.comparingLong(JournalStatus.Seen::committed)
                                 .thenComparing(
@@ -403,7 +405,7 @@ public final class Membership {
         boolean itself =
                 !former.getId().equals(division.getId())
                         && formerSeat.filter(former.getId().toString()::equals).isPresent();
-        if (!itself && silent < 2 * RatisSettings.ELECTION_MILLIS_MAX) {
+        if (!itself && silent < 2 * RatisSettings.AWAY_MILLIS) {
             throw new JournalException(
                     "controller %s is alive at %s; choose another name with --name, or stop that one first"
                             .formatted(name, member(former).raft()));

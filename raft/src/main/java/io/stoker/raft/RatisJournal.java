@@ -26,6 +26,9 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.ratis.conf.Parameters;
@@ -72,6 +75,17 @@ public final class RatisJournal implements AutoCloseable {
     private final LeadConfirmation confirmation;
     private final RaftServer.Division division;
 
+    /// Ratis takes an entry under a lock that it also holds while it syncs a vote, so callers do
+    /// not wait for it. The thread ends when it is idle.
+    private final Executor appender =
+            new ThreadPoolExecutor(
+                    0,
+                    1,
+                    1,
+                    TimeUnit.MINUTES,
+                    new LinkedBlockingQueue<>(),
+                    Thread.ofPlatform().daemon().name("journal-append").factory());
+
     private RatisJournal(
             JournalConfig config,
             Path group,
@@ -102,7 +116,9 @@ public final class RatisJournal implements AutoCloseable {
                                 config, GrpcServices.Customizer.getDefaultInstance()));
         this.clocks = new ClockPoll(division, levels::client);
         this.succession = new Succession(levels::client);
-        this.watch = new LeadWatch(membership, division, machine, levels, loss, succession);
+        this.watch =
+                new LeadWatch(
+                        membership, division, machine, levels, loss, succession, confirmation);
         watch.start();
     }
 
@@ -315,14 +331,18 @@ public final class RatisJournal implements AutoCloseable {
                         .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(bytes)))
                         .setType(RaftClientRequest.writeRequestType())
                         .build();
+        appender.execute(() -> submit(proposal, request));
+        return proposal.committed();
+    }
+
+    private void submit(Proposals.Proposal proposal, RaftClientRequest request) {
         try {
             submit.submitClientRequestAsync(request)
                     .whenComplete((reply, thrown) -> answered(proposal, reply, thrown));
-        } catch (IOException closed) {
+        } catch (IOException | RuntimeException closed) {
             proposals.refused(
                     proposal, JournalException.from("the journal takes no entries", closed));
         }
-        return proposal.committed();
     }
 
     /// Takes a snapshot now and lets go of the log before the one before it.
@@ -349,6 +369,11 @@ public final class RatisJournal implements AutoCloseable {
         }
     }
 
+    /// {@return the longest that an entry has waited for this member's disk in the last minute}
+    public long syncMillis() {
+        return watch.syncMillis();
+    }
+
     /// {@return the index of the newest command handed to the listener, 0 before the first}
     public long lastIndex() {
         return machine.commands();
@@ -357,6 +382,10 @@ public final class RatisJournal implements AutoCloseable {
     /// {@return who belongs to the journal, and how that is changed}
     public Membership membership() {
         return membership;
+    }
+
+    RaftServer.Division division() {
+        return division;
     }
 
     /// {@return who asks followers whether they could lead at once}

@@ -17,6 +17,7 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
@@ -24,16 +25,14 @@ import org.apache.ratis.util.TimeDuration;
 /// Ratis set up for this use.
 final class RatisSettings {
 
-    /// After this long without a word from the leader, a member asks the others whether they miss
-    /// it too. This is for leaders that froze or were cut off ([LeaderLoss] is for dead ones): with
-    /// 24 of each a day, 0.8 s may pass each time if the cluster shall take jobs 99.95 % of the
-    /// day. Half of it is the time between two heartbeats.
-    static final long ELECTION_MILLIS_MIN = 300;
+    /// The time between a leader's heartbeats, whatever the election timeout: followers may have a
+    /// shorter one, as those of 0.3.0 do.
+    static final long HEARTBEAT_MILLIS = 150;
 
-    /// With it, the earlier of two followers notices after 0.8 s on average. Ratis also ends a lead
-    /// that heard of no majority for so long; at 600 ms, leaders on a starved machine (load 25 on 2
-    /// cores) lost their lead every few seconds.
-    static final long ELECTION_MILLIS_MAX = 1_200;
+    /// A follower that is silent for longer is not offered leadership.
+    static final long AWAY_MILLIS = 1_200;
+
+    private static final long MIN_REQUEST_MILLIS = 3_000;
 
     private static final TimeDuration NEVER = TimeDuration.valueOf(20, TimeUnit.DAYS);
 
@@ -74,7 +73,7 @@ final class RatisSettings {
         GrpcConfigKeys.Server.setPort(properties, config.self().port());
         RaftServerConfigKeys.setStorageDir(properties, List.of(config.directory().toFile()));
         log(config, properties);
-        timing(alone, properties);
+        timing(config.electionMillis(), alone, properties);
         return properties;
     }
 
@@ -127,9 +126,11 @@ final class RatisSettings {
                 properties, SizeInBytes.valueOf(2 << 20));
     }
 
-    private static void timing(boolean alone, RaftProperties properties) {
-        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(ELECTION_MILLIS_MIN));
-        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(ELECTION_MILLIS_MAX));
+    private static void timing(long electionMillis, boolean alone, RaftProperties properties) {
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(electionMillis));
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(2 * electionMillis));
+        RaftServerConfigKeys.Rpc.setRequestTimeout(
+                properties, millis(Math.max(MIN_REQUEST_MILLIS, 2 * electionMillis)));
         // Nobody else can lead: there is nothing to wait for.
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(alone ? 20 : 100));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(alone ? 30 : 300));
@@ -147,7 +148,21 @@ final class RatisSettings {
     /// down for want of a majority lets others stand first, and there may be no other.
     static void betweenTwoReadings(RaftProperties properties) {
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
-                properties, millis(ELECTION_MILLIS_MIN));
+                properties, millis(2 * HEARTBEAT_MILLIS));
+    }
+
+    static long electionMillis(RaftServer.Division division) {
+        return division.properties().minRpcTimeoutMs();
+    }
+
+    /// The first timeout is short, so that a cluster starts at once. But Ratis also waits only that
+    /// long for votes, in each round until one ends. It reads the setting each time.
+    static void endFirstTimeout(RaftServer.Division division) {
+        RaftProperties properties = division.getRaftServer().getProperties();
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
+                properties, division.properties().maxRpcTimeout());
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
+                properties, division.properties().minRpcTimeout());
     }
 
     private static TimeDuration millis(long millis) {

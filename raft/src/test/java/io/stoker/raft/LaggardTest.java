@@ -186,7 +186,7 @@ class LaggardTest {
 
             leader.journal().membership().leave();
 
-            long silentMillis = RatisSettings.ELECTION_MILLIS_MIN - 50;
+            long silentMillis = 2 * RatisSettings.HEARTBEAT_MILLIS;
             TestWaits.await().until(() -> follower.heardMillis() >= silentMillis);
             LongPredicate caughtUp = follower.catchUp();
             // No pause: a candidate names its former leader for less than a millisecond.

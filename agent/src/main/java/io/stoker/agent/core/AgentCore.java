@@ -404,7 +404,9 @@ public final class AgentCore {
 
     /// Where another controller may answer, none is waited for that long.
     private long answerMillis() {
-        return controllers.several() ? settings.answerMillis() / 4 : settings.answerMillis();
+        return controllers.several() && !controllers.callsSlowLeader()
+                ? settings.answerMillis() / 4
+                : settings.answerMillis();
     }
 
     private void reportSeen(long report) {
@@ -462,6 +464,7 @@ public final class AgentCore {
         }
         if (link == Link.ASKED && now >= askedAt + answerMillis()) {
             out.add(new AgentAction.CloseStream("no answer to the registration"));
+            controllers.timedOut();
             disconnected(now, "no answer to the registration");
         }
         if (link == Link.REGISTERED) {

@@ -15,6 +15,7 @@ final class Controllers {
     private int turn;
     private String hint = "";
     private String called = "";
+    private String unanswered = "";
     private boolean followsHint;
     private long pauseMillis;
 
@@ -79,6 +80,7 @@ final class Controllers {
     /// The leader was found, and says who the controllers are.
     void found(List<String> controllers) {
         learn(controllers);
+        unanswered = "";
         pauseMillis = firstPauseMillis;
     }
 
@@ -95,5 +97,16 @@ final class Controllers {
     /// {@return whether another one may lead when one is silent}
     boolean several() {
         return all.size() > 1;
+    }
+
+    /// The controller that was called last did not answer in time.
+    void timedOut() {
+        unanswered = called;
+    }
+
+    /// {@return whether another controller names the called one as leader after it timed out} Then
+    /// it is not frozen, but needs longer to write a registration.
+    boolean callsSlowLeader() {
+        return followsHint && called.equals(unanswered);
     }
 }

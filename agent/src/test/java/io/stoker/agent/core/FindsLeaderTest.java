@@ -213,4 +213,17 @@ class FindsLeaderTest {
         assertThat(registered(1, "y")).contains(new AgentAction.Say(new Message.Heartbeat(1)));
         assertThat(step(start(1, 7))).anyMatch(AgentAction.Launch.class::isInstance);
     }
+
+    @Test
+    void waitsLongerForASlowLeaderThatAnotherControllerStillHears() {
+        step(new AgentInput.Begin());
+        assertThat(nextCall()).isEqualTo("b:1");
+        assertThat(called(step(notLeader("a:1")))).contains("a:1");
+
+        now += 5_000;
+        step(new AgentInput.Tick());
+        registered(3, "x");
+
+        assertThat(core.registered()).isTrue();
+    }
 }

@@ -418,6 +418,11 @@ public enum Setting {
             "8s",
             Kind.SPAN,
             "time without a heartbeat after which the jobs of a node restart elsewhere, plus their lostAfter"),
+    ELECTION_TIMEOUT(
+            "electionTimeout",
+            "4s",
+            Kind.SPAN,
+            "how long the leading controller may be silent before the others elect a new one, and how long a vote may take; a killed leader is replaced at once"),
     AGGREGATE_FROM(
             "aggregateFrom",
             "32",

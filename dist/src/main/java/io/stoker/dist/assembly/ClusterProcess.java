@@ -103,6 +103,7 @@ public final class ClusterProcess implements AutoCloseable {
         Metrics metrics = parts.keep(Metrics.of(shell, Version.NUMBER));
         metrics.watchDisk(plan.data());
         controller.endpoint().register(metrics.registry());
+        controller.journal().register(metrics.registry());
         Stream.of(Setting.AGENTS, Setting.HTTP, Setting.RAFT)
                 .flatMap(port -> guard.door(port).stream())
                 .findFirst()
@@ -318,7 +319,8 @@ public final class ClusterProcess implements AutoCloseable {
         Settings settings = plan.settings();
         JournalConfig own =
                 JournalConfig.of(plan.data().resolve("journal"), self)
-                        .withCredentials(guard.credentials(Setting.RAFT));
+                        .withCredentials(guard.credentials(Setting.RAFT))
+                        .withElectionMillis(settings.millis(Setting.ELECTION_TIMEOUT));
         for (int tried = 1; ; tried++) {
             JournalConfig journal =
                     plan.join().isPresent()

@@ -35,12 +35,21 @@ public final class LiveProcess implements AutoCloseable {
 
     /// Starts a verb and waits until it says where it is.
     public static LiveProcess start(String verb, Path folder, String... more) throws Exception {
+        return start(List.of(), verb, folder, more);
+    }
+
+    /// @param variables each `NAME=VALUE`
+    static LiveProcess start(List<String> variables, String verb, Path folder, String... more)
+            throws Exception {
         int http = FreePorts.next();
         List<String> words = new ArrayList<>(List.of(verb, "--http", "127.0.0.1:" + http));
         words.addAll(
                 List.of("--raft", FreePorts.nextAddress(), "--agents", FreePorts.nextAddress()));
         words.addAll(List.of(more));
-        LiveProcess live = new LiveProcess(java(words), folder, http);
+        List<String> command = new ArrayList<>(List.of("env"));
+        command.addAll(variables);
+        command.addAll(java(words));
+        LiveProcess live = new LiveProcess(command, folder, http);
         live.awaitUp();
         return live;
     }

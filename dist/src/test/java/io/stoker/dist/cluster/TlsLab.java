@@ -32,7 +32,10 @@ final class TlsLab implements AutoCloseable {
     private final Map<String, Settings> settings = new HashMap<>();
     private final Map<String, AutoCloseable> running = new LinkedHashMap<>();
 
+    private Settings common;
+
     TlsLab(Path folder) {
+        this.common = SettingsLoader.builtIn(TwoNodes.session(folder));
         this.folder = folder;
     }
 
@@ -40,9 +43,13 @@ final class TlsLab implements AutoCloseable {
         return folder.resolve(name);
     }
 
+    /// Changes a setting of the members that are placed from now on.
+    void set(Setting setting, String value) {
+        common = common.with(setting, value, "test");
+    }
+
     private Settings base(String name) {
-        return SettingsLoader.builtIn(TwoNodes.session(folder))
-                .with(Setting.DATA_DIR, data(name).toString(), "test")
+        return common.with(Setting.DATA_DIR, data(name).toString(), "test")
                 .with(Setting.NODE_NAME, name, "test")
                 .with(Setting.GPUS, "1", "test")
                 .with(Setting.LEASE, "60s", "test")

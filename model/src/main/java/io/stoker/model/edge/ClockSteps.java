@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,8 @@ public final class ClockSteps {
     private final ArrayDeque<Step> forward = new ArrayDeque<>();
     private long offset;
     private long savedOffset;
-    private long count;
+    private final AtomicLong count = new AtomicLong();
+    private final Object writing = new Object();
     private @Nullable Path file;
     private String boot = "";
 
@@ -51,7 +53,12 @@ public final class ClockSteps {
     }
 
     /// The file holds the boot id, the offset between the clocks, and three numbers for each step.
-    synchronized void resume(Path state, String bootId) {
+    void resume(Path state, String bootId) {
+        load(state, bootId);
+        save(0);
+    }
+
+    private synchronized void load(Path state, String bootId) {
         file = state;
         boot = bootId;
         try {
@@ -67,25 +74,29 @@ public final class ClockSteps {
         } catch (IOException | NumberFormatException absentOrDamaged) {
             // Steps are measured from now on.
         }
-        look();
-        save();
     }
 
-    /// {@return the sum of the forward steps that took the wall clock past `at`}
+    /// {@return the sum of the forward steps that took the wall clock past `at`} It never waits for
+    /// the disk.
     public synchronized long forwardPast(long at) {
         look();
         return forward.stream().filter(step -> step.to() > at).mapToLong(Step::millis).sum();
     }
 
     /// {@return the number of steps in either direction}
-    public synchronized long count() {
-        look();
-        return count;
+    public long count() {
+        save(MIN_STEP_MILLIS / 2);
+        return count.get();
     }
 
     /// {@return how long to keep what should be kept for `keepMillis`, by the wall clock} A step
     /// extends it until everything from before the step is due anyway.
-    public synchronized long extend(long keepMillis) {
+    public long extend(long keepMillis) {
+        save(MIN_STEP_MILLIS / 2);
+        return extended(keepMillis);
+    }
+
+    private synchronized long extended(long keepMillis) {
         long tick = look();
         long stepped =
                 forward.stream()
@@ -100,7 +111,7 @@ public final class ClockSteps {
         long step = wall.getAsLong() - tick - offset;
         offset += step;
         if (Math.abs(step) >= MIN_STEP_MILLIS) {
-            count++;
+            count.incrementAndGet();
             System.getLogger(ClockSteps.class.getName())
                     .log(
                             System.Logger.Level.WARNING,
@@ -111,24 +122,34 @@ public final class ClockSteps {
             long merged = forward.size() == MAX_STEPS ? forward.removeFirst().millis() : 0;
             forward.add(new Step(tick, step + merged, offset + tick));
         }
-        if (Math.abs(offset - savedOffset) >= MIN_STEP_MILLIS / 2) {
-            save();
-        }
+
         return tick;
     }
 
-    private void save() {
-        savedOffset = offset;
-        if (file == null) {
-            return;
+    /// Writes the file if the offset has changed by so much.
+    private void save(long minChangeMillis) {
+        Path target;
+        synchronized (this) {
+            look();
+            target = file;
+            if (target == null || Math.abs(offset - savedOffset) < minChangeMillis) {
+                return;
+            }
+            savedOffset = offset;
         }
+        synchronized (writing) {
+            try {
+                AtomicFile.secret(target).write(text());
+            } catch (IOException full) {
+                // The next process finds the step from the older offset.
+            }
+        }
+    }
+
+    private synchronized String text() {
         var text = new StringBuilder(boot + " " + offset + "\n");
         forward.forEach(
                 step -> text.append(step.tick() + " " + step.millis() + " " + step.to() + "\n"));
-        try {
-            AtomicFile.secret(file).write(text.toString());
-        } catch (IOException full) {
-            // The next process finds the step from the older offset.
-        }
+        return text.toString();
     }
 }

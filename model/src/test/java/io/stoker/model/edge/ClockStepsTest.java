@@ -59,4 +59,15 @@ class ClockStepsTest {
         assertThat(steps.extend(DAY)).isEqualTo(31 * DAY);
         assertThat(steps.count()).isEqualTo(2);
     }
+
+    @Test
+    void theQuestionOfANewLeaderWritesNoFile(@TempDir Path folder) throws Exception {
+        Path file = folder.resolve("clock");
+        steps.resume(file, "boot");
+        Files.delete(file);
+        step = DAY;
+
+        assertThat(steps.forwardPast(0)).isEqualTo(DAY);
+        assertThat(file).doesNotExist();
+    }
 }

@@ -13,17 +13,23 @@ import java.util.Optional;
 /// @param limits when it takes snapshots and starts new files
 /// @param credentials lets only controllers of the cluster take part; absent where all members are
 ///   on this machine
+/// @param electionMillis how long a leader may be silent, and a vote may take
 public record JournalConfig(
         Path directory,
         JournalMember self,
         Optional<Admission> admission,
         Limits limits,
-        Optional<Credentials> credentials) {
+        Optional<Credentials> credentials,
+        long electionMillis) {
+
+    /// The longest in whole seconds after which nodes still reach the next leader within their
+    /// lease.
+    public static final long DEFAULT_ELECTION_MILLIS = 4_000;
 
     /// A member whose port only this machine reaches.
     public JournalConfig(
             Path directory, JournalMember self, Optional<Admission> admission, Limits limits) {
-        this(directory, self, admission, limits, Optional.empty());
+        this(directory, self, admission, limits, Optional.empty(), DEFAULT_ELECTION_MILLIS);
     }
 
     /// {@return a member that begins a cluster in an empty directory, or goes on in its own}
@@ -38,17 +44,22 @@ public record JournalConfig(
 
     /// {@return the same for a member that the leader let in}
     public JournalConfig admitted(Admission value) {
-        return new JournalConfig(directory, self, Optional.of(value), limits, credentials);
+        return new JournalConfig(
+                directory, self, Optional.of(value), limits, credentials, electionMillis);
     }
 
     /// {@return the same with other limits}
     public JournalConfig withLimits(Limits value) {
-        return new JournalConfig(directory, self, admission, value, credentials);
+        return new JournalConfig(directory, self, admission, value, credentials, electionMillis);
     }
 
     /// {@return the same, speaking TLS with its own certificate to those who have one}
     public JournalConfig withCredentials(Optional<Credentials> value) {
-        return new JournalConfig(directory, self, admission, limits, value);
+        return new JournalConfig(directory, self, admission, limits, value, electionMillis);
+    }
+
+    public JournalConfig withElectionMillis(long value) {
+        return new JournalConfig(directory, self, admission, limits, credentials, value);
     }
 
     /// When snapshots are taken and files are closed.

@@ -1,6 +1,7 @@
 package io.stoker.server.agents;
 
 import io.stoker.model.Order;
+import io.stoker.model.feature.JobFeature;
 import io.stoker.protocol.gang.GangCodec;
 import io.stoker.protocol.gang.GangLists;
 import io.stoker.protocol.proto.PackedGang;
@@ -11,8 +12,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The orders for one stream, in their sequence. Those of a large gang are encoded off the brain's
-/// thread, and none is encoded while the stream's buffer is full. Any thread may call.
+/// The orders for one stream, in their sequence. Those of a large gang or with secrets are encoded
+/// off the brain's thread, and none is encoded while the stream's buffer is full. Any thread may
+/// call.
 final class OrderQueue {
 
     /// The stream.
@@ -49,7 +51,10 @@ final class OrderQueue {
 
     void add(Order order, Supplier<ToAgent.Builder> encoded) {
         var pending = new Pending(order, encoded);
-        boolean direct = gangOf(order).nodes().size() < GangCodec.LARGE_GANG && sink.isReady();
+        boolean direct =
+                gangOf(order).nodes().size() < GangCodec.LARGE_GANG
+                        && !hasSecrets(order)
+                        && sink.isReady();
         synchronized (this) {
             direct &= !writing && waiting.isEmpty();
             if (!direct) {
@@ -121,6 +126,15 @@ final class OrderQueue {
             case Order.StartWorker o -> o.gang();
             case Order.TellGang o -> o.gang();
             default -> GangCodec.NONE;
+        };
+    }
+
+    /// Decrypting them may read the key from the disk.
+    private static boolean hasSecrets(Order order) {
+        return switch (order) {
+            case Order.StartWorker o -> JobFeature.SECRETS.usedBy(o.spec());
+            case Order.WarmSpare o -> hasSecrets(o.start());
+            default -> false;
         };
     }
 }

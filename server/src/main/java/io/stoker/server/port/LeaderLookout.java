@@ -19,6 +19,10 @@ public final class LeaderLookout {
     /// changes: the others need about as long to see that it is gone.
     private static final long SHUN_MILLIS = 200;
 
+    /// A silent leader may be frozen, and would swallow requests and registrations. They wait here
+    /// until it is heard again or replaced.
+    private static final long SILENT_MILLIS = 1_000;
+
     private final Views views;
     private final Supplier<Members> members;
     private final RetryLock lock = new RetryLock();
@@ -55,6 +59,7 @@ public final class LeaderLookout {
         Optional<JournalMember> leader = all.leader().filter(one -> !one.name().equals(all.self()));
         Unreachable last = unreachable;
         if (leader.isEmpty()
+                || all.heardMillis() > SILENT_MILLIS
                 || (leader.get().name().equals(last.name())
                         && nowMillis() - last.sinceMillis() < SHUN_MILLIS)) {
             return new Nobody();

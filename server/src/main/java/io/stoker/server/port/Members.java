@@ -31,6 +31,11 @@ public interface Members {
     /// what its views show; 0 for the leader itself}
     long heardMillis();
 
+    /// {@return how long a leader may be silent before another is elected}
+    default long electionMillis() {
+        return 0;
+    }
+
     /// {@return whether this controller has much of its journal still to apply, as after a start:
     /// its views may be of any age}
     default boolean replaying() {

@@ -1,5 +1,8 @@
 package io.stoker.server.shell;
 
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.Unit;
 import io.stoker.model.Command;
 import io.stoker.model.StateImage;
 import io.stoker.raft.AgreedClock;
@@ -78,6 +81,16 @@ public final class JournalLink implements JournalPort {
     @Override
     public long sizeBytes() {
         return journal.sizeBytes();
+    }
+
+    public void register(PrometheusRegistry registry) {
+        GaugeWithCallback.builder()
+                .name("stoker_journal_sync_seconds")
+                .unit(Unit.SECONDS)
+                .help(
+                        "Longest wait of a journal entry for this controller's disk in the last minute, finished or not; accurate to 0.2 s")
+                .callback(gauge -> gauge.call(journal.syncMillis() / 1_000.0))
+                .register(registry);
     }
 
     /// Notes the state that a controller stops with, for `stoker replay` to compare with.

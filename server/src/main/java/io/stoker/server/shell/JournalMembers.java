@@ -68,4 +68,9 @@ record JournalMembers(
     public void remove(String name) throws JournalException {
         membership.remove(name);
     }
+
+    @Override
+    public long electionMillis() {
+        return membership.electionMillis();
+    }
 }

@@ -120,6 +120,7 @@ public record UpVerb(Kind kind) implements Verb {
                         Setting.HEARTBEAT,
                         Setting.SUSPECT,
                         Setting.LEASE,
+                        Setting.ELECTION_TIMEOUT,
                         Setting.AGGREGATE_FROM,
                         Setting.HISTORY,
                         Setting.NOTIFY_HOSTS,

@@ -10,6 +10,7 @@ import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.LeaderLookout;
+import io.stoker.server.port.Members;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +42,7 @@ import javax.net.ssl.SSLContext;
 /// leader, requests wait for one.
 final class Relay implements Filter, AutoCloseable {
 
-    /// How long a request waits for a leader. Elections take about a second.
+    /// How long a request waits for a leader after the election timeout has passed.
     private static final long LEADER_MILLIS = 3_000;
 
     /// How long a read that was under way when its leader was lost waits for the next one.
@@ -156,7 +157,9 @@ final class Relay implements Filter, AutoCloseable {
     }
 
     private Reply byLeader(Request request, Route route, boolean consistent, Route.Handler here) {
-        Reply reply = byLeader(request, route, consistent, here, LEADER_MILLIS);
+        Members members = controller.members();
+        long untilElection = Math.max(0, members.electionMillis() - members.heardMillis());
+        Reply reply = byLeader(request, route, consistent, here, untilElection + LEADER_MILLIS);
         // The controller that the caller is connected to resumes.
         return reply instanceof Reply.Live live
                         && live.headers().keySet().stream()
