@@ -102,7 +102,7 @@ record PreparedHost(
 
     private static MpsDaemons.Setup mps(
             AgentConfig config, DataDirectory directory, Map<String, String> variables) {
-        Path site = Path.of(variables.getOrDefault(MpsDaemons.VARIABLE, "/tmp/nvidia-mps"));
+        Path site = Path.of(variables.getOrDefault(MpsDaemons.VARIABLE, MpsDaemons.DEFAULT_PIPES));
         boolean hidden = config.confinement().privateTmp() && site.startsWith("/tmp");
         return new MpsDaemons.Setup(
                 config.gpuSharing() == io.stoker.model.Isolation.MEMORY,

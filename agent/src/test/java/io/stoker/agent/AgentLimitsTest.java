@@ -10,6 +10,7 @@ import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.WorkerRequest;
 import io.stoker.protocol.proto.WorkerExited;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -138,5 +139,45 @@ class AgentLimitsTest {
         controller.awaitExited(1, 1, 0);
 
         assertThat(controller.log(1, 1, 0)).isEqualTo("NoNewPrivs:1\n");
+    }
+
+    @Test
+    void aWorkerWithoutALimitDiesAtTheCapOfAllWorkersBeforeALargerOneWithinItsLimit()
+            throws Exception {
+        assumeTrue(agent.isolation().memory(), agent.isolation().note());
+        boolean version1 = agent.isolation().driver().equals("cgroup v1");
+        String holds =
+                "x=$(head -c 40M /dev/zero | tr '\\0' x); grep %s /proc/self/cgroup; sleep 600; :";
+        controller.start(1, 1, 0, limited(0, 512, holds.formatted(version1 ? ":memory:" : "^0:")));
+        String group =
+                TestWaits.await()
+                        .until(() -> controller.log(1, 1, 0), log -> log.endsWith("1.1.0\n"))
+                        .strip()
+                        .split(":", 3)[2];
+        Path parent = Path.of("/sys/fs/cgroup", version1 ? "memory" : "", group).getParent();
+        Path cap = parent.resolve(version1 ? "memory.limit_in_bytes" : "memory.max");
+        assertThat(number(cap) >> 20).isLessThan(agent.spec().memoryMib());
+        assumeTrue(Files.readAllLines(Path.of("/proc/swaps")).size() == 1, "it would swap");
+        long used = number(parent.resolve(version1 ? "memory.usage_in_bytes" : "memory.current"));
+        Files.writeString(cap, Long.toString(used * 3 / 2));
+
+        controller.start(2, 1, 0, limited(0, 0, "tail /dev/zero"));
+
+        assertThat(controller.awaitExited(2, 1, 0).getMessage()).contains("node ran out of memory");
+        controller.stop(1, 1, 0, Cause.CANCELLED, 10_000);
+        assertThat(controller.awaitExited(1, 1, 0).getCode()).isEqualTo(143);
+    }
+
+    private static long number(Path file) throws Exception {
+        return Long.parseLong(Files.readString(file).strip());
+    }
+
+    @Test
+    void aWorkerWithoutALimitDoesNotShareTheAgentsCpuGroup() {
+        assumeTrue(agent.isolation().cpu(), agent.isolation().note());
+        controller.start(1, 1, 0, limited(0, 0, "cat /proc/self/cgroup"));
+        controller.awaitExited(1, 1, 0);
+
+        assertThat(controller.log(1, 1, 0)).containsPattern(":(cpu|cpu,cpuacct|):.*/1.1.0");
     }
 }

@@ -239,7 +239,7 @@ public final class FeatureLevel {
     }
 
     private static int of(PolicySpec policy) {
-        if (policy.lostAfterMillis() != 0) {
+        if (policy.lostAfterMillis() != 0 || policy.privateShm()) {
             return RELEASE_0_4;
         }
         if (policy.backfillDepth() != 0

@@ -28,6 +28,7 @@ import java.util.List;
 /// @param weights the text of a file that `stoker learn` wrote, for the order `learned`; empty for
 ///   the built-in weights
 /// @param lostAfterMillis the [LostAfter] of programs and batch scripts that set none
+/// @param privateShm whether a job has its own `/dev/shm` on each node
 public record PolicySpec(
         String order,
         String place,
@@ -43,7 +44,11 @@ public record PolicySpec(
         String recovery,
         int backfillDepth,
         String weights,
-        long lostAfterMillis) {
+        long lostAfterMillis,
+        boolean privateShm) {
+    /// The variable by which a job overrides [#privateShm()], and by which its nodes learn it.
+    public static final String PRIVATE_SHM_VARIABLE = "STOKER_PRIVATE_SHM";
+
     /// The name of the order that uses [#weights()].
     public static final String LEARNED_ORDER = "learned";
 
@@ -130,7 +135,8 @@ public record PolicySpec(
                 recovery,
                 backfillDepth,
                 weights,
-                0);
+                0,
+                false);
     }
 
     /// Policies with the default depth of backfilling and the built-in weights.
@@ -229,6 +235,7 @@ public record PolicySpec(
                 + (recovers() ? ", recovery=" + recovery : "")
                 + (backfillDepth == 0 ? "" : ", backfillDepth=" + backfillDepth)
                 + (lostAfterMillis == 0 ? "" : ", lostAfterMillis=" + lostAfterMillis)
+                + (privateShm ? ", privateShm=true" : "")
                 + (weights.isEmpty() ? "" : ", weights=" + Integer.toHexString(weights.hashCode()))
                 + (health.isEmpty() || !recordsHealth() ? "]" : ", health=" + health + "]");
     }
@@ -294,6 +301,10 @@ public record PolicySpec(
         return toBuilder().weights(value).build();
     }
 
+    public PolicySpec withPrivateShm(boolean value) {
+        return toBuilder().privateShm(value).build();
+    }
+
     public PolicySpec withLostAfterMillis(long value) {
         return toBuilder().lostAfterMillis(value).build();
     }
@@ -315,6 +326,7 @@ public record PolicySpec(
         private int backfillDepth;
         private String weights;
         private long lostAfterMillis;
+        private boolean privateShm;
 
         private Builder(PolicySpec from) {
             order = from.order;
@@ -332,6 +344,7 @@ public record PolicySpec(
             backfillDepth = from.backfillDepth;
             weights = from.weights;
             lostAfterMillis = from.lostAfterMillis;
+            privateShm = from.privateShm;
         }
 
         public Builder order(String value) {
@@ -404,6 +417,11 @@ public record PolicySpec(
             return this;
         }
 
+        public Builder privateShm(boolean value) {
+            privateShm = value;
+            return this;
+        }
+
         public Builder lostAfterMillis(long value) {
             lostAfterMillis = value;
             return this;
@@ -428,7 +446,8 @@ public record PolicySpec(
                     recovery,
                     backfillDepth,
                     weights,
-                    lostAfterMillis);
+                    lostAfterMillis,
+                    privateShm);
         }
     }
 }

@@ -165,6 +165,7 @@ final class RecordCodec {
                         .setElastic(policy.elastic())
                         .setWeights(policy.weights())
                         .setLostAfterMillis(policy.lostAfterMillis())
+                        .setPrivateShm(policy.privateShm())
                         .setBackfillDepth(policy.backfillDepth())
                         .setHealth(policy.health());
         // What an older version would have meant is not written, so its bytes stay the same.
@@ -209,7 +210,8 @@ final class RecordCodec {
                 record.getRecovery().isEmpty() ? "off" : record.getRecovery(),
                 record.getBackfillDepth(),
                 record.getWeights(),
-                record.getLostAfterMillis());
+                record.getLostAfterMillis(),
+                record.getPrivateShm());
     }
 
     private static long halfLife(long written) {

@@ -172,7 +172,8 @@ abstract class RandomCluster extends RandomJobs {
                 text(1, 9),
                 draws.below(PolicySpec.MAX_BACKFILL_DEPTH + 1),
                 text(0, 99),
-                draws.below(1_000_000));
+                draws.below(1_000_000),
+                draws.below(2) == 0);
     }
 
     GeneratorSpec generator() {

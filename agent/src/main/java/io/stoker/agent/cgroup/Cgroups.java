@@ -22,9 +22,6 @@ public sealed interface Cgroups permits Version1, Version2, CorePinning, LatePin
     /// Time between two tries.
     long PAUSE_NANOS = 20_000_000;
 
-    /// Name of the lease guard's group, beside the workers' groups.
-    String GUARD_GROUP = "guard";
-
     /// {@return what holds on this host}
     Isolation isolation();
 
@@ -60,6 +57,11 @@ public sealed interface Cgroups permits Version1, Version2, CorePinning, LatePin
     /// {@return the groups that take the lease guard out of the agent's service, made or not}
     List<Path> guardGroups();
 
+    /// {@return the guard's group, which does not share the workers' memory and CPU}
+    static Path guardGroup(Path parent) {
+        return parent.resolveSibling(parent.getFileName() + "-guard");
+    }
+
     /// {@return the words that start a command in the [#guardGroups]} systemd ends every process in
     /// a unit's group with the unit, and the guard must live as long as any worker. The command
     /// joins before it forks, so none of its children stays behind. Where joining is not allowed,
@@ -82,6 +84,7 @@ public sealed interface Cgroups permits Version1, Version2, CorePinning, LatePin
             boolean gone = true;
             for (Path parent : parents()) {
                 gone &= removeParent(parent);
+                gone &= removeParent(guardGroup(parent));
             }
             if (gone) {
                 return;

@@ -125,9 +125,7 @@ public final class CorePinning implements Cgroups {
         SortedSet<Integer> free = free();
         for (String name : Objects.requireNonNullElse(parent.toFile().list(), new String[0])) {
             Path group = parent.resolve(name);
-            if (Files.isDirectory(group)
-                    && !pinned.containsKey(name)
-                    && !name.equals(GUARD_GROUP)) {
+            if (Files.isDirectory(group) && !pinned.containsKey(name)) {
                 try {
                     Cpusets.move(group, free.isEmpty() ? all : free);
                 } catch (IOException failed) {

@@ -37,6 +37,9 @@ record Version1(Map<Held, Path> groups, List<Path> tracking, Places places) impl
             groups.remove(Held.DEVICES);
             devices.toFile().delete();
         }
+        if (groups.get(Held.MEMORY) instanceof Path memory) {
+            MemoryReserve.cap(memory, "memory.limit_in_bytes");
+        }
         boolean useful = groups.containsKey(Held.MEMORY) || groups.containsKey(Held.CPU);
         List<Path> tracking =
                 Stream.of("systemd", "unified")
@@ -88,19 +91,26 @@ record Version1(Map<Held, Path> groups, List<Path> tracking, Places places) impl
     @Override
     public Cell create(String name, Limits limits) throws IOException {
         List<Path> made = new ArrayList<>();
+        // Also without a limit: else the worker would share the agent's groups, outside the memory
+        // cap, and each of its threads would get as much CPU as one of the agent's.
         Optional<Path> oomCounter = Optional.empty();
+        if (groups.containsKey(Held.MEMORY)) {
+            oomCounter = Optional.of(make(Held.MEMORY, name, made).resolve("memory.oom_control"));
+        }
+        if (groups.containsKey(Held.CPU)) {
+            make(Held.CPU, name, made);
+        }
         if (groups.containsKey(Held.MEMORY) && limits.memoryMib() > 0) {
-            Path group = make(Held.MEMORY, name, made);
+            Path group = parent(Held.MEMORY).resolve(name);
             String bytes = Long.toString(limits.memoryMib() << 20);
             Files.writeString(group.resolve("memory.limit_in_bytes"), bytes);
             Path withSwap = group.resolve("memory.memsw.limit_in_bytes");
             if (Files.exists(withSwap)) {
                 Files.writeString(withSwap, bytes);
             }
-            oomCounter = Optional.of(group.resolve("memory.oom_control"));
         }
         if (groups.containsKey(Held.CPU) && limits.cpuMilli() > 0) {
-            Path group = make(Held.CPU, name, made);
+            Path group = parent(Held.CPU).resolve(name);
             Files.writeString(group.resolve("cpu.cfs_period_us"), Long.toString(PERIOD_MICROS));
             Files.writeString(
                     group.resolve("cpu.cfs_quota_us"),
@@ -171,6 +181,6 @@ record Version1(Map<Held, Path> groups, List<Path> tracking, Places places) impl
 
     @Override
     public List<Path> guardGroups() {
-        return parents().stream().map(parent -> parent.resolve(GUARD_GROUP)).toList();
+        return parents().stream().map(Cgroups::guardGroup).toList();
     }
 }

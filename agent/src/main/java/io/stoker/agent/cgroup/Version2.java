@@ -73,6 +73,7 @@ record Version2(Path mount, Path parent, List<String> controllers, boolean filte
             List<String> usable = WANTED.stream().filter(held::contains).toList();
             if (!usable.isEmpty()) {
                 comeLast(parent);
+                MemoryReserve.cap(parent, "memory.max");
                 return Optional.of(new Version2(mount, parent, usable, DeviceFilter.works(parent)));
             }
             tried.add("no controller is handed down to " + parent);
@@ -150,9 +151,6 @@ record Version2(Path mount, Path parent, List<String> controllers, boolean filte
         boolean limitProcesses = limits.processes() > 0 && controllers.contains("pids");
         List<String> disks = controllers.contains("io") ? limits.diskRate().disks() : List.of();
 
-        if (!limitMemory && !limitCpu && !limitProcesses && disks.isEmpty() && !filters) {
-            return Cell.NONE;
-        }
         Path group = Files.createDirectories(parent.resolve(name));
 
         if (limitMemory) {
@@ -173,10 +171,7 @@ record Version2(Path mount, Path parent, List<String> controllers, boolean filte
         if (limitProcesses) {
             Files.writeString(group.resolve("pids.max"), Integer.toString(limits.processes()));
         }
-        return new Cell(
-                List.of(group),
-                limitMemory ? Optional.of(group.resolve("memory.events")) : Optional.empty(),
-                inside(group));
+        return find(name);
     }
 
     @Override
@@ -217,6 +212,6 @@ record Version2(Path mount, Path parent, List<String> controllers, boolean filte
 
     @Override
     public List<Path> guardGroups() {
-        return List.of(parent.resolve(GUARD_GROUP));
+        return List.of(Cgroups.guardGroup(parent));
     }
 }

@@ -36,6 +36,8 @@ public final class MpsDaemons {
     /// The variable that tells programs where their daemon is.
     public static final String VARIABLE = "CUDA_MPS_PIPE_DIRECTORY";
 
+    public static final String DEFAULT_PIPES = "/tmp/nvidia-mps";
+
     private static final Logger LOG = LoggerFactory.getLogger(MpsDaemons.class);
     private static final String PROGRAM = "nvidia-cuda-mps-control";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

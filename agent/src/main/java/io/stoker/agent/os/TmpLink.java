@@ -27,6 +27,8 @@ public record TmpLink(Path worker) {
     /// {@return a path of the worker's as the agent finds it}
     public Path outside(Path seen) {
         Path name = shortName();
-        return seen.startsWith(name) ? worker.resolve(name.relativize(seen)) : seen;
+        return seen.startsWith(name)
+                ? worker.resolve(name.relativize(seen))
+                : new ShmFolder(worker).outside(seen);
     }
 }

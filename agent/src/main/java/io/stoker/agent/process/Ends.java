@@ -143,6 +143,12 @@ final class Ends {
         if (code == 0) {
             return WorkerExit.SUCCESS;
         }
+        if (oomKilled && memoryMib == 0) {
+            return new WorkerExit(
+                    code,
+                    Cause.OUT_OF_MEMORY,
+                    "the kernel killed it when its node ran out of memory; set `memory` to reserve what it needs");
+        }
         if (oomKilled) {
             return new WorkerExit(
                     code,

@@ -14,6 +14,7 @@ import io.stoker.agent.files.WorkerOutputs;
 import io.stoker.agent.os.DiskSpace;
 import io.stoker.agent.os.ElasticPool;
 import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.os.ShmFolder;
 import io.stoker.agent.os.Signals;
 import io.stoker.agent.os.Spawn;
 import io.stoker.agent.os.Trees;
@@ -166,6 +167,7 @@ public final class ProcessWorkers implements AutoCloseable {
         this.adoption = new Adoption(directories.workers(), cgroups, leftovers, bootId);
         this.spares = new WarmSpares(launch, leftovers, timer);
         spares.endInherited(adoption);
+        ShmFolder.leaveDeleted(directories.workers());
         this.stops = new StopSignals(signals);
         this.disk = new DiskWatch(directories.workers(), stops);
         this.steps = new StepProcesses(this::find, stops, enclosure, containers);
@@ -265,6 +267,7 @@ public final class ProcessWorkers implements AutoCloseable {
     private void releaseFiles(WorkerKey key) {
         WorkerDirectory directory = WorkerDirectory.of(directories.workers(), key);
         new ShortTmp(directory).remove();
+        new ShmFolder(directory.path()).leave();
         containers.release(key, directory);
     }
 

@@ -6,6 +6,7 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.launch.LongVariables;
 import io.stoker.agent.launch.RankStarter;
 import io.stoker.agent.os.ProcessStat;
+import io.stoker.agent.os.ShmFolder;
 import io.stoker.agent.os.Signals;
 import io.stoker.agent.os.TmpLink;
 import io.stoker.agent.sandbox.BatchContainers;
@@ -172,15 +173,16 @@ public final class StepProcesses {
                 LongVariables.ofStep(part.environment(), directory.path());
         List<String> argv = new ArrayList<>(part.before());
         Wrappers wrappers = Wrappers.NONE;
+        Path work = new ShmFolder(worker.directory().path()).inside(part.directory());
         try {
             Optional<ContainerOptions> options = container(part.argv());
             if (options.isPresent()) {
                 var plan =
                         new ContainerPlan(
-                                options.get().resolvedIn(part.directory().toString()),
+                                options.get().resolvedIn(work.toString()),
                                 worker.directory(),
                                 environment,
-                                part.directory());
+                                work);
                 wrappers = containers.prepare(key, plan, directory.path(), user);
                 argv.addAll(
                         wrappers.enter()
@@ -220,8 +222,8 @@ public final class StepProcesses {
                         part.output().toString(),
                         part.error().toString()));
         Map<String, String> outside = environment;
-        if (user.isPresent()) {
-            command = Handover.command(part.directory(), command);
+        if (user.isPresent() || !work.equals(part.directory())) {
+            command = Handover.command(work, command);
             outside = Handover.carrying(environment);
             // By this the lease guard knows its shim.
             outside.put("STOKER_NOTIFY", worker.directory().notifications().toString());
@@ -229,7 +231,11 @@ public final class StepProcesses {
         command = wrappers.export().apply(enclosure.confine(worker.directory(), command));
         ProcessBuilder builder =
                 new ProcessBuilder(
-                                enclosure.command(directory.path(), worker.cell().joins(), command))
+                                enclosure.command(
+                                        directory.path(),
+                                        worker.spec().memoryMib(),
+                                        worker.cell().joins(),
+                                        command))
                         .directory((user.isPresent() ? Path.of("/") : part.directory()).toFile())
                         .redirectInput(Path.of("/dev/null").toFile())
                         .redirectErrorStream(true)
@@ -291,6 +297,20 @@ public final class StepProcesses {
 
     private static List<String> resolve(LiveWorker worker, Optional<JobUser> user, Part part)
             throws IOException, Program.NotRunnable {
+        String places =
+                part.directory()
+                        + ":"
+                        + part.argv().getFirst()
+                        + ":"
+                        + part.environment().get("PATH");
+        if (places.contains(ShmFolder.NODE.toString())
+                && new ShmFolder(worker.directory().path()).isPrivate()) {
+            // Links and interpreters there can only be followed in the job's own mounts.
+            return Stream.concat(
+                            Stream.of("/usr/bin/env", "--"),
+                            SetupCache.command(worker.directory(), part.argv()).stream())
+                    .toList();
+        }
         TmpLink tmp = new TmpLink(worker.directory().path());
         List<String> argv = new ArrayList<>(part.argv());
         argv.set(0, tmp.outside(Path.of(argv.getFirst())).toString());

@@ -2,6 +2,7 @@ package io.stoker.agent.process;
 
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.launch.MasterPort;
+import io.stoker.agent.os.ShmFolder;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.sandbox.ShortTmp;
@@ -252,6 +253,7 @@ public final class WarmSpares {
             leftovers.sweep(program, List.of(program.shim()));
         }
         new ShortTmp(directory).remove();
+        new ShmFolder(directory.path()).leave();
         forget(key);
         Trees.deleteIfPossible(directory.path());
     }

@@ -1,5 +1,6 @@
 package io.stoker.agent.process;
 
+import io.stoker.agent.cgroup.MemoryReserve;
 import io.stoker.agent.container.Engine;
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
@@ -167,7 +168,7 @@ public final class WorkerAccess {
                                 "setsid",
                                 "/bin/sh",
                                 "-c",
-                                JOIN,
+                                MemoryReserve.raiseOomScore(worker.spec().memoryMib()) + JOIN,
                                 "stoker-exec",
                                 tty,
                                 Integer.toString(joins.size())));

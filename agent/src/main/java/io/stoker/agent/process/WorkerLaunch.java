@@ -176,6 +176,13 @@ record WorkerLaunch(
         start.step("its GPUs", "");
         attachments.prepare(key, order, directory, variables);
         WorkerGpus gpus = devices.prepare(key, order, variables);
+        enclosure
+                .shm()
+                .prepare(
+                        order,
+                        directory,
+                        variables,
+                        List.of(directory.path(), work, checkpoints, directories.outputs()));
         List<String> program =
                 MapProgram.withListIn(
                         directory.temporary().resolve("map-inputs"),
@@ -299,7 +306,10 @@ record WorkerLaunch(
         Spawn.Child child =
                 enclosure.start(
                         enclosure.command(
-                                directory.path(), cell.joins(), wrappers.export().apply(argv)),
+                                directory.path(),
+                                spec.memoryMib(),
+                                cell.joins(),
+                                wrappers.export().apply(argv)),
                         outside,
                         contained || user.isPresent() ? Path.of("/") : work,
                         attachments.input(key, order, directory),

@@ -10,6 +10,7 @@ import io.stoker.agent.device.ContainerDevices;
 import io.stoker.agent.device.DriverFiles;
 import io.stoker.agent.device.NodeMounts;
 import io.stoker.agent.device.WorkerGpus;
+import io.stoker.agent.os.ShmFolder;
 import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.PythonPackage;
 import io.stoker.agent.workdir.WorkerDirectory;
@@ -155,7 +156,7 @@ public record ContainerLaunch(Engine engine, Path images, String searchPath, Nod
             throws IOException, Program.NotRunnable {
         Optional<JobUser> user = folders.chosen().map(ChosenFolders::user);
         List<Mount> own = new ArrayList<>();
-        own.add(new Mount(Path.of("/dev/shm"), Path.of("/dev/shm"), true));
+        own.add(new Mount(new ShmFolder(directory.path()).path(), ShmFolder.NODE, true));
         own.add(new Mount(directory.temporary(), Path.of("/tmp"), true));
         NETWORK_FILES.stream().filter(Files::exists).map(Mount::shown).forEach(own::add);
         node.ncclFiles().stream().map(Mount::shown).forEach(own::add);

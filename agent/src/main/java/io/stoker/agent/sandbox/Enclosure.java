@@ -32,6 +32,7 @@ public final class Enclosure {
     private final int processes;
     private final int processesOfUser;
     private final JobUsers users;
+    private final PrivateShm shm = new PrivateShm();
     private final Privileges privileges = new Privileges();
     private final Optional<Spawn> spawn = Spawn.find();
 
@@ -78,6 +79,7 @@ public final class Enclosure {
     /// they have one}
     public List<String> confine(WorkerDirectory directory, List<String> argv) throws IOException {
         List<String> command = new ArrayList<>(new ShortTmp(directory).wrapper());
+        command.addAll(PrivateShm.wrapper(directory));
         if (confinement.privateTmp()) {
             command.addAll(
                     List.of(
@@ -134,6 +136,10 @@ public final class Enclosure {
         }
     }
 
+    public PrivateShm shm() {
+        return shm;
+    }
+
     /// {@return what a worker may use}
     public Limits limits(Order.StartWorker order) throws IOException {
         Allocation holds = order.allocation();
@@ -151,8 +157,9 @@ public final class Enclosure {
     /// @param directory the worker's directory
     /// @param joins `cgroup.procs` files to join, in order
     /// @param argv the program, as an absolute path, and its arguments
-    public List<String> command(Path directory, List<Path> joins, List<String> argv) {
-        return Shim.command(directory, processesOfUser, joins, argv);
+    public List<String> command(
+            Path directory, long memoryMib, List<Path> joins, List<String> argv) {
+        return Shim.command(directory, memoryMib, processesOfUser, joins, argv);
     }
 
     /// Starts a program.

@@ -1,5 +1,6 @@
 package io.stoker.agent.sandbox;
 
+import io.stoker.agent.cgroup.MemoryReserve;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,9 +57,19 @@ public final class Shim {
     /// @param joins `cgroup.procs` files to join, in order
     /// @param argv the program, as an absolute path, and its arguments
     public static List<String> command(
-            Path directory, int processesOfUser, List<Path> joins, List<String> argv) {
+            Path directory,
+            long memoryMib,
+            int processesOfUser,
+            List<Path> joins,
+            List<String> argv) {
         List<String> command = new ArrayList<>();
-        command.addAll(List.of("setsid", "/bin/sh", "-c", TEXT, "stoker-worker"));
+        command.addAll(
+                List.of(
+                        "setsid",
+                        "/bin/sh",
+                        "-c",
+                        MemoryReserve.raiseOomScore(memoryMib) + TEXT,
+                        "stoker-worker"));
         command.add(directory.toString());
         command.add(Integer.toString(processesOfUser));
         command.add(Integer.toString(joins.size()));

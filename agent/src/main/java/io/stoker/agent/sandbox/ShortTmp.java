@@ -34,17 +34,7 @@ public record ShortTmp(WorkerDirectory directory) {
             Files.setPosixFilePermissions(
                     directory.temporary(), PosixFilePermissions.fromString("rwx------"));
         }
-        // The token keeps others from knowing the name in advance.
-        String token = order.spec().environment().getOrDefault(ApiToken.VARIABLE, "");
-        String job =
-                List.of(
-                                token,
-                                order.jobId(),
-                                order.epoch(),
-                                order.spec().user(),
-                                order.spec().name())
-                        .toString();
-        String name = digits(UUID.nameUUIDFromBytes(job.getBytes(StandardCharsets.UTF_8)));
+        String name = attemptName(order);
         String prefix = prefix();
         Path link = Path.of(prefix + name);
         try {
@@ -58,6 +48,21 @@ public record ShortTmp(WorkerDirectory directory) {
             return;
         }
         Files.createSymbolicLink(new TmpLink(directory.path()).note(), link);
+    }
+
+    /// {@return a name that all workers of an attempt share}
+    static String attemptName(Order.StartWorker order) {
+        // The token keeps others from knowing the name in advance.
+        String token = order.spec().environment().getOrDefault(ApiToken.VARIABLE, "");
+        String job =
+                List.of(
+                                token,
+                                order.jobId(),
+                                order.epoch(),
+                                order.spec().user(),
+                                order.spec().name())
+                        .toString();
+        return digits(UUID.nameUUIDFromBytes(job.getBytes(StandardCharsets.UTF_8)));
     }
 
     private static String digits(UUID id) {

@@ -86,7 +86,7 @@ class CgroupsTest {
 
         long pid = startGuard();
 
-        assertThat(text("stoker/guard/cgroup.procs")).isEqualTo(pid + "\n");
+        assertThat(text("stoker-guard/cgroup.procs")).isEqualTo(pid + "\n");
     }
 
     @Test
@@ -98,7 +98,7 @@ class CgroupsTest {
         long pid = startGuard();
 
         for (String tree : List.of("systemd", "unified", "memory/outer", "cpu")) {
-            assertThat(text(tree + "/stoker/guard/cgroup.procs")).isEqualTo(pid + "\n");
+            assertThat(text(tree + "/stoker-guard/cgroup.procs")).isEqualTo(pid + "\n");
         }
     }
 
@@ -124,10 +124,14 @@ class CgroupsTest {
     }
 
     @Test
-    void makesNoGroupForAWorkerWithoutLimits() throws IOException {
+    void capsWorkersWithoutLimitsBelowTheMemoryOfTheAgentsContainer() throws IOException {
         version2();
+        file("memory.max", "1000000000\n");
+        file("stoker/memory.max", "max\n");
 
-        assertThat(choose().create("7.1.0", Limits.of(0, 0))).isEqualTo(Cell.NONE);
+        assertThat(choose().create("7.1.0", Limits.of(0, 0)).directories())
+                .containsExactly(mount.resolve("stoker/7.1.0"));
+        assertThat(text("stoker/memory.max")).isEqualTo("750000000");
     }
 
     @Test

@@ -57,7 +57,8 @@ class WorkerPartsTest {
         worker.create(new WorkerDirectory.Spec("boot", 5, "USR1", "", 0, 0, "", 0, ""));
         boolean first = worker.claim();
         Process shim =
-                new ProcessBuilder(Shim.command(worker.path(), 0, List.of(), List.of("/bin/true")))
+                new ProcessBuilder(
+                                Shim.command(worker.path(), 0, 0, List.of(), List.of("/bin/true")))
                         .start();
 
         assertThat(first).isTrue();

@@ -24,7 +24,11 @@ class ShimExitTest {
 
         new ProcessBuilder(
                         Shim.command(
-                                directory.path(), 0, List.of(), List.of("/bin/sh", "-c", "exit 7")))
+                                directory.path(),
+                                0,
+                                0,
+                                List.of(),
+                                List.of("/bin/sh", "-c", "exit 7")))
                 .start()
                 .waitFor();
 

@@ -28,7 +28,9 @@ public record Policy(String apiVersion, String kind, Spec spec, Choices choices)
                     String weights,
             @Doc(
                             "how long programs and batch scripts keep running on an unreachable node, such as `2m` or `0`; up to 30 days")
-                    @Nullable String lostAfter) {
+                    @Nullable String lostAfter,
+            @Doc("whether a job has its own `/dev/shm` on each node, which ends with it")
+                    @Nullable Boolean privateShm) {
 
         /// The policies of a controller before 0.4.0.
         public Spec(
@@ -61,6 +63,7 @@ public record Policy(String apiVersion, String kind, Spec spec, Choices choices)
                     recovery,
                     backfillDepth,
                     weights,
+                    null,
                     null);
         }
     }

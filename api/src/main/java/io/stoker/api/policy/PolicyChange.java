@@ -29,9 +29,11 @@ public record PolicyChange(
         @Doc("the same keys, one level down") @Nullable Map<String, Object> spec,
         @Doc(
                         "how long programs and batch scripts keep running on an unreachable node, such as `2m` or `0`; up to 30 days")
-                @Nullable String lostAfter) {
+                @Nullable String lostAfter,
+        @Doc("whether a job has its own `/dev/shm` on each node, which ends with it")
+                @Nullable Boolean privateShm) {
 
-    /// A change that keeps `lostAfter`.
+    /// A change that keeps `lostAfter` and `privateShm`.
     public PolicyChange(
             @Nullable String order,
             @Nullable String place,
@@ -64,6 +66,7 @@ public record PolicyChange(
                 backfillDepth,
                 weights,
                 spec,
+                null,
                 null);
     }
 }

@@ -445,6 +445,11 @@ public enum Setting {
             "2m",
             Kind.SPAN,
             "how long programs and batch scripts keep running on an unreachable node, in a new cluster: 0 to 30d"),
+    POLICY_PRIVATE_SHM(
+            "policy.privateShm",
+            "true",
+            Kind.TRUTH,
+            "whether a job has its own /dev/shm on each node, in a new cluster"),
     POLICY_PREEMPTION(
             "policy.preemption",
             "off",

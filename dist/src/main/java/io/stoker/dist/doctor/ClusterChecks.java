@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /// Checks a cluster through its API.
@@ -149,13 +150,25 @@ public final class ClusterChecks {
 
     /// An upgraded cluster keeps its policies.
     private static Optional<Check> newDefaults(StokerClient client) {
-        return Optional.ofNullable(client.policy().value().spec().lostAfter())
-                .filter(value -> Spans.millis(value) == 0)
-                .map(_ ->
+        var policy = client.policy().value().spec();
+        Map<String, String> findings = new TreeMap<>();
+        if (policy.lostAfter() instanceof String value && Spans.millis(value) == 0) {
+            findings.put(
+                    "lostAfter=" + Setting.POLICY_LOST_AFTER.builtIn(),
+                    "lostAfter is 0, so a few seconds without a network restart a node's jobs");
+        }
+        if (Boolean.FALSE.equals(policy.privateShm())) {
+            findings.put(
+                    "privateShm=true",
+                    "privateShm is false, so what a job leaves in /dev/shm stays there");
+        }
+        return findings.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
                         Check.note(
                                 "policies",
-                                "lostAfter is 0, so a few seconds without a network restart a node's jobs",
-                                "stoker policy lostAfter=" + Setting.POLICY_LOST_AFTER.builtIn()));
+                                String.join("; ", findings.values()),
+                                "stoker policy " + String.join(" ", findings.keySet())));
     }
 
     private static Optional<Check> gateway(StokerClient client) {

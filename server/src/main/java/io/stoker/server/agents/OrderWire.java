@@ -4,6 +4,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Membership;
 import io.stoker.model.Order;
+import io.stoker.model.PolicySpec;
 import io.stoker.model.route.EngineKey;
 import io.stoker.protocol.CheckpointCodec;
 import io.stoker.protocol.WitnessContact;
@@ -91,7 +92,9 @@ final class OrderWire {
     private static StartWorker.Builder start(
             Order.StartWorker o, Views views, UnaryOperator<JobSpec> secrets) {
         AccessBook access = views.access();
-        StartWorker.Builder start = start(o, secrets.apply(withEngineKey(o, access)));
+        JobSpec job = secrets.apply(withEngineKey(o, access));
+        StartWorker.Builder start =
+                start(o, views.policy().privateShm() ? withPrivateShm(job) : job);
         access.jobToken(o.jobId(), o.epoch()).ifPresent(start::setApiToken);
         views.node(o.nodeId())
                 .ifPresent(node ->
@@ -99,6 +102,12 @@ final class OrderWire {
                                 .setBlock(node.spec().block())
                                 .setRack(node.spec().rack()));
         return start;
+    }
+
+    private static JobSpec withPrivateShm(JobSpec job) {
+        var variables = new TreeMap<>(job.environment());
+        variables.putIfAbsent(PolicySpec.PRIVATE_SHM_VARIABLE, "true");
+        return job.withEnvironment(variables);
     }
 
     private static JobSpec withEngineKey(Order.StartWorker order, AccessBook access) {

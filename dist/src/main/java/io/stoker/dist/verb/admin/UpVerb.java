@@ -140,6 +140,7 @@ public record UpVerb(Kind kind) implements Verb {
                         Setting.POLICY_BACKFILL_DEPTH,
                         Setting.POLICY_PREEMPTION,
                         Setting.POLICY_LOST_AFTER,
+                        Setting.POLICY_PRIVATE_SHM,
                         Setting.LOG_LEVEL,
                         Setting.LOG_FORMAT,
                         Setting.LOG_FILE));

@@ -76,7 +76,8 @@ public final class PolicyRoutes implements ResourceApi {
                         now.recovery(),
                         now.backfillDepth(),
                         weightsName(now),
-                        Quantities.durationText(now.lostAfterMillis())),
+                        Quantities.durationText(now.lostAfterMillis()),
+                        now.privateShm()),
                 new Policy.Choices(
                         Policies.orderNames(),
                         Policies.placementNames(),
@@ -102,8 +103,9 @@ public final class PolicyRoutes implements ResourceApi {
         if (wanted.order().equals(PolicySpec.LEARNED_ORDER) || !wanted.weights().isEmpty()) {
             asking.requireFeatureLevel(FeatureLevel.SEVENTH, "learned orders");
         }
-        if (wanted.lostAfterMillis() != 0) {
-            asking.requireFeatureLevel(FeatureLevel.RELEASE_0_4, "defaults for lostAfter");
+        if (wanted.lostAfterMillis() != 0 || wanted.privateShm()) {
+            asking.requireFeatureLevel(
+                    FeatureLevel.RELEASE_0_4, "the policies lostAfter and privateShm");
         }
         if (!wanted.equals(before)) {
             asking.ask(at -> new Command.SetPolicy(at, wanted, Callers.by(request)));
@@ -147,7 +149,8 @@ public final class PolicyRoutes implements ResourceApi {
                                         .orElse(before.reserveAfterMillis()))
                         .withUsageHalfLifeMillis(
                                 fields.thousandths("usageHalfLifeSeconds", 0, MAX_MILLIS)
-                                        .orElse(before.usageHalfLifeMillis()));
+                                        .orElse(before.usageHalfLifeMillis()))
+                        .withPrivateShm(fields.truth("privateShm").orElse(before.privateShm()));
         long lostAfterMillis = fields.durationMillis("lostAfter").orElse(before.lostAfterMillis());
         PolicySpec whole =
                 fields.made(

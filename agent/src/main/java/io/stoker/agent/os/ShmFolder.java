@@ -1,0 +1,151 @@
+package io.stoker.agent.os;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+
+/// A folder in the node's `/dev/shm` that the workers of one attempt see as their `/dev/shm`.
+///
+/// Each worker has a link in its `users`, and the last one to leave deletes it. So the count
+/// survives an agent, and several agents of one machine can share it.
+///
+/// @param worker the worker's folder
+public record ShmFolder(Path worker) {
+
+    public static final Path NODE = Path.of("/dev/shm");
+
+    private static final String PREFIX = ".stoker-job-";
+    private static final String USERS = "users";
+    private static final String FILES = "files";
+    private static final int MAX_TRIES = 500;
+    private static final long PAUSE_NANOS = 10_000_000;
+
+    public static boolean exists(String attempt) {
+        return Files.exists(NODE.resolve(PREFIX + attempt));
+    }
+
+    /// Makes this worker a user of the attempt's folder, which is created if it is the first.
+    public void join(String attempt) throws IOException {
+        Path top = NODE.resolve(PREFIX + attempt);
+        Path link = top.resolve(USERS).resolve(UUID.randomUUID().toString());
+        Files.createSymbolicLink(note(), link);
+        for (int tries = 1; ; tries++) {
+            try {
+                create(top);
+                Files.createSymbolicLink(link, worker);
+                return;
+            } catch (NoSuchFileException beingCreatedOrDeleted) {
+                if (tries == MAX_TRIES) {
+                    throw beingCreatedOrDeleted;
+                }
+                LockSupport.parkNanos(PAUSE_NANOS);
+            }
+        }
+    }
+
+    private static void create(Path top) throws IOException {
+        try {
+            Files.createDirectory(top);
+        } catch (FileAlreadyExistsException found) {
+            requireOwn(top);
+            return;
+        }
+        Files.setAttribute(top, "unix:mode", 0711);
+        Files.setAttribute(Files.createDirectory(top.resolve(FILES)), "unix:mode", 01777);
+        Files.createDirectory(top.resolve(USERS));
+    }
+
+    /// Anybody can create names in `/dev/shm`.
+    private static void requireOwn(Path top) throws IOException {
+        var found = Files.readAttributes(top, "unix:uid,isDirectory", LinkOption.NOFOLLOW_LINKS);
+        if (!found.equals(Map.of("uid", 0, "isDirectory", true))) {
+            throw new IOException(top + ": expected a folder of root's; delete it");
+        }
+    }
+
+    /// {@return the worker's `/dev/shm` as the agent finds it}
+    public Path path() {
+        return link().map(link -> top(link).resolve(FILES)).orElse(NODE);
+    }
+
+    public boolean isPrivate() {
+        return Files.isSymbolicLink(note());
+    }
+
+    /// {@return a path of the worker's as the agent finds it}
+    Path outside(Path seen) {
+        return seen.startsWith(NODE) ? path().resolve(NODE.relativize(seen)) : seen;
+    }
+
+    /// {@return the reverse of [#outside]}
+    public Path inside(Path found) {
+        Path own = path();
+        return found.startsWith(own) ? NODE.resolve(own.relativize(found)) : found;
+    }
+
+    /// Call it once the worker has no process left.
+    public void leave() {
+        link().ifPresent(ShmFolder::leave);
+    }
+
+    private static void leave(Path link) {
+        Path top = top(link);
+        try {
+            requireOwn(top);
+            Files.deleteIfExists(link);
+            Files.delete(top.resolve(USERS));
+            // Deleting can take long, and the attempt's next worker needs the name.
+            Trees.deleteIfPossible(Files.move(top, NODE.resolve(PREFIX + link.getFileName())));
+        } catch (IOException inUseOrGone) {
+            // Another worker deletes it, or has done so.
+        }
+    }
+
+    /// Leaves for the workers of an agent whose folders were deleted while it was away.
+    public static void leaveDeleted(Path workers) {
+        try (DirectoryStream<Path> tops = Files.newDirectoryStream(NODE, PREFIX + "*")) {
+            tops.forEach(top -> leaveDeleted(top, workers));
+        } catch (IOException noSharedMemory) {
+            // Then nothing was left there.
+        }
+    }
+
+    private static void leaveDeleted(Path top, Path workers) {
+        try {
+            requireOwn(top);
+            try (DirectoryStream<Path> links = Files.newDirectoryStream(top.resolve(USERS))) {
+                for (Path link : links) {
+                    if (Files.readSymbolicLink(link).startsWith(workers) && Files.notExists(link)) {
+                        leave(link);
+                    }
+                }
+            }
+        } catch (IOException foreignOrGone) {
+            // Only what is provably a worker's is deleted.
+        }
+    }
+
+    private Path note() {
+        return worker.resolve("shm-link");
+    }
+
+    private Optional<Path> link() {
+        try {
+            return Optional.of(Files.readSymbolicLink(note()));
+        } catch (IOException none) {
+            return Optional.empty();
+        }
+    }
+
+    private static Path top(Path link) {
+        return link.resolve("../..").normalize();
+    }
+}

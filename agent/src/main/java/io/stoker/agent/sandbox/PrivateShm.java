@@ -1,0 +1,143 @@
+package io.stoker.agent.sandbox;
+
+import io.stoker.agent.container.Engine;
+import io.stoker.agent.device.MpsDaemons;
+import io.stoker.agent.os.ShmFolder;
+import io.stoker.agent.workdir.WorkerDirectory;
+import io.stoker.model.Order;
+import io.stoker.model.PolicySpec;
+import io.stoker.model.edge.ProcessTimeout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// Decides whether a worker gets its attempt's [ShmFolder] as `/dev/shm`, and mounts it for each of
+/// its programs. Safe for any thread.
+public final class PrivateShm {
+
+    private static final Duration TRIAL_TIMEOUT = Duration.ofMinutes(1);
+
+    /// Only `/dev/shm` stops propagating, so automounts and a job's own mounts work as on the node.
+    private static final String MOUNT =
+            """
+            _mount() { LD_PRELOAD= LD_LIBRARY_PATH= /bin/mount -n "$@" /dev/shm || exit 126; }
+            _mount --make-slave; _mount --bind "$1"; shift; exec "$@"
+            """;
+
+    private @Nullable Boolean mountable;
+
+    /// @param variables the worker's, which name its MPS daemon
+    /// @param folders what the worker must find under the node's names
+    public void prepare(
+            Order.StartWorker order,
+            WorkerDirectory directory,
+            Map<String, String> variables,
+            List<Path> folders)
+            throws IOException, Program.NotRunnable {
+        variables.remove(PolicySpec.PRIVATE_SHM_VARIABLE);
+        String attempt = ShortTmp.attemptName(order);
+        // The policy or the agent's version may have changed since the attempt's first worker
+        // started.
+        boolean wanted =
+                ShmFolder.exists(attempt) || asked(order) && !peerUsesNodes(order, directory);
+        if (wanted
+                && !usesMps(order, variables)
+                && folders.stream().noneMatch(PrivateShm::wouldHide)
+                && mountable()) {
+            new ShmFolder(directory.path()).join(attempt);
+        }
+    }
+
+    private static boolean asked(Order.StartWorker order) throws Program.NotRunnable {
+        String value =
+                order.spec().environment().getOrDefault(PolicySpec.PRIVATE_SHM_VARIABLE, "false");
+        if (!value.matches("true|false")) {
+            throw Program.NotRunnable.onAnyNode(
+                    126,
+                    "env.%s: expected true or false, found '%s'"
+                            .formatted(PolicySpec.PRIVATE_SHM_VARIABLE, value));
+        }
+        return value.equals("true");
+    }
+
+    private static boolean peerUsesNodes(Order.StartWorker order, WorkerDirectory directory)
+            throws IOException {
+        if (order.gang().nodes().size() == 1 && order.allocation().rank() == 0) {
+            return false;
+        }
+        String names = order.jobId() + "." + order.epoch() + ".*";
+        try (var peers = Files.newDirectoryStream(directory.path().resolveSibling(""), names)) {
+            for (Path peer : peers) {
+                if (new WorkerDirectory(peer).shim().isPresent()
+                        && !new ShmFolder(peer).isPrivate()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /// A client of MPS shares memory with a daemon that also serves other jobs.
+    private static boolean usesMps(Order.StartWorker order, Map<String, String> variables) {
+        String pipes = variables.getOrDefault(MpsDaemons.VARIABLE, MpsDaemons.DEFAULT_PIPES);
+        return order.allocation().gpuMask() != 0 && Files.exists(Path.of(pipes, "control"));
+    }
+
+    private static boolean wouldHide(Path folder) {
+        try {
+            return folder.startsWith(ShmFolder.NODE)
+                    || folder.toRealPath().startsWith(ShmFolder.NODE);
+        } catch (IOException notOnThisNode) {
+            return false;
+        }
+    }
+
+    private synchronized boolean mountable() {
+        if (mountable == null) {
+            mountable = works();
+            if (!mountable) {
+                LoggerFactory.getLogger(PrivateShm.class)
+                        .info(
+                                "privateShm: jobs share this node's /dev/shm, because the agent may not mount; run it as root");
+            }
+        }
+        return mountable;
+    }
+
+    /// Tries it: root in a container may not be allowed to mount.
+    public static boolean works() {
+        var trial =
+                new ProcessBuilder(wrapper(ShmFolder.NODE))
+                        .redirectError(ProcessBuilder.Redirect.DISCARD);
+        try {
+            return Engine.root()
+                    && Files.isWritable(ShmFolder.NODE)
+                    && ProcessTimeout.start(trial, TRIAL_TIMEOUT).onExit().join().exitValue() == 0;
+        } catch (IOException noUnshare) {
+            return false;
+        }
+    }
+
+    /// {@return words in front of each program of the worker}
+    static List<String> wrapper(WorkerDirectory directory) {
+        var shm = new ShmFolder(directory.path());
+        return shm.isPrivate() ? wrapper(shm.path()) : List.of();
+    }
+
+    private static List<String> wrapper(Path folder) {
+        return List.of(
+                "/usr/bin/unshare",
+                "--mount",
+                "--propagation=unchanged",
+                "/bin/sh",
+                "-c",
+                MOUNT,
+                "stoker-shm",
+                folder.toString());
+    }
+}
