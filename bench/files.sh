@@ -26,7 +26,7 @@ pids+=($!)
 STOKER_JAVA_OPTS=-Xlog:gc:file=gc.log "$stoker" controller --http "127.0.0.1:$http" --raft "127.0.0.1:$raft" \
   --agents "127.0.0.1:$agents" --data-dir head --gateway off --insecure-loopback >head.log 2>&1 &
 pids+=($!)
-"$stoker" agent --agents "127.0.0.1:$agents" --data-dir node --gpus 0 --lease 60s >node.log 2>&1 &
+"$stoker" agent --agents "127.0.0.1:$agents" --data-dir node --gpus 0 >node.log 2>&1 &
 pids+=($!)
 curl -fs --retry 60 --retry-all-errors --retry-delay 1 "$STOKER_SERVER/readyz" >/dev/null
 

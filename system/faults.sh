@@ -22,5 +22,4 @@ may_break_things() {
 }
 
 may_break_things >/dev/null 2>&1 || unavailable "needs root, network namespaces, iptables and loop devices"
-# A longer lease than usual: how fast this machine elects is not what is tested.
-STOKER_LEASE=30s exec bench/soak.sh 3
+exec bench/soak.sh 3

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Real processes with default settings: jobs keep their processes through outages of the controller and the agents.
+# Real processes with lostAfter=0, as after an upgrade: jobs keep their processes through outages of the controller and the agents.
 # OUTAGES (default 6) is their number, LONGEST (default 12) the seconds that the first one lasts.
 # It runs alone, because a killed agent must be back within 5 s, and another suite can take most of two cores.
 # piece: all 200s alone
@@ -74,6 +74,7 @@ kinds=("controller killed" "controller frozen" "agent stopped" "agent killed and
   "controller and one agent stopped" "everything stopped")
 new_cluster outages
 start_controller
+cli policy lostAfter=0 >/dev/null
 start_agent n1
 start_agent n2
 await_both_nodes

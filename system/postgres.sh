@@ -41,7 +41,7 @@ printf '%s\n' '[databases]' "* = host=127.0.0.1 port=$port" '[pgbouncer]' listen
 pool=$!
 
 .ci/junit server PostgresHistoryTest || exit
-STOKER_HISTORY=$STOKER_TEST_POSTGRES STOKER_LEASE=60s ./stoker bench history --set jobs=0 --set tasks=0 --set submissions=0 \
+STOKER_HISTORY=$STOKER_TEST_POSTGRES ./stoker bench history --set jobs=0 --set tasks=0 --set submissions=0 \
   --set "kills=${KILLS:-5}" || exit
 
 PGPASSWORD=$password pg pg_basebackup -D standby -h 127.0.0.1 -p "$port" -U stoker -R -c fast --no-sync &&

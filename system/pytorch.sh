@@ -41,7 +41,7 @@ next_port && raft=$port
 next_port && agents=$port
 export STOKER_SERVER=http://127.0.0.1:$http PATH=$torch/bin:$work/bin:$PATH OMP_NUM_THREADS=1
 start_cluster() {
-  "$stoker" up --insecure-loopback --gpus 4 --lease 60s --data-dir "$work/data" --http "127.0.0.1:$http" \
+  "$stoker" up --insecure-loopback --gpus 4 --data-dir "$work/data" --http "127.0.0.1:$http" \
     --raft "127.0.0.1:$raft" --agents "127.0.0.1:$agents" >"$work/up.out" 2>&1 &
   pids[up]=$!
   await "the cluster" grep -q 'Stoker is up' "$work/up.out"

@@ -17,6 +17,9 @@ dataDir: /var/lib/stoker
 # The address of a reverse proxy in front of the API and the dashboard.
 #publicUrl: https://stoker.example.org
 
+# With several controllers: how long the leader may be silent. Keep it at twice the slowest sync or more.
+#electionTimeout: 4s
+
 # The gateway, through which services are called.
 #gateway: 10.0.0.1:8003
 

@@ -77,7 +77,7 @@ def start(machine: str, *flags: str) -> None:
     if "RuntimeDirectory" in keys:
         run(machine, f"install -d -o {user} /run/{keys['RuntimeDirectory']}")
     become = ["setpriv", f"--reuid={user}", f"--regid={user}", "--init-groups"]
-    hardware = ["--gpus=4", "--lease=60s", f"--node-images={TOP}/images"] if kind == "agent" else []
+    hardware = ["--gpus=4", f"--node-images={TOP}/images"] if kind == "agent" else []
     with (TOP / f"{machine}.out").open("ab") as log:
         daemons[machine] = subprocess.Popen(
             [*entries[machine], *become, *keys["ExecStart"].split(), *hardware, *flags],

@@ -155,7 +155,7 @@ def piped(script: str, data: bytes) -> tuple[subprocess.Popen[bytes], str]:
 
 
 def check_lost_input(agents: str, folder: str) -> None:
-    command = [STOKER, "agent", "--agents", agents, "--name", "lost", "--data-dir", f"{folder}/lost", "--lease", "5m"]
+    command = [STOKER, "agent", "--agents", agents, "--name", "lost", "--data-dir", f"{folder}/lost"]
     agent = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     try:
         until("the node has joined", lambda: "lost" in output("nodes"))

@@ -62,7 +62,7 @@ def times() -> None:
     for name, kills, freezes, keys in (
         ("scope worker, elastic", 4, 2, {"elastic": ELASTIC}),
         ("scope worker, fixed size", 2, 0, {}),
-        ("scope gang", 2, 1, {"retries": {}}),
+        ("scope gang", 2, 1, {"retries": {"lostAfter": "0s"}}),
     ):
         with cluster.run(*ENDLESS, **keys) as run:
             pauses = []

@@ -142,7 +142,7 @@ def stoker(work: Path) -> Iterator[Variables]:
         daemons.run(STOKER, "compat", "slurm", "--install", "bin")
         for node, verb in (("n1", ["up", "--insecure-loopback", "--http", http, "--raft", raft]), ("n2", ["agent"])):
             places = ["--config", f"{work}/imported/agents/{node}.yaml", "--data-dir", f"{work}/{node}"]
-            daemons.start(node, STOKER, *verb, *places, "--agents", agents, "--host-root", f"{work}/host", "--lease=2m")
+            daemons.start(node, STOKER, *verb, *places, "--agents", agents, "--host-root", f"{work}/host")
             daemons.wait(node, lambda node=node: daemons.run(STOKER, "node", node, check=False))  # type: ignore[misc]
         # The tasks of one array take the numbers below Slurm's first.
         daemons.run("scancel", daemons.run("sbatch", "--parsable", "-H", f"-a1-{FIRST_JOB - 2}", "--wrap=:").strip())

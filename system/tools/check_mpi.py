@@ -115,7 +115,7 @@ def faults(conda: Conda, kind: str) -> None:
         text = (job.folder / str(i)).read_text()
         assert re.search(f"srun: error: {cause}", text) and text.endswith(f"code {code}\n"), text
     nothing_left()
-    assert "sm_segment" not in on("head", "ls /dev/shm")
+    assert "sm_segment" not in on("head", "find /dev/shm")
     output("ada", "cancel", job.id)
 
 

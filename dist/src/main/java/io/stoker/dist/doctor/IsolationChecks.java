@@ -5,6 +5,7 @@ import io.stoker.agent.cgroup.Isolation.Held;
 import io.stoker.agent.container.Engine;
 import io.stoker.agent.os.LockedMemory;
 import io.stoker.agent.sandbox.Confinement;
+import io.stoker.agent.sandbox.PrivateShm;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.core.Session;
@@ -49,6 +50,13 @@ final class IsolationChecks {
         }
         jobUser().ifPresent(checks::add);
         checks.add(containers());
+        if (!PrivateShm.works()) {
+            checks.add(
+                    Check.note(
+                            "/dev/shm",
+                            "what a job leaves there stays, because an agent started here may not mount",
+                            "run the agent as root, or clean it in an epilog"));
+        }
         LockedMemory.raise(); // As an agent does.
         lockedMemory(Path.of("/proc/self/limits")).ifPresent(checks::add);
         return checks;

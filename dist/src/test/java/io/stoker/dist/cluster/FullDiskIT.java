@@ -36,8 +36,7 @@ class FullDiskIT {
                         .with(Setting.HTTP, FreePorts.nextAddress(), "test")
                         .with(Setting.RAFT, FreePorts.nextAddress(), "test")
                         .with(Setting.AGENTS, FreePorts.nextAddress(), "test")
-                        .with(Setting.INSECURE_LOOPBACK, "true", "test")
-                        .with(Setting.LEASE, "120s", "test");
+                        .with(Setting.INSECURE_LOOPBACK, "true", "test");
         Settings node = common.with(Setting.DATA_DIR, disk.toString(), "test");
         var plan = new ClusterPlan(common, folder.resolve("c"), false, Optional.empty());
         try (ClusterProcess cluster = ClusterProcess.start(plan)) {

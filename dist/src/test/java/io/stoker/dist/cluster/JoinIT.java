@@ -503,8 +503,7 @@ class JoinIT {
         Settings settings =
                 common.with(Setting.DATA_DIR, folder.resolve("gone").toString(), "test")
                         .with(Setting.AGENTS, "127.0.0.1:8002", SettingsLoader.BUILT_IN)
-                        .with(Setting.NODE_NAME, "gone", "test")
-                        .with(Setting.LEASE, "5s", "test");
+                        .with(Setting.NODE_NAME, "gone", "test");
         try (AgentProcess _ = AgentProcess.start(settings, Optional.of(token()))) {
             TestWaits.await().until(() -> shell().run("nodes").out().contains("gone"));
         }

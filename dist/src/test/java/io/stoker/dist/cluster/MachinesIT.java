@@ -37,9 +37,7 @@ class MachinesIT {
 
     @BeforeEach
     void startController() throws Exception {
-        Settings settings =
-                SettingsLoader.builtIn(TwoNodes.session(folder))
-                        .with(Setting.LEASE, "120s", "test");
+        Settings settings = SettingsLoader.builtIn(TwoNodes.session(folder));
         for (var one :
                 Map.of(
                                 Setting.HTTP,
@@ -49,9 +47,7 @@ class MachinesIT {
                                 Setting.AGENTS,
                                 agents,
                                 Setting.INSECURE_LOOPBACK,
-                                "true",
-                                Setting.SUSPECT,
-                                "60s")
+                                "true")
                         .entrySet()) {
             settings = settings.with(one.getKey(), one.getValue(), "test");
         }
@@ -86,7 +82,6 @@ class MachinesIT {
                                 "--node-name=" + name,
                                 "--data-dir=" + folder.resolve(name + ".data"),
                                 "--host-root=" + machine.root(),
-                                "--lease=120s",
                                 "--heartbeat=100ms",
                                 "--kernel-log=off",
                                 "--pin-cores=false"));

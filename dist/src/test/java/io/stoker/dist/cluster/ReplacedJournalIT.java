@@ -39,8 +39,7 @@ class ReplacedJournalIT {
                         .with(Setting.RAFT, FreePorts.nextAddress(), "test")
                         .with(Setting.AGENTS, FreePorts.nextAddress(), "test")
                         .with(Setting.INSECURE_LOOPBACK, "true", "test")
-                        .with(Setting.GPUS, "2", "test")
-                        .with(Setting.LEASE, "120s", "test");
+                        .with(Setting.GPUS, "2", "test");
     }
 
     @Test

@@ -298,8 +298,6 @@ class ThreeControllersIT {
                         .with(Setting.SERVER, controllers.getFirst().url(), "test")
                         .with(Setting.DATA_DIR, folder.resolve("n1").toString(), "test")
                         .with(Setting.GPUS, "1", "test")
-                        // On a busy machine an election may outlast the usual lease.
-                        .with(Setting.LEASE, "60s", "test")
                         .with(Setting.NODE_NAME, "n1", "test"),
                 Optional.empty());
     }

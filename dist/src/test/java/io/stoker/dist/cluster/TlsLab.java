@@ -52,7 +52,6 @@ final class TlsLab implements AutoCloseable {
         return common.with(Setting.DATA_DIR, data(name).toString(), "test")
                 .with(Setting.NODE_NAME, name, "test")
                 .with(Setting.GPUS, "1", "test")
-                .with(Setting.LEASE, "60s", "test")
                 .with(Setting.HEARTBEAT, "200ms", "test");
     }
 

@@ -38,7 +38,7 @@ final class TwoNodes implements AutoCloseable {
         return start(folder, firstGpus, SettingsLoader.builtIn(session(folder)));
     }
 
-    /// Starts the same with nodes that are given up after two seconds of silence.
+    /// Starts the same with jobs that move as soon as their node is lost.
     ///
     /// @param firstGpus GPU slots of `n1`
     static TwoNodes impatient(Path folder, int firstGpus) {
@@ -46,9 +46,7 @@ final class TwoNodes implements AutoCloseable {
                 folder,
                 firstGpus,
                 SettingsLoader.builtIn(session(folder))
-                        .with(Setting.HEARTBEAT, "200ms", "test")
-                        .with(Setting.SUSPECT, "1s", "test")
-                        .with(Setting.LEASE, "2s", "test"));
+                        .with(Setting.POLICY_LOST_AFTER, "0", "test"));
     }
 
     private static TwoNodes start(Path folder, int firstGpus, Settings settings) {

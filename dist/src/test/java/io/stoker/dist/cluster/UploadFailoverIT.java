@@ -94,7 +94,6 @@ class UploadFailoverIT {
                                 .with(Setting.AGENTS, agents, "test")
                                 .with(Setting.SERVER, controllers.getFirst().url(), "test")
                                 .with(Setting.DATA_DIR, folder + "/n1", "test")
-                                .with(Setting.LEASE, "60s", "test")
                                 .with(Setting.NODE_NAME, "n1", "test"),
                         Optional.empty())) {
             assertThat(shell.run("logs", submitted.out().strip(), "-f").out()).contains("ada");

@@ -57,6 +57,7 @@ class WorkerReplacementIT {
                         .with(Setting.RAFT, FreePorts.nextAddress(), "test")
                         .with(Setting.AGENTS, FreePorts.nextAddress(), "test")
                         .with(Setting.INSECURE_LOOPBACK, "true", "test")
+                        // The policy lostAfter does not cover `scope: worker`.
                         .with(Setting.LEASE, "60s", "test")
                         .with(Setting.SUSPECT, "30s", "test")
                         .with(Setting.NODE_RACK, "r1", "test")
