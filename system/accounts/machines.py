@@ -31,7 +31,7 @@ def run(machine: str, text: str) -> subprocess.CompletedProcess[str]:
 def create(**more: str) -> None:
     """This process is on the head. All users share one primary group, and n2 does not know cleo.
 
-    `more` has the addresses of further controllers' machines, whose names resolve nowhere.
+    `more` has the addresses of further machines, whose names resolve nowhere.
     """
     ADDRESSES.update(more)
     TOP.chmod(0o755)

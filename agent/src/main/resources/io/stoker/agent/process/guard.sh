@@ -160,7 +160,8 @@ enforce() {
     return
   fi
   end=$3 active_until=$4 fates=() unlisted=keep due=''
-  ((now >= end)) && unlisted=kill due=unlisted
+  # Warm spares are not listed; an active agent ends them itself.
+  ((now >= end && now >= active_until)) && unlisted=kill due=unlisted
   # shellcheck disable=SC2086 # The fields are meant to be split.
   for row in "${table[@]:1:$6}"; do enforce_row $row; done
   [[ $due = "$scanned" ]] || scanned=$due scans=0 scan_at=0

@@ -458,6 +458,11 @@ final class GuardedViews implements Views {
     }
 
     @Override
+    public Stall stall(int nodeId) {
+        return all.stall(nodeId);
+    }
+
+    @Override
     public CheckpointCopies copies() {
         return all.copies();
     }

@@ -83,6 +83,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
 
     private final AccessNews access = new AccessNews();
     private volatile boolean pullsImages;
+    private volatile String who = "a node that has not registered";
     volatile boolean unpacks;
 
     /// Whether the registration came before feature level 8, and so could not name the capabilities
@@ -144,7 +145,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                         end("empty_message", "a message of a kind this controller does not know");
             }
         } catch (MalformedException | IllegalArgumentException misuse) {
-            LOG.warn("node {}: {}", protocol.nodeId(), misuse.getMessage());
+            LOG.warn("{}: {}", who, misuse.getMessage());
             end("malformed", String.valueOf(misuse.getMessage()));
         }
     }
@@ -155,6 +156,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
         NodeSpec marked = Capability.withAgent(offered, message.getFeatureLevel());
         NodeSpec spec = knowsCapabilities() ? marked : offered;
         unmarked = !spec.equals(marked);
+        who = "node " + spec.name();
         if (peer.isPresent() && !isFor(peer.get(), spec.name())) {
             end("wrong_name", peer.get().refuseToBe(Holder.node(spec.name())));
             return;
@@ -557,7 +559,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                 try {
                     toAgent.onCompleted();
                 } catch (IllegalStateException | io.grpc.StatusRuntimeException gone) {
-                    LOG.debug("the stream of node {} was gone already", protocol.nodeId());
+                    LOG.debug("the stream of {} was gone already", who);
                 }
             }
         }
@@ -566,7 +568,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
 
     @Override
     public void onError(Throwable failure) {
-        LOG.info("node {}: its agent's stream broke: {}", protocol.nodeId(), failure.getMessage());
+        LOG.info("{}: its agent's stream broke: {}", who, failure.getMessage());
         synchronized (sending) {
             ended = true;
         }

@@ -79,6 +79,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     private final Map<Integer, AgentSession> sessions = new ConcurrentHashMap<>();
     private final LogQuestions logs;
     private final Reconnects reconnects;
+    private final NodeLog nodeLog;
     private final Tunnels tunnels;
     private final CheckpointDispatch checkpoints;
     private final GangPacker packer = new GangPacker();
@@ -129,6 +130,8 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
         this.reconnects = new Reconnects(sessions, shell.views());
         this.logs = new LogQuestions(reconnects, this::suspended);
         this.tunnels = new Tunnels(reconnects);
+        this.nodeLog = new NodeLog(shell.views());
+        shell.views().subscribe(nodeLog);
         this.lookout = shell.lookout();
         this.proof = new LeadProof(shell::confirmLead);
     }
@@ -137,6 +140,7 @@ public final class AgentsEndpoint extends AgentsGrpc.AgentsImplBase
     @Override
     public void leads(boolean leads) {
         reconnects.leads(leads);
+        nodeLog.leads(leads);
         if (!leads) {
             String leader =
                     lookout.now() instanceof LeaderLookout.There(var other) ? other.agents() : "";

@@ -16,6 +16,7 @@ import io.stoker.protocol.proto.WorkerSilence;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.server.view.JobProgress;
 import io.stoker.server.view.StepTimes;
+import io.stoker.server.view.Views;
 import io.stoker.server.view.Views.GpuReading;
 import io.stoker.server.view.WorkerUse;
 import java.util.LinkedHashMap;
@@ -56,6 +57,7 @@ final class NodeNews {
                                             gpu.getEccUncorrected()))
                             .toList());
         }
+        stalled(id, new Views.Stall(message.getPauseMillis(), message.getDiskStallMillis()));
         if (message.getDiskTotalBytes() > 0) {
             shell.viewStore().disk(id, message.getDiskFreeBytes(), message.getDiskTotalBytes());
         }
@@ -201,5 +203,16 @@ final class NodeNews {
                                         rank.getStep(),
                                         new TreeMap<>(rank.getCollectivesMap())))
                         .toList());
+    }
+
+    private void stalled(int id, Views.Stall stall) {
+        Views.Stall before = shell.views().stall(id);
+        if (stall.equals(before)) {
+            return;
+        }
+        shell.viewStore().stall(id, stall);
+        if (stall.pauseMillis() > 0 && stall.pauseMillis() != before.pauseMillis()) {
+            NodeLog.paused(shell.views(), id, stall.pauseMillis());
+        }
     }
 }

@@ -38,6 +38,7 @@ public final class Metrics implements AutoCloseable {
         disks = new DiskMetrics(registry, controller.views());
         HistoryMetrics.register(registry, controller.views());
         PoolMetrics.register(registry, controller.views());
+        StallMetrics.register(registry, controller.views());
         HealthMetrics.register(registry, controller.views());
         scaling = new ScalingMeters(registry);
         costs = new CostMetrics(registry);

@@ -11,6 +11,8 @@ final class NodeTelemetry {
 
     private static final int FIELDS = 10;
 
+    volatile Views.Stall stall = Views.Stall.NONE;
+
     private long[] values = new long[0];
     private long diskFreeBytes;
     private long diskTotalBytes;

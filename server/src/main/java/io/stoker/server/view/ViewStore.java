@@ -521,4 +521,13 @@ public final class ViewStore implements Views {
     public Optional<Disk> disk(int nodeId) {
         return Optional.ofNullable(telemetry.get(nodeId)).flatMap(NodeTelemetry::disk);
     }
+
+    public void stall(int nodeId, Stall stall) {
+        telemetry.computeIfAbsent(nodeId, _ -> new NodeTelemetry()).stall = stall;
+    }
+
+    @Override
+    public Stall stall(int nodeId) {
+        return telemetry.get(nodeId) instanceof NodeTelemetry known ? known.stall : Stall.NONE;
+    }
 }

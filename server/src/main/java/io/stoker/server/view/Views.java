@@ -413,4 +413,15 @@ public interface Views {
     default Optional<Disk> disk(int nodeId) {
         return Optional.empty();
     }
+
+    /// @param pauseMillis of a pause of the agent that ended in the last minute
+    /// @param diskMillis for which its disk has not answered
+    record Stall(long pauseMillis, long diskMillis) {
+        public static final Stall NONE = new Stall(0, 0);
+    }
+
+    /// {@return what the node's agent last reported to this controller}
+    default Stall stall(int nodeId) {
+        return Stall.NONE;
+    }
 }
