@@ -126,4 +126,16 @@ class AgentJournalTest {
             assertThat(again.nextReport()).isEqualTo(200_001);
         }
     }
+
+    @Test
+    void remembersThatAnEndWasARefusal() throws IOException {
+        var exit = new WorkerExit(127, Cause.USER_ERROR, "no program", true);
+        try (AgentJournal journal = open()) {
+            journal.exit(FIRST, exit, 12);
+        }
+
+        try (AgentJournal again = open()) {
+            assertThat(again.ends()).containsEntry(FIRST, exit);
+        }
+    }
 }

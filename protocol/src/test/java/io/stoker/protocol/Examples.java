@@ -189,6 +189,9 @@ final class Examples {
                 "ReportWorkerExited.missingOutput",
                 exited(new WorkerExit(73, Cause.MISSING_OUTPUT, "model.pt")));
         all.put(
+                "ReportWorkerExited.refused",
+                exited(new WorkerExit(1, Cause.USER_ERROR, "", true)));
+        all.put(
                 "ReportCheckpoint.saved",
                 new Command.ReportCheckpoint(
                         AT,

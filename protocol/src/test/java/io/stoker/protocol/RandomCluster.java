@@ -101,7 +101,7 @@ abstract class RandomCluster extends RandomJobs {
     }
 
     WorkerExit exit() {
-        return new WorkerExit(whole(), one(Cause.values()), text(0, 40));
+        return new WorkerExit(whole(), one(Cause.values()), text(0, 40), whole() % 2 == 0);
     }
 
     FaultReport fault() {

@@ -235,7 +235,7 @@ final class RandomStates extends RandomCluster {
         return new Replacement(
                 whole(),
                 whole(),
-                new WorkerExit(whole(), one(Cause.values()), text(0, 40)),
+                new WorkerExit(whole(), one(Cause.values()), text(0, 40), whole() % 2 == 0),
                 whole(),
                 number(),
                 whole(),

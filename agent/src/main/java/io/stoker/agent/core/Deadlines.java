@@ -31,9 +31,14 @@ final class Deadlines {
         String what = "";
         String detail = "";
         long since;
+        final long begunAt;
         long dueAt;
         boolean extended;
         boolean stuck;
+
+        Wait(long now) {
+            begunAt = now;
+        }
 
         WorkerWait report(long now, WorkerKey key) {
             return new WorkerWait(
@@ -105,7 +110,7 @@ final class Deadlines {
     }
 
     private Wait describe(long now, WorkerKey key, String what, String detail) {
-        Wait wait = waits.computeIfAbsent(key, _ -> new Wait());
+        Wait wait = waits.computeIfAbsent(key, _ -> new Wait(now));
         if (!wait.what.equals(what) || !wait.detail.equals(detail)) {
             wait.what = what;
             wait.detail = detail;
@@ -164,7 +169,7 @@ final class Deadlines {
     /// {@return what the next heartbeat carries}
     List<WorkerWait> report(long now) {
         return waits.entrySet().stream()
-                .filter(one -> one.getValue().stuck || now - one.getValue().since >= REPORT_MILLIS)
+                .filter(one -> now - one.getValue().begunAt >= REPORT_MILLIS)
                 .map(one -> one.getValue().report(now, one.getKey()))
                 .toList();
     }

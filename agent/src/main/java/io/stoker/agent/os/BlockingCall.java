@@ -23,4 +23,8 @@ public final class BlockingCall<T> {
                 .completeOnTimeout(Optional.empty(), timeoutMillis, TimeUnit.MILLISECONDS)
                 .join();
     }
+
+    boolean isDone() {
+        return result.isDone();
+    }
 }

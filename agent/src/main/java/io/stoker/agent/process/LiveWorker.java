@@ -1,6 +1,7 @@
 package io.stoker.agent.process;
 
 import io.stoker.agent.cgroup.Cell;
+import io.stoker.agent.os.ProcessMemory;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Spawn;
 import io.stoker.agent.sandbox.Handover;
@@ -21,7 +22,16 @@ record LiveWorker(
         WorkerDirectory.Spec spec,
         Cell cell,
         ProcessStat shim,
-        Optional<Spawn.Child> child) {
+        Optional<Spawn.Child> child,
+        ProcessMemory memory) {
+    LiveWorker(
+            WorkerDirectory directory,
+            WorkerDirectory.Spec spec,
+            Cell cell,
+            ProcessStat shim,
+            Optional<Spawn.Child> child) {
+        this(directory, spec, cell, shim, child, new ProcessMemory());
+    }
 
     /// {@return the shims of the steps that run inside it, beside its own program}
     List<ProcessStat> steps() {

@@ -29,7 +29,7 @@ record StackRequest(Signals signals) {
                                     process.pid(),
                                     process.state(),
                                     waitsIn.isEmpty() ? "" : ", waits in " + waitsIn,
-                                    ProcessStat.command(process.pid())));
+                                    worker.memory().command(process.pid())));
         }
         // Not to launchers: torchrun takes either as the end, and ends its ranks before they
         // answer.

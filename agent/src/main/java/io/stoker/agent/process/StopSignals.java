@@ -195,7 +195,9 @@ final class StopSignals {
                 step.stopStage().isPresent()
                         || step.stopped().isPresent()
                         || worker.directory().timedOut();
-        if (!waits(WorkerProcesses.ofSteps(List.of(shim), ProcessStat.all()), ordered)) {
+        if (!waits(
+                WorkerProcesses.ofSteps(worker.memory(), List.of(shim), ProcessStat.all()),
+                ordered)) {
             signals.toGroup(shim.pid(), Signals.KILL);
         }
     }

@@ -1,5 +1,6 @@
 package io.stoker.agent.process;
 
+import io.stoker.agent.os.ProcessMemory;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Signals;
 import java.util.ArrayList;
@@ -39,7 +40,11 @@ final class WorkerProcesses {
     private final Map<Long, ProcessStat> members = new LinkedHashMap<>();
     private final Map<Long, List<ProcessStat>> children = new LinkedHashMap<>();
 
-    private WorkerProcesses() {}
+    private final ProcessMemory reader;
+
+    private WorkerProcesses(ProcessMemory reader) {
+        this.reader = reader;
+    }
 
     static WorkerProcesses of(LiveWorker worker) {
         return of(worker, ProcessStat.all());
@@ -48,12 +53,17 @@ final class WorkerProcesses {
     /// @param all the machine's processes
     static WorkerProcesses of(LiveWorker worker, List<ProcessStat> all) {
         Set<Long> inCell = new LinkedHashSet<>(worker.cell().members());
-        return find(shims(worker), all, process -> inCell.contains(process.pid()));
+        return find(worker.memory(), shims(worker), all, process -> inCell.contains(process.pid()));
     }
 
     /// {@return the processes of some steps}
     static WorkerProcesses ofSteps(List<ProcessStat> shims, List<ProcessStat> all) {
-        return find(shims, all, _ -> false);
+        return ofSteps(new ProcessMemory(), shims, all);
+    }
+
+    static WorkerProcesses ofSteps(
+            ProcessMemory reader, List<ProcessStat> shims, List<ProcessStat> all) {
+        return find(reader, shims, all, _ -> false);
     }
 
     /// {@return every process of a worker} Without cgroups, an orphan outside the worker's process
@@ -64,6 +74,7 @@ final class WorkerProcesses {
             LiveWorker worker, List<ProcessStat> all, Collection<ProcessStat> seen) {
         String mark = worker.directory().notifications().toString();
         Set<Long> known = new LinkedHashSet<>(worker.cell().members());
+        boolean inCell = !known.isEmpty();
         seen.stream().filter(ProcessStat::alive).forEach(process -> known.add(process.pid()));
         List<ProcessStat> shims = shims(worker);
         // The id of an empty group may have been given to an unrelated process since.
@@ -74,12 +85,15 @@ final class WorkerProcesses {
                                 worker.child().isEmpty()
                                         && worker.directory().exitCode().isPresent());
         return find(
+                worker.memory(),
                 reused ? shims.subList(1, shims.size()) : shims,
                 all,
                 process ->
                         known.contains(process.pid())
                                 || process.startTicks() >= worker.shim().startTicks()
-                                        && ProcessStat.environment(process.pid())
+                                        && !inCell
+                                        && worker.memory()
+                                                .environment(process.pid())
                                                 .containsValue(mark));
     }
 
@@ -90,8 +104,11 @@ final class WorkerProcesses {
     }
 
     private static WorkerProcesses find(
-            List<ProcessStat> shims, List<ProcessStat> all, Predicate<ProcessStat> alsoMember) {
-        WorkerProcesses found = new WorkerProcesses();
+            ProcessMemory reader,
+            List<ProcessStat> shims,
+            List<ProcessStat> all,
+            Predicate<ProcessStat> alsoMember) {
+        WorkerProcesses found = new WorkerProcesses(reader);
         shims.forEach(shim -> found.shims.add(shim.pid()));
         for (ProcessStat process : all) {
             found.children.computeIfAbsent(process.parent(), _ -> new ArrayList<>()).add(process);
@@ -122,14 +139,14 @@ final class WorkerProcesses {
                         isTimer(process) && wrapperName(process.parent()).equals("stoker-ranks"));
     }
 
-    private static boolean isTimer(ProcessStat process) {
-        List<String> arguments = ProcessStat.arguments(process.pid());
+    private boolean isTimer(ProcessStat process) {
+        List<String> arguments = reader.arguments(process.pid());
         return arguments.indexOf("sleep") == 0 && !wrapperName(process.parent()).isEmpty();
     }
 
     /// Stoker runs each of its wrappers as `/bin/sh -c TEXT stoker-NAME`.
-    private static String wrapperName(long pid) {
-        List<String> words = ProcessStat.arguments(pid);
+    private String wrapperName(long pid) {
+        List<String> words = reader.arguments(pid);
         boolean wrapper =
                 words.size() > 3
                         && words.subList(0, 2).equals(List.of("/bin/sh", "-c"))
@@ -153,7 +170,7 @@ final class WorkerProcesses {
                 || !ProcessStat.catches(parent.pid(), Signals.TERM)) {
             return Optional.empty();
         }
-        SortedMap<String, String> identity = identity(ProcessStat.environment(parent.pid()));
+        SortedMap<String, String> identity = identity(reader.environment(parent.pid()));
         boolean forwards =
                 identity.containsKey(ENGINE) ? process.equals(leader) : isAnother(leader, identity);
         return forwards ? Optional.of(parent) : Optional.empty();
@@ -208,7 +225,7 @@ final class WorkerProcesses {
     List<ProcessStat> tasks(ProcessStat shim) {
         List<ProcessStat> tasks = new ArrayList<>();
         for (ProcessStat child : below(shim)) {
-            String task = ProcessStat.environment(child.pid()).getOrDefault("SLURM_TASK_PID", "");
+            String task = reader.environment(child.pid()).getOrDefault("SLURM_TASK_PID", "");
             tasks.addAll(task.equals(Long.toString(child.pid())) ? List.of(child) : tasks(child));
         }
         return tasks;
@@ -222,8 +239,8 @@ final class WorkerProcesses {
     }
 
     /// `srun` passes signals on to tasks that get them anyway.
-    private static boolean isCommand(ProcessStat process) {
-        List<String> words = ProcessStat.arguments(process.pid());
+    private boolean isCommand(ProcessStat process) {
+        List<String> words = reader.arguments(process.pid());
         return words.size() > 1
                 && words.getFirst().equals("/bin/sh")
                 && words.get(1).matches("(?s).*/slurm/s[a-z]+");
@@ -235,7 +252,7 @@ final class WorkerProcesses {
                         && ProcessStat.catches(process.pid(), signal)
                         && wrapperName(process.pid()).isEmpty()
                         && !isCommand(process)
-                        && !launches(process, identity(ProcessStat.environment(process.pid())));
+                        && !launches(process, identity(reader.environment(process.pid())));
         if (handles) {
             ranks.add(process);
         } else {
@@ -251,8 +268,8 @@ final class WorkerProcesses {
     /// A program that is just being loaded has no environment yet, and says nothing; nor does one
     /// that has just ended. So it is read once: a rank whose short-lived child ended between two
     /// looks would be taken for a launcher, and not be asked to save.
-    private static boolean isAnother(ProcessStat process, SortedMap<String, String> identity) {
-        SortedMap<String, String> variables = ProcessStat.environment(process.pid());
+    private boolean isAnother(ProcessStat process, SortedMap<String, String> identity) {
+        SortedMap<String, String> variables = reader.environment(process.pid());
         return !variables.isEmpty() && !identity(variables).equals(identity);
     }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /// Commands that the controller answers: `squeue`, `sbatch` and the others but `srun`. They are
@@ -52,9 +53,11 @@ final class ControllerAsks {
 
     private final Consumer<SlurmAsk> controller;
     private final Map<Long, Waiting> waiting = new HashMap<>();
-    private long lastRequest = System.currentTimeMillis() * 1_000;
+    private final AtomicLong lastRequest;
 
-    ControllerAsks(Consumer<SlurmAsk> controller) {
+    /// @param lastRequest shared by all jobs of the node
+    ControllerAsks(Consumer<SlurmAsk> controller, AtomicLong lastRequest) {
+        this.lastRequest = lastRequest;
         this.controller = controller;
     }
 
@@ -76,7 +79,7 @@ final class ControllerAsks {
         }
         SlurmAsk.Builder question =
                 SlurmAsk.newBuilder()
-                        .setRequest(++lastRequest)
+                        .setRequest(lastRequest.incrementAndGet())
                         .setJobId(script.jobId())
                         .setEpoch(script.epoch())
                         .setRank(script.rank())

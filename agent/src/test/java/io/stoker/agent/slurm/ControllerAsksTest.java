@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +26,7 @@ class ControllerAsksTest {
     @TempDir Path directory;
 
     private final List<SlurmAsk> asked = new ArrayList<>();
-    private final ControllerAsks asks = new ControllerAsks(asked::add);
+    private final ControllerAsks asks = new ControllerAsks(asked::add, new AtomicLong());
 
     /// As the command writes it down; its process is this one, so that it lives.
     private Ask ask(String scripts, String... words) throws IOException {
@@ -86,7 +87,7 @@ class ControllerAsksTest {
         answer(SlurmAnswer.newBuilder().setSubmitted(12).setOutput("Submitted batch job 12\n"));
         assertThat(waits.folder().resolve("output")).hasContent("Submitted batch job 12\n");
 
-        ControllerAsks next = new ControllerAsks(asked::add);
+        ControllerAsks next = new ControllerAsks(asked::add, new AtomicLong());
         next.take(SCRIPT, waits, Map.of());
         next.pass(0);
         next.pass(3_600_000);
