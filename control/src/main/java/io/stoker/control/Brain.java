@@ -188,6 +188,7 @@ public final class Brain {
                     gangs.silent(now, s.nodeId(), s.workers(), state(), out);
                 }
             }
+            case Input.WorkersWaiting w -> dispatch.deadlines().report(w.nodeId(), w.workers());
             case Input.StepTimed t -> {
                 if (leading) {
                     gangs.timed(

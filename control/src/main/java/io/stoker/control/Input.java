@@ -6,6 +6,7 @@ import io.stoker.control.service.ReplicaProbe;
 import io.stoker.control.size.Recommendation;
 import io.stoker.model.Command;
 import io.stoker.model.NodeCondition;
+import io.stoker.model.RunningWorker;
 import io.stoker.model.health.Finding;
 import java.util.List;
 
@@ -43,6 +44,9 @@ public sealed interface Input {
 
     /// All silent workers of a node; empty when there are none, or the node is not heard. Soft.
     record WorkersSilent(int nodeId, List<SilentWorker> workers) implements Input {}
+
+    /// All workers of a node whose slow start or stop its agent is working on.
+    record WorkersWaiting(int nodeId, List<RunningWorker> workers) implements Input {}
 
     /// All current findings of a node, when they change; empty when none is left. Soft: a node
     /// repeats them to a new leader.

@@ -29,7 +29,6 @@ import io.stoker.scheduler.queue.Promises;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Reasons;
 import io.stoker.scheduler.queue.Shape;
-import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.reservation.PromisedPlace;
 import io.stoker.scheduler.rule.RuleView;
 import io.stoker.scheduler.rule.Rules;
@@ -123,8 +122,10 @@ final class Cycle {
     CyclePlan run() {
         long sum = free.allocatedSum();
         int mark = free.mark();
-        settleClaims();
+        var claimants = new ClaimedStarts(this);
+        claimants.startOrKeep();
         settlePromises();
+        claimants.startElsewhere();
         for (Realm realm : Realm.values()) {
             // Where nobody waits there is nothing to do, unless gangs may grow or promises are kept
             // from cycle to cycle.
@@ -198,36 +199,6 @@ final class Cycle {
     /// {@return whether running gangs may grow}
     boolean mayGrow(Realm realm) {
         return policy.elastic() || !state.running().elastic().asked(realm).isEmpty();
-    }
-
-    /// Starts the gangs whose kept places are free by now, and keeps what is free of the others.
-    private void settleClaims() {
-        for (Claims.Claim claim : state.claims().all()) {
-            Run run = Run.claimedStart(claim.job(), now).withPlaces(claim.workers().size());
-            boolean due = claim.ready() && !queue.isSetAside(claim.job()) && !awaitsLimit(run);
-            rules.count(run);
-            if (due && takes(run, claim.workers())) {
-                free.settle(run.spec().topology(), claim.workers());
-                placements.add(claim.placement());
-                continue;
-            }
-            if (due && rules.excludes(run, claim.workers()).isPresent()) {
-                // The victims stopped too late. The commit answers this start by dropping the
-                // claim.
-                placements.add(claim.placement());
-            }
-            claimed.keep(claim.workers(), run.spec().topology());
-        }
-        claimed.reservePower();
-    }
-
-    /// A victim counts against its queue's limits until it is gone, even if the claimed place is
-    /// free earlier.
-    private boolean awaitsLimit(Run run) {
-        return state.running().tenants().anyLimit()
-                && rules.refuses(run).isPresent()
-                && state.running().stopping().stream()
-                        .anyMatch(gang -> gang.job().spec().queue().equals(run.spec().queue()));
     }
 
     /// {@return whether gangs may move: only in a cycle that stops and shrinks none}

@@ -1,5 +1,6 @@
 package io.stoker.control.decide;
 
+import io.stoker.control.node.StalledClaims;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -29,6 +30,10 @@ final class AttemptDecisions {
     /// Decides one gang of a plan. The plan was made from an older state, so everything is checked
     /// again; the free index is used for trial and left as it was.
     static Decision place(ClusterState state, Rules rules, long at, GangPlacement gang) {
+        Optional<String> stalled = StalledClaims.reason(at, state, gang);
+        if (stalled.isPresent()) {
+            return Decision.done(new Event.ClaimDropped(gang.jobId(), stalled.get()));
+        }
         Job job = ArrayDecisions.find(state, gang.jobId());
         if (job == null || !job.eligible()) {
             return stale(gang, job == null ? "the job is gone" : "the job does not wait any more");

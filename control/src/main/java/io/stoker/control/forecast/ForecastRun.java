@@ -10,11 +10,14 @@ import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Forks;
 import io.stoker.control.state.Job;
+import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
+import io.stoker.model.NodeState;
 import io.stoker.model.Order;
+import io.stoker.model.Realm;
 import io.stoker.model.RecoveryCommand.ReportWorkerJoined;
 import io.stoker.model.StopRules;
 import io.stoker.model.WorkerExit;
@@ -32,7 +35,8 @@ import java.util.TreeSet;
 /// the jobs that were asked for have started, or all work is done.
 ///
 /// Workers start and stop at once. No job comes but those that it is told of: generator and
-/// schedules are off. Nodes that are away stay away.
+/// schedules are off. Nodes that are away stay away, and real workers that have outlived KILL stay
+/// too.
 public final class ForecastRun {
 
     /// Times further away than this are as good as never, ms: a year.
@@ -42,6 +46,9 @@ public final class ForecastRun {
 
     /// The request of whoever waits for an answer; one at a time.
     private static final long ASKED = 1;
+
+    /// The time that the end of a killed worker may take to be reported.
+    private static final long KILL_MILLIS = 5_000;
 
     private final Brain brain;
     private final RunTimeDraws runTimes;
@@ -265,11 +272,23 @@ public final class ForecastRun {
                     Order.PullImage _,
                     Order.WarmSpare _ -> {}
             case Order.StopWorker stop -> {
-                if (!slowStops.contains(stop.epoch())) {
+                if (!slowStops.contains(stop.epoch()) && !isStuck(stop)) {
                     exited(stop.jobId(), stop.epoch(), stop.rank());
                 }
             }
         }
+    }
+
+    private boolean isStuck(Order.StopWorker stop) {
+        ClusterState state = brain.state();
+        return state.node(stop.nodeId()) instanceof Node node
+                && node.spec().realm() == Realm.REAL
+                && (node.state() == NodeState.SUSPECT
+                        || state.scheduling()
+                                .running()
+                                .find(stop.epoch())
+                                .filter(gang -> !gang.overdue(startAt, KILL_MILLIS).isEmpty())
+                                .isPresent());
     }
 
     private void observe(Event event) {

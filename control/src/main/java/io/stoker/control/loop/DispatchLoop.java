@@ -2,6 +2,7 @@ package io.stoker.control.loop;
 
 import io.stoker.control.decide.ReplacementDecisions;
 import io.stoker.control.fabric.ImexClaims;
+import io.stoker.control.repair.OrderDeadlines;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -33,8 +34,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Turns placements and ends into orders, and repeats those that nobody answered. Agents take an
-/// order twice without harm, because it carries its attempt's epoch.
+/// Turns placements and ends into orders, and repeats those that nobody answered, within
+/// [OrderDeadlines]. Agents take an order twice without harm, because it carries its attempt's
+/// epoch.
 public final class DispatchLoop implements Loop {
 
     /// What the rest of a gang gets once its checkpoint is safe.
@@ -45,6 +47,7 @@ public final class DispatchLoop implements Loop {
 
     private final Timings config;
     private final StopGate gate;
+    private final OrderDeadlines deadlines = new OrderDeadlines();
     private final ImexClaims channels = new ImexClaims();
 
     /// Soft: each worker's last order, in the order they were sent. Whether one was answered is
@@ -61,7 +64,7 @@ public final class DispatchLoop implements Loop {
     /// Soft: shared by the starts and reconnects of a large gang, until any membership changes.
     private @Nullable Musters lateStarts;
 
-    private record Sent(Worker worker, WorkerState asked, long at) {
+    private record Sent(Worker worker, WorkerState asked, long at, long ignoredMillis) {
         boolean unanswered() {
             return worker.holding() && worker.state() == asked;
         }
@@ -75,6 +78,7 @@ public final class DispatchLoop implements Loop {
     @Override
     public void lead(long now, ClusterState state, Actions actions) {
         sent.clear();
+        deadlines.clear();
         strayStops.clear();
         retimed.clear();
         channels.lead(state);
@@ -311,9 +315,14 @@ public final class DispatchLoop implements Loop {
                         muster.seenBy(worker)));
     }
 
+    public OrderDeadlines deadlines() {
+        return deadlines;
+    }
+
     /// A node's agent is there (again): tell it everything that still matters.
     public void connected(long now, int nodeId, ClusterState state, Actions actions) {
         Node node = state.node(nodeId);
+        deadlines.connected(nodeId);
         Optional.ofNullable(strayStops.remove(nodeId)).ifPresent(all -> all.forEach(actions::send));
         if (node != null) {
 
@@ -405,16 +414,39 @@ public final class DispatchLoop implements Loop {
         while (!sent.isEmpty()
                 && (sent.firstEntry().getValue().at() <= sentBefore
                         || !sent.firstEntry().getValue().unanswered())) {
-            Sent next = sent.pollFirstEntry().getValue();
-            Worker worker = next.worker();
-            if (next.unanswered() && worker.state() == WorkerState.ORDERED) {
-                start(now, worker, musters.of(worker.attempt()), state, actions);
-            } else if (next.unanswered()) {
-                stop(now, worker, state, actions);
+            Sent next = sent.firstEntry().getValue();
+            if (next.unanswered()) {
+                repeat(now, next, musters, state, actions);
+            } else {
+                sent.pollFirstEntry();
             }
         }
         if (!sent.isEmpty()) {
             actions.wakeAt(sent.firstEntry().getValue().at() + config.repeatOrderMillis());
+        }
+    }
+
+    private void repeat(long now, Sent last, Musters musters, ClusterState state, Actions actions) {
+        Worker worker = last.worker();
+        // Counting repeats leaves out the leader's own pauses.
+        long ignoredMillis =
+                deadlines.ignoredMillis(
+                        state, worker, last.ignoredMillis(), config.repeatOrderMillis());
+        sent.putLast(worker, new Sent(worker, last.asked(), now, ignoredMillis));
+        deadlines.drain(now, state, worker, ignoredMillis).ifPresent(actions::propose);
+        if (worker.state() != WorkerState.ORDERED) {
+            stop(now, worker, state, actions);
+        } else if (deadlines.isStartOverdue(worker, ignoredMillis)) {
+            actions.send(
+                    new Order.StopWorker(
+                            worker.allocation().nodeId(),
+                            worker.job().id(),
+                            worker.attempt().epoch(),
+                            worker.rank(),
+                            Cause.NODE,
+                            0));
+        } else {
+            start(now, worker, musters.of(worker.attempt()), state, actions);
         }
     }
 
@@ -505,6 +537,10 @@ public final class DispatchLoop implements Loop {
         if (sent.isEmpty()) {
             actions.wakeAt(now + config.repeatOrderMillis());
         }
-        sent.putLast(worker, new Sent(worker, worker.state(), now));
+        long ignoredMillis =
+                sent.get(worker) instanceof Sent last && last.unanswered()
+                        ? last.ignoredMillis()
+                        : 0;
+        sent.putLast(worker, new Sent(worker, worker.state(), now, ignoredMillis));
     }
 }

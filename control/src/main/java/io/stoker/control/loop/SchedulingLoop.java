@@ -1,6 +1,7 @@
 package io.stoker.control.loop;
 
 import io.stoker.control.decide.Decision;
+import io.stoker.control.node.StalledClaims;
 import io.stoker.control.recovery.Interruptions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -13,6 +14,7 @@ import io.stoker.model.PriceEvent;
 import io.stoker.scheduler.CyclePlan;
 import io.stoker.scheduler.Planner;
 import io.stoker.scheduler.Stillness;
+import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.reservation.PromisedPlaces;
 import java.util.List;
 import java.util.OptionalLong;
@@ -174,10 +176,17 @@ public final class SchedulingLoop implements Loop {
 
     /// A job that starts on the place that was kept for it can be stopped from then on, for one
     /// that came later and goes before it: that one found nobody to stop while the place was kept.
+    /// One that starts elsewhere leaves the place to others.
     private static boolean takesKeptPlace(ClusterState state, Plan plan) {
-        return !state.policy().preemption().equals("off")
+        boolean preempts = !state.policy().preemption().equals("off");
+        Claims claims = state.scheduling().claims();
+        return !claims.isEmpty()
                 && plan.placements().stream()
-                        .anyMatch(gang -> state.scheduling().claims().of(gang.jobId()).isPresent());
+                        .anyMatch(gang ->
+                                claims.of(gang.jobId())
+                                        .filter(claim ->
+                                                preempts || !claim.workers().equals(gang.workers()))
+                                        .isPresent());
     }
 
     @Override
@@ -251,7 +260,7 @@ public final class SchedulingLoop implements Loop {
     }
 
     /// Replacements, then jobs that a failure interrupted, choose before the queue does, whose
-    /// cycle follows their commands.
+    /// cycle follows their commands. Stalled claims are dropped before it too.
     ///
     /// @return whether anything was proposed
     private boolean recover(long now, ClusterState state, Actions actions) {
@@ -260,6 +269,9 @@ public final class SchedulingLoop implements Loop {
             commands = urgent.plan(Math.max(now, state.lastAt()), state);
             if (commands.isEmpty() && !interruptions.isEmpty()) {
                 commands = interruptions.recover(now, state);
+            }
+            if (commands.isEmpty()) {
+                commands = StalledClaims.plan(Math.max(now, state.lastAt()), state);
             }
         } catch (RuntimeException bug) {
             throw new PlanningFailure(bug);

@@ -45,7 +45,11 @@ public final class Repairs {
         retryDeferred(state, now, node, check).ifPresent(commands::add);
         if (!check.problem().isEmpty()) {
             commands.addAll(drainCommands(state, now, node, check, repairs));
-        } else if (mayReturn && Quarantine.automatic(node) && ended(node.drainSource(), check)) {
+        } else if (mayReturn
+                && Quarantine.automatic(node)
+                && ended(node.drainSource(), check)
+                && !(node.drainSource().equals(DrainSource.STUCK_WORKER)
+                        && OrderDeadlines.anyOverdue(now, state, node))) {
             commands.add(new Command.UndrainNode(now, nodeId, Quarantine.ACTOR));
         }
         List<FaultImage> open =

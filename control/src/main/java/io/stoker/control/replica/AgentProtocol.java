@@ -21,6 +21,7 @@ import io.stoker.model.RunningWorker;
 import io.stoker.model.Timeline.Fork;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.health.NodeCheck;
+import io.stoker.model.health.WorkerWait;
 import io.stoker.model.reason.DrainSource;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -111,6 +112,7 @@ public final class AgentProtocol {
     private final Agent agent;
     private volatile int nodeId = NOT_REGISTERED;
     private volatile String registration = "";
+    private volatile Optional<List<RunningWorker>> waiting = Optional.empty();
     private volatile Optional<Offer> offer = Optional.empty();
 
     /// The leader assigns witnesses only once all controllers understand the commands for them.
@@ -353,6 +355,15 @@ public final class AgentProtocol {
                         .forEach(command -> controller.propose(_ -> command, (_, _) -> {}));
             }
         });
+    }
+
+    /// Takes the slow starts and stops of a heartbeat.
+    public void waiting(List<WorkerWait> waits) {
+        var workers = Optional.of(waits.stream().map(WorkerWait::worker).toList());
+        if (!waits.isEmpty() || !workers.equals(waiting)) {
+            waiting = workers;
+            controller.tell(new Input.WorkersWaiting(nodeId, workers.get()));
+        }
     }
 
     /// Notes an order that goes out on this stream.

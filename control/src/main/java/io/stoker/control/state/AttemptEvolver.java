@@ -38,6 +38,15 @@ final class AttemptEvolver {
         ArrayEvolver.placed(job);
         state.nextEpoch = e.epoch() + 1;
         state.pending.remove(job.id);
+        if (job.claimed
+                && !state.scheduling
+                        .claims()
+                        .of(job.id)
+                        .orElseThrow()
+                        .workers()
+                        .equals(e.workers())) {
+            state.free.stir(); // Jobs that were refused may have the claimed place now.
+        }
         JobEvolver.unclaim(state, job);
         state.scheduling.running().placed(job.pending(), e.epoch(), at, e.workers());
         JobEvolver.unpromise(state, job);

@@ -1,6 +1,7 @@
 package io.stoker.scheduler.job;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.Realm;
 import io.stoker.model.Roster;
 import io.stoker.model.StopRules;
 import java.util.ArrayList;
@@ -16,6 +17,9 @@ public final class RunningGang {
 
     /// When nobody said how long it runs.
     public static final long UNKNOWN_END = Long.MAX_VALUE;
+
+    /// The time after KILL from which no claim counts on a worker to end.
+    public static final long OVERDUE_MILLIS = 60_000;
 
     PendingJob job;
     final long epoch;
@@ -249,6 +253,16 @@ public final class RunningGang {
         return millis == 0
                 ? UNKNOWN_END
                 : Math.max(now + 1, (startedAt == 0 ? placedAt : startedAt) + millis);
+    }
+
+    /// {@return what real workers still hold that should have ended over `marginMillis` ago}
+    public List<Allocation> overdue(long now, long marginMillis) {
+        if (job.spec().realm() != Realm.REAL
+                || now - (live() ? resizedAt : endingAt)
+                        <= StopRules.stopMillis(job.spec()) + marginMillis) {
+            return List.of();
+        }
+        return live() ? leavers() : held;
     }
 
     /// Takes note of the end that is foreseen now.

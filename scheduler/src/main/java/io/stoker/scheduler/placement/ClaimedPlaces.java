@@ -36,6 +36,19 @@ public final class ClaimedPlaces {
         claimed.addAll(place);
     }
 
+    /// Like [#keep], and returns the parts that it took.
+    public List<Allocation> keepParts(List<Allocation> place, TopologyRules rules) {
+        int before = held.size();
+        keep(place, rules);
+        return List.copyOf(held.subList(before, held.size()));
+    }
+
+    /// Forgets a place whose parts the caller has vacated.
+    public void forget(List<Allocation> place, List<Allocation> parts) {
+        place.forEach(claimed::remove);
+        parts.forEach(held::remove);
+    }
+
     /// The plan stops this gang.
     public void stops(RunningGang victim) {
         victims.add(victim);

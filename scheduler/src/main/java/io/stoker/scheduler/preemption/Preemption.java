@@ -467,7 +467,7 @@ public final class Preemption {
 
     private <T> T later(PendingJob wanted, Supplier<T> search) {
         return claimed.later(() -> {
-            slow.hideFrom(wanted);
+            slow.hideFrom(wanted, now);
             return search.get();
         });
     }

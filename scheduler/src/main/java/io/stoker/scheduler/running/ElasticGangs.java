@@ -113,6 +113,10 @@ public final class ElasticGangs {
         return of(realm).shrinkable;
     }
 
+    public NavigableSet<RunningGang> shrinking(Realm realm) {
+        return of(realm).shrinking;
+    }
+
     /// {@return what workers of live gangs still hold that were told to leave}
     public List<Allocation> leavers() {
         List<Allocation> leavers = new ArrayList<>();

@@ -31,6 +31,7 @@ import io.stoker.model.Subject;
 import io.stoker.model.TopologyEvent;
 import io.stoker.model.User;
 import io.stoker.model.UserEvent;
+import io.stoker.model.health.WorkerWait;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.history.HistoryReader;
@@ -475,5 +476,13 @@ final class GuardedViews implements Views {
     @Override
     public int featureLevel() {
         return all.featureLevel();
+    }
+
+    @Override
+    public List<WorkerWait> workerWaits(int nodeId) {
+        return all.workerWaits(nodeId).stream()
+                .filter(one -> sees(one.worker().jobId()))
+                .map(one -> reads(one.worker().jobId()) ? one : one.withoutDetail())
+                .toList();
     }
 }

@@ -16,11 +16,13 @@ import io.stoker.model.Rejection;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.feature.Capability;
 import io.stoker.model.health.NodeCheck;
+import io.stoker.model.health.WorkerWait;
 import io.stoker.model.reason.DrainSource;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.Seal;
 import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.health.NodeCheckCodec;
+import io.stoker.protocol.health.WorkerWaitCodec;
 import io.stoker.protocol.proto.AcceptWitnesses;
 import io.stoker.protocol.proto.Bundle;
 import io.stoker.protocol.proto.CheckpointPlaces;
@@ -423,6 +425,11 @@ final class AgentSession implements StreamObserver<FromAgent> {
         tellAccess();
         shell.viewStore().heard(id, shell.now());
         news.hear(id, message);
+        List<WorkerWait> waits = WorkerWaitCodec.decode(message.getSlow());
+        shell.viewStore().waits().report(node.get(), waits);
+        if (message.hasSlow()) {
+            protocol.waiting(waits);
+        }
         if (message.hasVerdict()) {
             NodeCheck check =
                     NodeCheckCodec.decode(message.getVerdict(), node.get().spec().gpus().size());

@@ -29,6 +29,7 @@ public final class Metrics implements AutoCloseable {
     private final DiskMetrics disks;
     private final AutoCloseable subscription;
     private final AutoCloseable scalingSubscription;
+    private final AutoCloseable deadlineSubscription;
     private final ReentrantLock scraping = new ReentrantLock();
 
     private Metrics(Controller controller, String version) {
@@ -51,6 +52,8 @@ public final class Metrics implements AutoCloseable {
         JvmMetrics.builder(PrometheusProperties.get()).register(registry);
         subscription = controller.views().subscribe(jobs);
         scalingSubscription = controller.views().subscribe(scaling);
+        deadlineSubscription =
+                controller.views().subscribe(new DeadlineMetrics(registry, controller.views()));
         jobs.catchUp(controller.views());
     }
 
@@ -121,6 +124,7 @@ public final class Metrics implements AutoCloseable {
         try {
             subscription.close();
             scalingSubscription.close();
+            deadlineSubscription.close();
         } catch (Exception never) {
             throw new IllegalStateException("ending a subscription cannot fail", never);
         }

@@ -29,6 +29,7 @@ import io.stoker.model.edge.RetryLock;
 import io.stoker.model.health.DeferredDrain;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.NodeCheck;
+import io.stoker.model.health.WorkerWait;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.history.HistoryReader;
@@ -53,6 +54,7 @@ public final class ViewStore implements Views {
     private final Map<Integer, Long> heardAt = new ConcurrentHashMap<>();
     private final CopyOnWriteArrayList<EventListener> listeners = new CopyOnWriteArrayList<>();
     private final WantedDrains drains = new WantedDrains();
+    private final WorkerWaits waits = new WorkerWaits();
     private final EstimateBoard estimates = new EstimateBoard();
     private final EventRing ring = new EventRing(10_000, HeapUse.limit(32 << 20));
     private final ProgressHistory progress = new ProgressHistory();
@@ -114,6 +116,7 @@ public final class ViewStore implements Views {
 
     private void forgetNode(int id) {
         drains.forget(id);
+        waits.forget(id);
         telemetry.remove(id);
         heardAt.remove(id);
         node(id).ifPresent(node -> formerNodes.put(id, node.spec().name()));
@@ -179,6 +182,7 @@ public final class ViewStore implements Views {
     /// Forgets what only a leader is told: it would grow old here.
     public void rest() {
         drains.clear();
+        waits.clear();
         telemetry.clear();
         heardAt.clear();
         lastCycle = Optional.empty();
@@ -529,5 +533,20 @@ public final class ViewStore implements Views {
     @Override
     public Stall stall(int nodeId) {
         return telemetry.get(nodeId) instanceof NodeTelemetry known ? known.stall : Stall.NONE;
+    }
+
+    public WorkerWaits waits() {
+        return waits;
+    }
+
+    @Override
+    public List<WorkerWait> workerWaits(int nodeId) {
+        // A report can be older than its worker's end, as on a former leader.
+        return waits.of(nodeId).stream()
+                .filter(one ->
+                        job(one.worker().jobId())
+                                .filter(job -> WorkerWaits.holds(job, one.worker(), nodeId))
+                                .isPresent())
+                .toList();
     }
 }

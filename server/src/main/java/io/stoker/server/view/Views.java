@@ -32,6 +32,7 @@ import io.stoker.model.SuspendedNode;
 import io.stoker.model.User;
 import io.stoker.model.cost.Prices;
 import io.stoker.model.feature.JobQueues;
+import io.stoker.model.health.WorkerWait;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.history.HistoryReader;
@@ -423,5 +424,10 @@ public interface Views {
     /// {@return what the node's agent last reported to this controller}
     default Stall stall(int nodeId) {
         return Stall.NONE;
+    }
+
+    /// {@return the slow starts and stops that the node's agent last reported to this controller}
+    default List<WorkerWait> workerWaits(int nodeId) {
+        return List.of();
     }
 }

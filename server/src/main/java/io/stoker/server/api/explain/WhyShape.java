@@ -56,7 +56,8 @@ public final class WhyShape {
                 waits ? all.getFirst() : null,
                 all,
                 (waits ? summary(primary, all.getFirst().message()) + refusal(job) : summary(job))
-                        + SilentNodes.note(job, views, now),
+                        + SilentNodes.note(job, views, now)
+                        + SlowWorkerNote.of(job, views, now),
                 views.decision(job.id()).map(DecisionId::toString).orElse(null),
                 JobShape.deadline(job),
                 advice.map(tried -> !tried.startsNow().isEmpty()).orElse(null),

@@ -1,0 +1,116 @@
+package io.stoker.control.repair;
+
+import io.stoker.control.node.StalledClaims;
+import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Node;
+import io.stoker.control.state.Worker;
+import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.NodeState;
+import io.stoker.model.Realm;
+import io.stoker.model.RunningWorker;
+import io.stoker.model.StopRules;
+import io.stoker.model.WorkerState;
+import io.stoker.model.feature.KubeNodes;
+import io.stoker.model.reason.DrainSource;
+import io.stoker.scheduler.job.RunningGang;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Deadlines for orders that an agent leaves unanswered although it sends heartbeats. While the
+/// agent reports what a worker waits for, the deadline is the agent's. Soft state of the leader.
+///
+/// An overdue start is replaced by a stop, because only the node can confirm that the program will
+/// not run. An overdue stop drains the node.
+public final class OrderDeadlines {
+    private static final long START_MILLIS = 60_000;
+
+    /// The leader holds a start for up to 10 minutes while a node stores the job's checkpoint.
+    private static final long RESUME_MILLIS = START_MILLIS + 600_000;
+
+    /// Agents before 0.4.0 do not say whether a start makes progress.
+    private static final long UNREPORTED_START_MILLIS = 3_600_000;
+
+    private final Map<Integer, List<RunningWorker>> reported = new TreeMap<>();
+
+    public void clear() {
+        reported.clear();
+    }
+
+    /// The node's next agent may be an older one.
+    public void connected(int nodeId) {
+        reported.remove(nodeId);
+    }
+
+    /// @param workers all whose start or stop the node's agent is working on
+    public void report(int nodeId, List<RunningWorker> workers) {
+        reported.put(nodeId, workers);
+    }
+
+    /// {@return for how long an order has been ignored, after `passedMillis` more} Kubernetes has
+    /// timeouts of its own.
+    public long ignoredMillis(
+            ClusterState state, Worker worker, long beforeMillis, long passedMillis) {
+        Node node = state.node(worker.allocation().nodeId());
+        if (node == null
+                || node.spec().realm() != Realm.REAL
+                || KubeNodes.is(node.spec())
+                || reported.getOrDefault(node.id(), List.of())
+                        .contains(
+                                new RunningWorker(
+                                        worker.job().id(),
+                                        worker.attempt().epoch(),
+                                        worker.rank()))) {
+            return 0;
+        }
+        return node.state() == NodeState.UP ? beforeMillis + passedMillis : beforeMillis;
+    }
+
+    public boolean isStartOverdue(Worker worker, long ignoredMillis) {
+        return ignoredMillis >= START_MILLIS && ignoredMillis >= startMillis(worker);
+    }
+
+    private long startMillis(Worker worker) {
+        if (!reported.containsKey(worker.allocation().nodeId())) {
+            return UNREPORTED_START_MILLIS;
+        }
+        return worker.job().checkpoints().newest().isPresent() ? RESUME_MILLIS : START_MILLIS;
+    }
+
+    /// {@return the command that drains the worker's node, if its stop is overdue and the limit
+    /// allows it}
+    public Optional<Command> drain(
+            long now, ClusterState state, Worker worker, long ignoredMillis) {
+        long killMillis =
+                worker.state() == WorkerState.ORDERED
+                        ? startMillis(worker)
+                        : StopRules.stopMillis(worker.job().spec());
+        if (ignoredMillis <= killMillis + RunningGang.OVERDUE_MILLIS
+                || state.featureLevel() < FeatureLevel.RELEASE_0_4
+                || !(state.node(worker.allocation().nodeId()) instanceof Node node)
+                || node.outOfService()
+                || !Quarantine.mayDrain(state)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Repairs.drain(
+                        now,
+                        node.id(),
+                        DrainSource.STUCK_WORKER,
+                        "job %d is stuck: the agent does not answer the order to stop it; see the agent's log"
+                                .formatted(worker.job().id())));
+    }
+
+    /// {@return whether a node has a worker that may have caused such a drain, also under another
+    /// leader}
+    static boolean anyOverdue(long now, ClusterState state, Node node) {
+        return !StalledClaims.overdueStops(now, state, node).isEmpty()
+                || node.holders().stream()
+                        .anyMatch(one ->
+                                one.state() == WorkerState.ORDERED
+                                        && now - one.heldFrom()
+                                                > START_MILLIS + RunningGang.OVERDUE_MILLIS);
+    }
+}

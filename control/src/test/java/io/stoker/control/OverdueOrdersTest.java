@@ -1,0 +1,221 @@
+package io.stoker.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.control.forecast.ForecastRun;
+import io.stoker.control.forecast.RunTimeDraws;
+import io.stoker.control.forecast.RunTimeHistory;
+import io.stoker.control.repair.Repairs;
+import io.stoker.control.replica.AgentProtocol;
+import io.stoker.control.state.Forks;
+import io.stoker.model.Cause;
+import io.stoker.model.Command;
+import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
+import io.stoker.model.NodeImage;
+import io.stoker.model.Order;
+import io.stoker.model.PolicySpec;
+import io.stoker.model.RunningWorker;
+import io.stoker.model.WorkerExit;
+import io.stoker.model.WorkerRequest;
+import io.stoker.model.health.NodeCheck;
+import io.stoker.model.health.WorkerWait;
+import io.stoker.model.reason.DrainSource;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Orders that a node does not carry out, and the claims that wait for them.
+class OverdueOrdersTest {
+    private static final long MINUTE = 60_000;
+    private static final JobSpec JOB = JobSpec.named("job").withWorker(WorkerRequest.gpus(8));
+    private static final NodeCheck HEALTHY = new NodeCheck("", true, true, List.of());
+    private static final WorkerExit STOPPED = new WorkerExit(143, Cause.NODE, "stopped");
+
+    private final Theatre t = new Theatre();
+
+    private void cluster(int level, int nodes) {
+        t.ask(new Command.RaiseFeatureLevel(t.now, level));
+        t.ask(new Command.SetPolicy(t.now, PolicySpec.DEFAULT.withPreemption("priority"), "x"));
+        for (int i = 0; i < nodes; i++) {
+            t.joinReal("n" + i, 8, 0);
+        }
+    }
+
+    private long run() {
+        long job = t.submit(JOB);
+        t.startAll(job);
+        return job;
+    }
+
+    private long cancelled() {
+        long job = run();
+        t.ask(new Command.CancelJob(t.now, job, "x", ""));
+        return job;
+    }
+
+    private int nodeOf(long job) {
+        return t.job(job).attempts().getLast().workers().getFirst().allocation().nodeId();
+    }
+
+    private RunningWorker worker(long job) {
+        return new RunningWorker(job, t.epochOf(job), 0);
+    }
+
+    private void agentWorksOn(long job) {
+        t.step(new Input.WorkersWaiting(nodeOf(job), List.of(worker(job))));
+    }
+
+    private void verdict(NodeCheck check) {
+        Repairs.of(t.state(), t.now, 0, check).forEach(t::ask);
+    }
+
+    private NodeImage node() {
+        return t.state().image().nodes().getFirst();
+    }
+
+    @Test
+    void aClaimYieldsToAPlaceThatIsFreeNow() {
+        cluster(FeatureLevel.NEWEST, 2);
+        long healthy = run();
+        long stuck = cancelled();
+        long next = t.submit(JOB);
+        assertThat(t.job(next).claim().getFirst().nodeId()).isEqualTo(nodeOf(stuck));
+
+        t.exit(healthy, 0, WorkerExit.SUCCESS);
+
+        assertThat(nodeOf(next)).isEqualTo(nodeOf(healthy));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aJobPreemptsElsewhereOnceItsClaimHasStalled(boolean silent) {
+        cluster(FeatureLevel.NEWEST, 2);
+        long victim = run();
+        long stuck = cancelled();
+        agentWorksOn(stuck);
+        long urgent = t.submit(JOB.withPriority(900));
+        if (silent) {
+            t.ask(new Command.SuspectNode(t.now, nodeOf(stuck)));
+        }
+        t.pass(silent ? 9_000 : MINUTE);
+        assertThat(t.stateOf(victim)).isEqualTo(JobState.RUNNING);
+
+        t.pass(20_000);
+        t.exit(victim, 0, new WorkerExit(143, Cause.PREEMPTED, ""));
+        t.startAll(urgent);
+        t.pass(10 * MINUTE);
+
+        assertThat(nodeOf(urgent)).isEqualTo(nodeOf(victim));
+        assertThat(t.job(victim).claim()).isEmpty();
+        assertThat(t.events).filteredOn(Event.ClaimDropped.class::isInstance).hasSize(1);
+    }
+
+    @Test
+    void noStartIsForecastOnTheGpusOfAWorkerThatOutlivedKill() {
+        cluster(FeatureLevel.NEWEST, 1);
+        cancelled();
+        long next = t.submit(JOB);
+        assertThat(forecast()).containsKey(next);
+
+        t.pass(15_000);
+
+        assertThat(forecast()).isEmpty();
+    }
+
+    private Map<Long, Long> forecast() {
+        var run =
+                new ForecastRun(
+                        Forks.forPlanning(t.state()),
+                        new RunTimeDraws(RunTimeHistory.of(List.of()), 1),
+                        t.now);
+        assertThat(run.runOut(10_000)).isTrue();
+        return run.startedAt();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"15, HEALTH_CHECK", "16, STUCK_WORKER"})
+    void aStuckWorkerDrainsItsNodeUntilItIsGone(int level, DrainSource.Kind source) {
+        cluster(level, 1);
+        long job = cancelled();
+
+        verdict(
+                HEALTHY.withWaits(
+                        List.of(
+                                new WorkerWait(
+                                        worker(job), "process 7", "secret.py", 30_000, true))));
+
+        assertThat(node().drainSource().kind()).isEqualTo(source);
+        assertThat(node().drainReason()).contains("process 7").doesNotContain("secret");
+        assertThat(FeatureLevel.of(t.journal)).isLessThanOrEqualTo(level);
+        t.exit(job, 0, STOPPED);
+        verdict(HEALTHY);
+        assertThat(node().drained()).isFalse();
+    }
+
+    @Test
+    void anUnansweredStopDrainsTheNodeOfAnAgentThatReportsNoProblem() {
+        cluster(FeatureLevel.NEWEST, 1);
+        long job = cancelled();
+        t.pass(MINUTE);
+        assertThat(node().drained()).isFalse();
+
+        t.pass(MINUTE);
+        verdict(HEALTHY);
+
+        assertThat(node().drainSource()).isEqualTo(DrainSource.STUCK_WORKER);
+        t.exit(job, 0, STOPPED);
+        verdict(HEALTHY);
+        assertThat(node().drained()).isFalse();
+    }
+
+    @Test
+    void anIgnoredStartIsStoppedAndTheJobMovesOnlyAfterTheAnswer() {
+        cluster(FeatureLevel.NEWEST, 2);
+        long job = t.submit(JOB);
+        t.step(new Input.WorkersWaiting(0, List.of()));
+
+        t.pass(MINUTE);
+        assertThat(t.ordersOf(Order.StopWorker.class)).hasSize(1);
+        t.pass(2 * MINUTE);
+        verdict(HEALTHY);
+        assertThat(node().drained()).isTrue();
+        assertThat(t.job(job).attemptCount()).isEqualTo(1);
+        t.exit(job, 0, STOPPED);
+        t.pass(30_000);
+
+        assertThat(nodeOf(job)).isEqualTo(1);
+        assertThat(t.job(job).retries()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLongStartIsLeftToAnAgentThatWorksOnItOrIsOlder(boolean older) {
+        cluster(FeatureLevel.NEWEST, 1);
+        long job = t.submit(JOB);
+        if (!older) {
+            agentWorksOn(job);
+        }
+
+        t.pass(50 * MINUTE);
+        assertThat(t.ordersOf(Order.StopWorker.class)).isEmpty();
+        t.pass(11 * MINUTE);
+
+        assertThat(!t.ordersOf(Order.StopWorker.class).isEmpty()).isEqualTo(older);
+    }
+
+    @Test
+    void aRefusalIsJournalledOnlyFromItsFeatureLevelOn() {
+        WorkerExit refused = STOPPED.withRefused(true);
+
+        assertThat(AgentProtocol.exit(refused, FeatureLevel.RELEASE_0_3)).isEqualTo(STOPPED);
+        assertThat(AgentProtocol.exit(refused, FeatureLevel.RELEASE_0_4)).isEqualTo(refused);
+        assertThat(FeatureLevel.of(List.of(new Command.ReportWorkerExited(1, 1, 1, 0, refused))))
+                .isEqualTo(FeatureLevel.RELEASE_0_4);
+    }
+}

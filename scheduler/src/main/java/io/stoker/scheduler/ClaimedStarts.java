@@ -1,0 +1,116 @@
+package io.stoker.scheduler;
+
+import io.stoker.model.Allocation;
+import io.stoker.model.GangPlacement;
+import io.stoker.model.Realm;
+import io.stoker.scheduler.capacity.FreeIndex;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.reservation.Claims;
+import io.stoker.scheduler.rule.Rules;
+import io.stoker.scheduler.rule.Run;
+import io.stoker.scheduler.state.SchedulerState;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Starts the jobs that hold claims, in one cycle: on the claimed place, or on another one that is
+/// free earlier.
+final class ClaimedStarts {
+    /// @param parts what is free of its place, and kept from others
+    private record Waiting(Claims.Claim claim, Run run, List<Allocation> parts) {}
+
+    private final Cycle cycle;
+    private final SchedulerState state;
+    private final FreeIndex free;
+    private final Rules rules;
+    private final List<Waiting> waiting = new ArrayList<>();
+
+    ClaimedStarts(Cycle cycle) {
+        this.cycle = cycle;
+        this.state = cycle.state;
+        this.free = cycle.free;
+        this.rules = cycle.rules;
+    }
+
+    /// Starts the gangs whose kept places are free by now, and keeps what is free of the others.
+    void startOrKeep() {
+        for (Claims.Claim claim : state.claims().all()) {
+            Run run = Run.claimedStart(claim.job(), cycle.now).withPlaces(claim.workers().size());
+            boolean due =
+                    claim.ready() && !cycle.queue.isSetAside(claim.job()) && !awaitsLimit(run);
+            rules.count(run);
+            if (due && cycle.takes(run, claim.workers())) {
+                free.settle(run.spec().topology(), claim.workers());
+                cycle.placements.add(claim.placement());
+                continue;
+            }
+            boolean late = due && rules.excludes(run, claim.workers()).isPresent();
+            if (late) {
+                // The victims stopped too late. The commit answers this start by dropping the
+                // claim.
+                cycle.placements.add(claim.placement());
+            }
+            List<Allocation> parts =
+                    cycle.claimed.keepParts(claim.workers(), run.spec().topology());
+            // Simulated workers always stop in time.
+            if (due && !late && run.spec().realm() == Realm.REAL) {
+                waiting.add(new Waiting(claim, run, parts));
+            }
+        }
+        cycle.claimed.reservePower();
+    }
+
+    /// A victim counts against its queue's limits until it is gone, even if the claimed place is
+    /// free earlier.
+    private boolean awaitsLimit(Run run) {
+        return state.running().tenants().anyLimit()
+                && rules.refuses(run).isPresent()
+                && state.running().stopping().stream()
+                        .anyMatch(gang -> gang.job().spec().queue().equals(run.spec().queue()));
+    }
+
+    /// Starts those of the others that fit now. They have had their turn, so they go before the
+    /// queue.
+    void startElsewhere() {
+        for (Waiting one : waiting) {
+            if (cycle.placements.size() >= cycle.mostPlacements
+                    || cycle.spent() > Cycle.BUDGET / 2) {
+                return;
+            }
+            int mark = free.mark();
+            one.parts().forEach(free::vacate);
+            List<Allocation> place = search(one.claim());
+            if (!place.isEmpty() && cycle.takes(one.run(), place)) {
+                free.settle(one.run().spec().topology(), place);
+                cycle.claimed.forget(one.claim().workers(), one.parts());
+                cycle.placements.add(new GangPlacement(one.run().jobId(), place));
+            } else {
+                free.rollback(mark);
+            }
+        }
+    }
+
+    /// {@return a free place as large as the claimed one, or none} Nothing stays taken.
+    private List<Allocation> search(Claims.Claim claim) {
+        PendingJob job = claim.job();
+        int size = claim.workers().size();
+        Shape.Key whole = Shape.Key.of(job.spec(), job.avoidNodes(), false).at(job, cycle.now);
+        Shape.Key gang =
+                size == job.spec().places()
+                        ? whole
+                        : whole.withoutSpares(Math.min(size, job.spec().workers()));
+        int mark = free.mark();
+        List<Allocation> place =
+                cycle.view
+                        .search(
+                                Run.start(job, cycle.now).withPlaces(size),
+                                () ->
+                                        cycle.placer.place(
+                                                job.jobId(),
+                                                gang,
+                                                free.target(gang.realm(), gang.worker().gpus())))
+                        .workers();
+        free.rollback(mark);
+        return place;
+    }
+}
