@@ -200,7 +200,8 @@ final class AgentSession implements AgentProtocol.Agent {
     private void heartbeat(Message.Heartbeat beat) {
         Optional<NodeImage> node = protocol.heartbeat();
         if (node.isPresent()) {
-            health.heartbeat(replica, protocol, node.get(), spec);
+            protocol.waiting(beat.waits());
+            health.heartbeat(replica, protocol, node.get(), spec, beat.waits());
             replica.proven(() -> sendLoosely(new AgentInput.HeartbeatSeen(beat.sequence())));
         }
     }

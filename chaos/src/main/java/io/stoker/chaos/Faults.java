@@ -117,6 +117,8 @@ final class Faults {
             case AGENT_FROZEN ->
                     world.node(who).agent().ifPresent(one -> freeze(one.program, millis));
             case NODE_PAUSED -> world.node(who).pause(millis);
+            case START_HANGS -> world.node(who).machine().startDelayMillis = millis;
+            case UNKILLABLE -> world.node(who).machine().blockMillis = millis;
             case POWER_CUT -> {
                 world.node(who).cutPower();
                 time.after(millis, () -> world.node(who).startAgent());

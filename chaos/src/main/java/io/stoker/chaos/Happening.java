@@ -32,6 +32,8 @@ public record Happening(long at, Kind kind, int who, int other, long millis) {
         AGENT_KILLED("the agent of node %1$d dies after %2$d more actions, back after %3$d ms"),
         AGENT_FROZEN("the agent of node %1$d is frozen for %3$d ms"),
         NODE_PAUSED("node %1$d stands still with all its workers for %3$d ms"),
+        START_HANGS("the next start on node %1$d hangs for %3$d ms, or is slow"),
+        UNKILLABLE("the next worker that node %1$d stops cannot be killed for %3$d ms"),
         POWER_CUT("node %1$d loses power for %3$d ms"),
         STREAM_BROKEN("the stream of node %1$d breaks"),
         CUT_OFF("host %1$d is cut off from all others for %3$d ms"),

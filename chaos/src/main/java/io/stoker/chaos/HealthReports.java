@@ -1,10 +1,13 @@
 package io.stoker.chaos;
 
 import io.stoker.control.node.HardwareChanges;
+import io.stoker.control.repair.Quarantine;
 import io.stoker.control.replica.AgentProtocol;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.WorkerState;
 import io.stoker.model.health.NodeCheck;
+import io.stoker.model.health.WorkerWait;
 import io.stoker.model.reason.DrainSource;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -27,18 +30,25 @@ final class HealthReports {
     }
 
     /// @param described what the agent said when this stream began
-    void heartbeat(Replica leader, AgentProtocol protocol, NodeImage node, NodeSpec described) {
+    void heartbeat(
+            Replica leader,
+            AgentProtocol protocol,
+            NodeImage node,
+            NodeSpec described,
+            List<WorkerWait> waits) {
+        boolean stuck = waits.stream().anyMatch(WorkerWait::stuck);
         boolean broken = full.getAsBoolean() || hardware.lacksDriver();
         DrainSource source = full.getAsBoolean() ? DrainSource.DISK_FULL : DrainSource.NOT_READY;
         NodeSpec machine = hardware.description();
         long index = leader.state().appliedIndex();
-        List<Object> wanted = List.of(broken, machine);
+        List<Object> wanted = List.of(broken, machine, stuck);
         int step = index > lastIndex && leader.leading() ? 1 : 0; // A stalled journal is excused.
         boolean drainObeyed =
-                broken
-                        ? node.drained()
+                broken || stuck
+                        ? node.drained() || !broken && !Quarantine.mayDrain(leader.state())
                         : !node.drainSource().isAutomatic()
-                                || node.drainSource().equals(DrainSource.FAILING_JOBS);
+                                || node.drainSource().equals(DrainSource.FAILING_JOBS)
+                                || mayStayDrained(leader, node);
         boolean busy =
                 leader.state().node(node.id()) instanceof io.stoker.control.state.Node live
                         && !live.holders().isEmpty();
@@ -51,7 +61,7 @@ final class HealthReports {
         lastIndex = index;
         Violation.require(
                 drainIgnored <= MAX_IGNORED,
-                "drains: the drain of node %d has not followed its disk or driver for %d heartbeats",
+                "drains: the drain of node %d has not followed its disk, driver or workers for %d heartbeats",
                 node.id(),
                 drainIgnored);
         Violation.require(
@@ -62,10 +72,23 @@ final class HealthReports {
         protocol.checked(
                 leader.state().lastAt(),
                 new NodeCheck(
-                        !broken ? "" : full.getAsBoolean() ? NodeCheck.DISK_FULL : "no driver",
-                        true,
-                        true,
-                        List.of(),
-                        source));
+                                !broken
+                                        ? ""
+                                        : full.getAsBoolean() ? NodeCheck.DISK_FULL : "no driver",
+                                true,
+                                true,
+                                List.of(),
+                                source)
+                        .withWaits(waits));
+    }
+
+    /// The leader also waits for the answers to its own orders.
+    private static boolean mayStayDrained(Replica leader, NodeImage node) {
+        return node.drainSource().equals(DrainSource.STUCK_WORKER)
+                && leader.state().node(node.id()) instanceof io.stoker.control.state.Node live
+                && live.holders().stream()
+                        .anyMatch(one ->
+                                one.state() == WorkerState.STOPPING
+                                        || one.state() == WorkerState.ORDERED);
     }
 }

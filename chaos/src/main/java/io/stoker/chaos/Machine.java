@@ -3,16 +3,21 @@ package io.stoker.chaos;
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.chaos.world.Program;
+import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Draws;
+import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
 import io.stoker.model.WorkerExit;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -54,6 +59,9 @@ final class Machine {
         /// Its machine has run again for long enough to end it.
         void awake(WorkerKey key);
 
+        /// It will run no more code, and has not ended.
+        void killed(WorkerKey key);
+
         void ended(int node, WorkerKey key);
     }
 
@@ -75,6 +83,15 @@ final class Machine {
     /// No worker can start while this is set.
     boolean diskFull;
 
+    /// How long the next start hangs or crawls.
+    long startDelayMillis;
+
+    /// How long the next process that is told to end stays in the kernel.
+    long blockMillis;
+
+    private final Set<WorkerKey> blocked = new TreeSet<>();
+    private final Set<WorkerKey> killed = new TreeSet<>();
+
     /// @param number of its node, as this world counts them
     /// @param kernel in which everything on it runs
     Machine(int number, long seed, Program kernel, LongSupplier clock, Watcher watcher) {
@@ -92,6 +109,17 @@ final class Machine {
 
     boolean runs(WorkerKey key) {
         return live.containsKey(key);
+    }
+
+    /// {@return whether a process runs no more code, and still holds its GPUs}
+    boolean survivesKill(WorkerKey key) {
+        return killed.contains(key);
+    }
+
+    long takeStartDelayMillis() {
+        long millis = startDelayMillis;
+        startDelayMillis = 0;
+        return millis;
     }
 
     long pid(WorkerKey key) {
@@ -114,6 +142,16 @@ final class Machine {
         Draws draws =
                 Draws.stream(seed, "work/" + key.jobId() + "/" + key.epoch() + "/" + key.rank());
         var work = new Work(key, order, draws.happens(0.1), nextWork++);
+        for (WorkerKey other : killed) {
+            Allocation held = Objects.requireNonNull(live.get(other)).order().allocation();
+            Allocation wanted = order.allocation();
+            Violation.require(
+                    (held.gpuMask() & wanted.gpuMask()) == 0
+                            || held.milliEach() + wanted.milliEach() <= GpuRequest.WHOLE_MILLI,
+                    "I1: job %d gets a GPU on which job %d survives KILL",
+                    key.jobId(),
+                    other.jobId());
+        }
         live.put(key, work);
         exits.remove(key);
         watcher.began(number, key, order);
@@ -143,6 +181,10 @@ final class Machine {
         if (work == null) {
             return true;
         }
+        if (blockMillis > 0 && blocked.add(key)) {
+            kernel.after(blockMillis, () -> unblock(work));
+            blockMillis = 0;
+        }
         switch (stage) {
             case NOTICE -> {
                 if (work.stubborn()) {
@@ -160,7 +202,7 @@ final class Machine {
                 }
             }
             case KILL ->
-                    kernel.after(1 + work.number() % 5, () -> end(work, WorkerExit.ofCode(137)));
+                    kernel.after(1 + work.number() % 5, () -> kill(work, WorkerExit.ofCode(137)));
         }
         return true;
     }
@@ -183,7 +225,7 @@ final class Machine {
     /// Of every other job each worker saves a part.
     private void saved(Work work) {
         WorkerKey key = work.key();
-        if (live.get(key) != work) {
+        if (live.get(key) != work || blocked.contains(key)) {
             return;
         }
         long step = key.epoch() * STEPS_AN_EPOCH + saves.merge(key, 1, Integer::sum);
@@ -228,22 +270,36 @@ final class Machine {
 
     /// Kills everything at once, shims included: nobody tells of an exit code.
     void killAll() {
+        blocked.clear();
         kill(_ -> true);
     }
 
     void kill(Predicate<WorkerKey> chosen) {
         for (Work work : List.copyOf(live.values())) {
             if (chosen.test(work.key())) {
-                end(work, KILLED);
+                kill(work, KILLED);
             }
         }
     }
 
+    private void kill(Work work, WorkerExit exit) {
+        if (blocked.contains(work.key()) && killed.add(work.key())) {
+            watcher.killed(work.key());
+        }
+        end(work, exit);
+    }
+
+    private void unblock(Work work) {
+        blocked.remove(work.key());
+        end(work, WorkerExit.ofCode(137));
+    }
+
     private void end(Work work, WorkerExit exit) {
-        if (live.get(work.key()) != work) {
+        if (live.get(work.key()) != work || blocked.contains(work.key())) {
             return;
         }
         live.remove(work.key());
+        killed.remove(work.key());
         exits.put(work.key(), exit);
         exitedAt.put(work.key(), clock.getAsLong());
         watcher.ended(number, work.key());

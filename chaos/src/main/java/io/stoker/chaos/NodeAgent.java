@@ -15,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -53,7 +51,8 @@ final class NodeAgent implements Machine.Ears {
     private final Runnable died;
     private final Consumer<String> notes;
     private final AgentCore core;
-    private final Set<WorkerKey> starting = new TreeSet<>();
+    private final SlowStarts starts;
+    private final StuckCheck stuck;
     private Optional<Connection> connection = Optional.empty();
     private long stream;
     private long tickAt = Long.MAX_VALUE;
@@ -82,6 +81,8 @@ final class NodeAgent implements Machine.Ears {
         this.machine = machine;
         this.memory = memory;
         this.dial = dial;
+        this.starts = new SlowStarts(program, machine, input -> step(ANY_STREAM, input));
+        this.stuck = new StuckCheck(program, machine);
         this.clock = clock;
         AgentCore.Settings usual = AgentCore.Settings.DEFAULT;
         var settings =
@@ -174,9 +175,11 @@ final class NodeAgent implements Machine.Ears {
         if (core.registered()
                 && input instanceof AgentInput.Heard heard
                 && heard.term() >= memory.newestTerm
-                && heard.word() instanceof AgentInput.StopOrdered stop
-                && machine.runs(stop.key())) {
-            expectEnd(stop.key());
+                && heard.word() instanceof AgentInput.StopOrdered stop) {
+            starts.stopOrdered(stop.key());
+            if (machine.runs(stop.key())) {
+                expectEnd(stop.key());
+            }
         }
         List<AgentAction> actions = core.step(clock.getAsLong(), input);
         for (AgentAction action : actions) {
@@ -202,7 +205,7 @@ final class NodeAgent implements Machine.Ears {
         Runnable check =
                 () ->
                         Violation.require(
-                                !machine.runs(key),
+                                !machine.runs(key) || machine.survivesKill(key),
                                 "stops: rank %d of job %d outlives its grace",
                                 key.rank(),
                                 key.jobId());
@@ -294,6 +297,7 @@ final class NodeAgent implements Machine.Ears {
     }
 
     private void carryOut(AgentAction action) {
+        stuck.see(action);
         switch (action) {
             case AgentAction.OpenStream(String controller) -> open(controller);
             case AgentAction.CloseStream _ -> {
@@ -310,11 +314,7 @@ final class NodeAgent implements Machine.Ears {
                     launch(launch.order());
                 }
             }
-            case AgentAction.AbortStart(var key, var exit) -> {
-                if (starting.remove(key)) {
-                    later(new AgentInput.WorkerDown(key, exit));
-                }
-            }
+            case AgentAction.AbortStart(var key, var exit) -> starts.abort(key, exit);
             case AgentAction.Tell tell -> {
                 if (goesOn() && !machine.tell(tell.key(), tell.stage())) {
                     later(new AgentInput.NoticeUnheard(tell.key()));
@@ -363,13 +363,9 @@ final class NodeAgent implements Machine.Ears {
 
     private void launch(Order.StartWorker order) {
         var key = new WorkerKey(order.jobId(), order.epoch(), order.allocation().rank());
-        starting.add(key);
-        program.after(
-                5 + key.epoch() % 50,
+        starts.begin(
+                key,
                 () -> {
-                    if (!starting.remove(key)) {
-                        return;
-                    }
                     if (clock.getAsLong() >= core.leaseEndsAt()) {
                         var late = new WorkerExit(126, Cause.NODE, "this node's lease is over");
                         step(ANY_STREAM, new AgentInput.WorkerDown(key, late));

@@ -50,6 +50,8 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
                     new Share(AGENT_FROZEN, 15),
                     new Share(NODE_PAUSED, 8),
                     new Share(POWER_CUT, 8),
+                    new Share(Kind.START_HANGS, 4),
+                    new Share(Kind.UNKILLABLE, 2),
                     new Share(STREAM_BROKEN, 40),
                     new Share(CUT_OFF, 10),
                     new Share(SPLIT, 20),
@@ -133,6 +135,8 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
                             ? new Happening(at, Kind.CLOCKS_STEP, 0, 0, 3_600_000)
                             : new Happening(at, kind, controller, 0, millis - 1_500);
             case DISK_SLOW -> new Happening(at, kind, controller, 20 * (1 + small), millis);
+            case START_HANGS, UNKILLABLE ->
+                    new Happening(at, kind, node, 0, 15_000 * small + millis);
             case STREAM_BROKEN -> new Happening(at, kind, node, 0, 0);
             case CUT_OFF -> new Happening(at, kind, host, 0, millis);
             case SPLIT ->

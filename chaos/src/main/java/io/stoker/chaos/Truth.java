@@ -310,6 +310,11 @@ final class Truth implements Machine.Watcher {
         excused.remove(key);
     }
 
+    @Override
+    public void killed(WorkerKey key) {
+        processes.remove(key);
+    }
+
     /// {@return workers that run somewhere}
     int running() {
         return processes.size();

@@ -27,6 +27,24 @@ public enum PlantedBug {
             1,
             "a repeated report of an exit counts again",
             gives("control.decide.AttemptDecisions", "exited", "exited", 0)),
+    HUNG_START_KEPT(
+            1,
+            "a start that hangs is waited for without end",
+            skips("agent.core.Deadlines", "expire", "abort")),
+    SLOW_START_REFUSED(
+            1,
+            "a start is given up although it makes progress",
+            skips("agent.core.Workers", "progress", "starting")),
+    STOP_WAITS_FOR_START(
+            1, "a stop waits for a start that hangs", skips("agent.core.Workers", "ask", "abort")),
+    STOP_WITHOUT_DEADLINE(
+            1,
+            "a process that survives KILL is not reported",
+            skips("agent.core.Workers", "pressOn", "killed")),
+    STUCK_NODE_NOT_DRAINED(
+            1,
+            "a node with a stuck worker stays in service",
+            gives("model.health.NodeCheck", "withWaits", "isEmpty", 1)),
     OUTAGE_CHARGED(
             1,
             "a job is charged until its exit is reported",
