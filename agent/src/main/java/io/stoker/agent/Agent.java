@@ -93,6 +93,12 @@ public final class Agent implements AutoCloseable {
     private final TaskQueue disk = new TaskQueue("stoker-agent-disk");
     private final TaskQueue served = new TaskQueue("stoker-agent-requests");
     private final ScheduledExecutorService timer;
+
+    /// Not the shared timer: jobs' outputs may lie on a share that hangs.
+    private final ScheduledExecutorService pruner =
+            new ScheduledThreadPoolExecutor(
+                    1, Thread.ofPlatform().daemon().name("stoker-prune").factory());
+
     private final BlockingQueue<Heard> heard = new LinkedBlockingQueue<>();
 
     private final KnownWorkers known = new KnownWorkers();
@@ -102,7 +108,7 @@ public final class Agent implements AutoCloseable {
         this.config = config;
         this.directory = DataDirectory.open(config.dataDirectory());
         this.journal = new AgentJournal(directory.journal());
-        // Two threads: deleting old workers' files may keep one busy for long.
+        // Two threads: deleting old uploads may keep one busy for long.
         this.timer =
                 new ScheduledThreadPoolExecutor(
                         2, Thread.ofPlatform().daemon().name("stoker-agent-timer").factory());
@@ -203,7 +209,7 @@ public final class Agent implements AutoCloseable {
                         slurm,
                         tunnels,
                         pulls,
-                        jobs -> timer.execute(() -> oldFiles.prune(jobs)),
+                        jobs -> pruner.execute(() -> oldFiles.prune(jobs)),
                         list -> SecureLines.learn(config.credentials(), list));
         var speaker =
                 new Wire.Speaker(
@@ -241,7 +247,7 @@ public final class Agent implements AutoCloseable {
                                 this::tell),
                         new WorkerSignals(processes, inside, lease.table(), this::tell),
                         stalls);
-        Periodic.schedule(timer, oldFiles::prune, 30, 600, TimeUnit.SECONDS);
+        Periodic.schedule(pruner, oldFiles::prune, 30, 600, TimeUnit.SECONDS);
         pulls.pruneUnused(timer, running);
     }
 
@@ -442,6 +448,7 @@ public final class Agent implements AutoCloseable {
         logs.close();
         checkpoints.close();
         timer.shutdownNow();
+        pruner.shutdownNow();
         lease.handOver(!running.isEmpty());
         lease.close();
         cgroups.removeParents();

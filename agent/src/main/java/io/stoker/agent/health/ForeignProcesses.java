@@ -5,7 +5,9 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Tells the processes of jobs from others. It finds mistakes, not a process that hides.
 final class ForeignProcesses {
@@ -20,15 +22,18 @@ final class ForeignProcesses {
         if (process.isEmpty() || read(pid, "comm").startsWith("nvidia-cuda-mps")) {
             return false;
         }
-        for (int i = 0; i < MAX_ANCESTORS && process.isPresent(); i++) {
-            long id = process.get().pid();
-            if (id == ProcessHandle.current().pid()
-                    || ("\0" + read(id, "environ")).contains("\0STOKER_JOB_ID=")) {
-                return false;
-            }
-            process = process.get().parent();
-        }
-        return true;
+        List<Long> ancestors =
+                Stream.iterate(
+                                process,
+                                Optional::isPresent,
+                                one -> one.flatMap(ProcessHandle::parent))
+                        .limit(MAX_ANCESTORS)
+                        .map(one -> one.orElseThrow().pid())
+                        .toList();
+        // Environments last: reading that of a worker which hangs can block.
+        return !ancestors.contains(ProcessHandle.current().pid())
+                && ancestors.reversed().stream()
+                        .noneMatch(id -> ("\0" + read(id, "environ")).contains("\0STOKER_JOB_ID="));
     }
 
     private static String read(long pid, String file) {

@@ -193,7 +193,8 @@ record WorkerLaunch(
                                 variables,
                                 WorkerEnvironment.argv(order.spec().workload())));
         if (user.isPresent()) {
-            start.step(OWN_FILES, directory.path(), JobUser.CHOWN_TIMEOUT.toMillis());
+            boolean many = restored.isPresent() || unpacked.get() > 0;
+            start.step(OWN_FILES, directory.path(), many ? JobUser.CHOWN_TIMEOUT.toMillis() : 0);
             hand(user.get(), order, directory, checkpoints);
             start.step("its home directory", user.get().account().home());
             user.get().name(variables, order.spec().environment(), directory.work());
