@@ -149,6 +149,19 @@ class FailingNodeTest {
     }
 
     @Test
+    void aMistypedPathWaitsForNoDrainedOrLostNode() {
+        nodes(3);
+        broken(3, REFUSED);
+        t.ask(new Command.DrainNode(t.now, 1, "root", "repair"));
+        t.ask(new Command.LoseNode(t.now, 2, "off"));
+        long job = t.submit(JOB);
+
+        pass(1);
+
+        assertThat(t.stateOf(job)).isEqualTo(JobState.FAILED);
+    }
+
+    @Test
     void aJobPassesABrokenRackToReachAnIdleNode() {
         nodes(20);
         broken(16, REFUSED);

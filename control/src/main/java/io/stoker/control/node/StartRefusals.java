@@ -10,6 +10,7 @@ import io.stoker.model.FailingNodesChanged;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeFaultEvent;
+import io.stoker.model.NodeState;
 import io.stoker.model.PendingReason;
 import io.stoker.model.WorkerState;
 import io.stoker.model.feature.RefusedNodes;
@@ -29,6 +30,7 @@ import java.util.TreeSet;
 public final class StartRefusals {
 
     private static final long MIN_RETRY_MILLIS = 5 * 60_000;
+    private static final long MAX_AWAY_MILLIS = 3_600_000;
 
     /// Bounds on how many refusals of a job that has never run are put down to broken nodes.
     private static final int MIN_BROKEN_NODES = 2;
@@ -71,8 +73,13 @@ public final class StartRefusals {
                         MAX_BROKEN_NODES);
         // A likely typo still tries idle nodes, but neither waits for busy ones nor preempts there.
         boolean mayWait = hasRun || ids.size() <= plausible;
-        if (ids.size() < RefusedNodes.MAX_NODES
-                && fitsWithout(state, job.spec(), mayWait ? ids : withBusy(state, job, ids))) {
+        var unusable = new ArrayList<>(ids);
+        for (Node node : state.knownNodes()) {
+            if (isAway(node, at, hasRun) || !mayWait && isBusy(node, job)) {
+                unusable.add(node.id());
+            }
+        }
+        if (ids.size() < RefusedNodes.MAX_NODES && fitsWithout(state, job.spec(), unusable)) {
             keepOff(at, job, ids, true, events);
             return true;
         }
@@ -159,17 +166,18 @@ public final class StartRefusals {
         return List.copyOf(nodes);
     }
 
-    private static List<Integer> withBusy(ClusterState state, Job job, List<Integer> ids) {
-        var all = new ArrayList<>(ids);
-        for (Node node : state.knownNodes()) {
-            if (!node.open()
-                    || node.holders().stream()
-                            .anyMatch(worker ->
-                                    worker.job() != job && worker.state() != WorkerState.ORDERED)) {
-                all.add(node.id());
-            }
-        }
-        return all;
+    private static boolean isBusy(Node node, Job job) {
+        return node.holders().stream()
+                .anyMatch(worker -> worker.job() != job && worker.state() != WorkerState.ORDERED);
+    }
+
+    /// Work that has run before waits for a node that may be back soon.
+    private static boolean isAway(Node node, long at, boolean hasRun) {
+        boolean lost = node.state() == NodeState.LOST;
+        return hasRun
+                ? lost && at - node.stateSince() > MAX_AWAY_MILLIS
+                        || node.drained() && !Quarantine.automatic(node)
+                : lost || node.drained();
     }
 
     private static void keepOff(

@@ -215,6 +215,10 @@ public final class Node {
         return state == NodeState.LOST || leaseExpiredAt != 0;
     }
 
+    public long stateSince() {
+        return stateSince;
+    }
+
     public DrainSource drainSource() {
         return drainSource;
     }
