@@ -41,7 +41,7 @@ class MessageMatchingTest {
                     "NodeUploads.java",
                     "OutOfMemoryFilter.java",
                     "PodReader.java",
-                    "ProcessWorkers.java",
+                    "WorkerStarts.java",
                     "RatisJournal.java",
                     "Recommendation.java",
                     "SavedLog.java",

@@ -188,10 +188,6 @@ public final class Node {
         return featureLevel >= FeatureLevel.ACCOUNTS;
     }
 
-    public long stateSince() {
-        return stateSince;
-    }
-
     public NodeState state() {
         return state;
     }
