@@ -52,7 +52,7 @@ final class NodeAgent implements Machine.Ears {
     private final Consumer<String> notes;
     private final AgentCore core;
     private final SlowStarts starts;
-    private final StuckCheck stuck;
+
     private Optional<Connection> connection = Optional.empty();
     private long stream;
     private long tickAt = Long.MAX_VALUE;
@@ -82,7 +82,7 @@ final class NodeAgent implements Machine.Ears {
         this.memory = memory;
         this.dial = dial;
         this.starts = new SlowStarts(program, machine, input -> step(ANY_STREAM, input));
-        this.stuck = new StuckCheck(program, machine);
+
         this.clock = clock;
         AgentCore.Settings usual = AgentCore.Settings.DEFAULT;
         var settings =
@@ -297,7 +297,7 @@ final class NodeAgent implements Machine.Ears {
     }
 
     private void carryOut(AgentAction action) {
-        stuck.see(action);
+        starts.see(action);
         switch (action) {
             case AgentAction.OpenStream(String controller) -> open(controller);
             case AgentAction.CloseStream _ -> {

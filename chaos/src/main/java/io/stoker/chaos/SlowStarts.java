@@ -1,11 +1,15 @@
 package io.stoker.chaos;
 
+import io.stoker.agent.core.AgentAction;
 import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.chaos.world.Program;
+import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerExit;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /// The starts of one life of an agent, as `WorkerStarts` runs them. Some hang, and some are slow
@@ -13,13 +17,14 @@ import java.util.function.Consumer;
 /// second.
 final class SlowStarts {
     /// The agent's deadline, its allowance after a pause, and a slow clock.
-    static final long DEADLINE_MILLIS = 38_000;
+    private static final long DEADLINE_MILLIS = 38_000;
 
     private static final long PROGRESS_MILLIS = 2_000;
     private static final long SLOW_MILLIS = 44_000;
     private static final long TICK_MILLIS = 1_000;
 
     private final Program agent;
+    private final Set<WorkerKey> overdue = new TreeSet<>();
     private final Machine machine;
     private final Consumer<AgentInput> core;
 
@@ -88,6 +93,32 @@ final class SlowStarts {
                     key.rank(),
                     key.jobId());
             agent.after(0, () -> core.accept(new AgentInput.WorkerDown(key, exit)));
+        }
+    }
+
+    /// Checks that heartbeats report each process that has survived KILL for too long.
+    void see(AgentAction action) {
+        if (action instanceof AgentAction.Tell tell && tell.stage() == AgentAction.Stage.KILL) {
+            countDown(tell.key(), DEADLINE_MILLIS);
+        } else if (action instanceof AgentAction.Say(AgentAction.Message.Heartbeat beat)) {
+            overdue.removeIf(key -> !machine.runs(key));
+            for (WorkerKey key : overdue) {
+                var worker = new RunningWorker(key.jobId(), key.epoch(), key.rank());
+                Violation.require(
+                        beat.waits().stream()
+                                .anyMatch(one -> one.stuck() && one.worker().equals(worker)),
+                        "stops: rank %d of job %d survives KILL, and is not reported",
+                        key.rank(),
+                        key.jobId());
+            }
+        }
+    }
+
+    private void countDown(WorkerKey key, long leftMillis) {
+        if (leftMillis <= 0) {
+            overdue.add(key);
+        } else if (machine.runs(key)) {
+            agent.after(TICK_MILLIS, () -> countDown(key, leftMillis - TICK_MILLIS));
         }
     }
 }
