@@ -44,7 +44,7 @@ public enum PlantedBug {
     STUCK_NODE_NOT_DRAINED(
             1,
             "a node with a stuck worker stays in service",
-            gives("model.health.NodeCheck", "withWaits", "isEmpty", 1)),
+            gives("control.repair.Repairs", "drainCommands", "mayDrain", 0)),
     OUTAGE_CHARGED(
             1,
             "a job is charged until its exit is reported",

@@ -1,6 +1,6 @@
 package io.stoker.control.node;
 
-import io.stoker.control.state.Attempt;
+import io.stoker.control.repair.OrderDeadlines;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
@@ -12,7 +12,6 @@ import io.stoker.model.GangPlacement;
 import io.stoker.model.NodeState;
 import io.stoker.model.Plan;
 import io.stoker.model.Realm;
-import io.stoker.model.WorkerState;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.reservation.Claims;
 import io.stoker.scheduler.rule.Run;
@@ -63,7 +62,8 @@ public final class StalledClaims {
                         .equals(gang.workers())) {
             return Optional.empty();
         }
-        if (!job.attempts().isEmpty() && isOverdue(now, state, job.attempts().getLast())) {
+        if (!job.attempts().isEmpty()
+                && OrderDeadlines.isOverdue(now, state, job.attempts().getLast())) {
             return Optional.of("the stop of its last attempt is overdue");
         }
         Map<Integer, List<Allocation>> byNode =
@@ -85,7 +85,7 @@ public final class StalledClaims {
         if (node.state() == NodeState.SUSPECT && now - node.stateSince() >= SILENCE_MILLIS) {
             return Optional.of("node %s is silent".formatted(node.spec().name()));
         }
-        List<Worker> stuck = overdueStops(now, state, node);
+        List<Worker> stuck = OrderDeadlines.overdueStops(now, state, node);
         if (stuck.isEmpty()) {
             return Optional.empty();
         }
@@ -117,28 +117,8 @@ public final class StalledClaims {
                 running.stopping().stream()
                         .filter(gang -> gang.job().spec().queue().equals(job.spec().queue()))
                         .toList();
-        return own.isEmpty() || !own.stream().allMatch(gang -> isOverdue(now, gang))
+        return own.isEmpty() || !own.stream().allMatch(gang -> gang.isOverdue(now))
                 ? Optional.empty()
                 : Optional.of("the stop of job %d is overdue".formatted(own.getFirst().jobId()));
-    }
-
-    /// {@return the workers of a node that should have ended long ago}
-    public static List<Worker> overdueStops(long now, ClusterState state, Node node) {
-        return node.holders().stream()
-                .filter(one ->
-                        one.state() == WorkerState.STOPPING && isOverdue(now, state, one.attempt()))
-                .toList();
-    }
-
-    private static boolean isOverdue(long now, ClusterState state, Attempt attempt) {
-        return state.scheduling()
-                .running()
-                .find(attempt.epoch())
-                .filter(gang -> isOverdue(now, gang))
-                .isPresent();
-    }
-
-    private static boolean isOverdue(long now, RunningGang gang) {
-        return !gang.overdue(now, RunningGang.OVERDUE_MILLIS).isEmpty();
     }
 }

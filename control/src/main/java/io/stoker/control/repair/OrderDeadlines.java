@@ -1,6 +1,6 @@
 package io.stoker.control.repair;
 
-import io.stoker.control.node.StalledClaims;
+import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
@@ -106,11 +106,27 @@ public final class OrderDeadlines {
     /// {@return whether a node has a worker that may have caused such a drain, also under another
     /// leader}
     static boolean anyOverdue(long now, ClusterState state, Node node) {
-        return !StalledClaims.overdueStops(now, state, node).isEmpty()
+        return !overdueStops(now, state, node).isEmpty()
                 || node.holders().stream()
                         .anyMatch(one ->
                                 one.state() == WorkerState.ORDERED
                                         && now - one.heldFrom()
                                                 > START_MILLIS + RunningGang.OVERDUE_MILLIS);
+    }
+
+    /// {@return the workers of a node that should have ended long ago}
+    public static List<Worker> overdueStops(long now, ClusterState state, Node node) {
+        return node.holders().stream()
+                .filter(one ->
+                        one.state() == WorkerState.STOPPING && isOverdue(now, state, one.attempt()))
+                .toList();
+    }
+
+    public static boolean isOverdue(long now, ClusterState state, Attempt attempt) {
+        return state.scheduling()
+                .running()
+                .find(attempt.epoch())
+                .filter(gang -> gang.isOverdue(now))
+                .isPresent();
     }
 }

@@ -265,6 +265,10 @@ public final class RunningGang {
         return live() ? leavers() : held;
     }
 
+    public boolean isOverdue(long now) {
+        return !overdue(now, OVERDUE_MILLIS).isEmpty();
+    }
+
     /// Takes note of the end that is foreseen now.
     public void expectEnd() {
         expectedEndAt = foreseeEnd();

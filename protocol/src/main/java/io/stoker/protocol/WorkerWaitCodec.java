@@ -1,7 +1,6 @@
-package io.stoker.protocol.health;
+package io.stoker.protocol;
 
 import io.stoker.model.health.WorkerWait;
-import io.stoker.protocol.WordsCodec;
 import io.stoker.protocol.proto.SlowWorkers;
 import java.util.List;
 
