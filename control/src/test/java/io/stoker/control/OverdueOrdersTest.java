@@ -2,12 +2,10 @@ package io.stoker.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.stoker.control.forecast.ForecastRun;
-import io.stoker.control.forecast.RunTimeDraws;
-import io.stoker.control.forecast.RunTimeHistory;
+import io.stoker.control.forecast.Forecast;
+import io.stoker.control.forecast.StartEstimate;
 import io.stoker.control.repair.Repairs;
 import io.stoker.control.replica.AgentProtocol;
-import io.stoker.control.state.Forks;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
@@ -24,7 +22,6 @@ import io.stoker.model.health.NodeCheck;
 import io.stoker.model.health.WorkerWait;
 import io.stoker.model.reason.DrainSource;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -121,21 +118,19 @@ class OverdueOrdersTest {
         cluster(FeatureLevel.NEWEST, 1);
         cancelled();
         long next = t.submit(JOB);
-        assertThat(forecast()).containsKey(next);
+        StartEstimate early = forecast(next);
+        assertThat(early.p90At()).hasValue(t.now);
 
         t.pass(15_000);
 
-        assertThat(forecast()).isEmpty();
+        assertThat(early.isMissed(t.now)).isTrue();
+        assertThat(forecast(next).p10At()).isEmpty();
     }
 
-    private Map<Long, Long> forecast() {
-        var run =
-                new ForecastRun(
-                        Forks.forPlanning(t.state()),
-                        new RunTimeDraws(RunTimeHistory.of(List.of()), 1),
-                        t.now);
-        assertThat(run.runOut(10_000)).isTrue();
-        return run.startedAt();
+    private StartEstimate forecast(long job) {
+        return Forecast.over(t.state().image(), t.now, Forecast.DEFAULT_STEPS)
+                .waiting(job)
+                .orElseThrow();
     }
 
     @ParameterizedTest

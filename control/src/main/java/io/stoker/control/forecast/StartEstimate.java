@@ -20,6 +20,14 @@ public record StartEstimate(
         Optional<String> expired,
         long madeAt) {
 
+    private static final long LATE_MILLIS = 5_000;
+
+    /// {@return whether a job that still waits has missed even the latest time, as behind a stuck
+    /// worker}
+    public boolean isMissed(long now) {
+        return p90At.isPresent() && now > p90At.getAsLong() + LATE_MILLIS;
+    }
+
     /// {@return what the estimate rests on, for people}
     public String basisWords() {
         StringBuilder words = new StringBuilder();

@@ -85,7 +85,7 @@ public final class EstimateRoutes implements ResourceApi {
     /// {@return when a waiting job is expected to start: the newest estimate, or one made now}
     private Optional<StartEstimate> start(long jobId) {
         Optional<StartEstimate> known = controller.views().estimate(jobId);
-        if (known.isPresent()) {
+        if (known.isPresent() && !known.get().isMissed(controller.now())) {
             return known;
         }
         StateImage image = Asking.await(controller.image());

@@ -92,7 +92,8 @@ public final class JobShape {
                 flags(job),
                 waits
                         ? views.estimate(job.id())
-                                .filter(_ -> Reasons.foreseeable(views, job))
+                                .filter(one ->
+                                        !one.isMissed(now) && Reasons.foreseeable(views, job))
                                 .map(start -> estimate(start, now))
                                 .orElse(null)
                         : null,
