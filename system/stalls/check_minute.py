@@ -75,7 +75,6 @@ def never_runs_twice(name: str, fault: AbstractContextManager[None]) -> None:
     await_in_service("n3")
     assert len(writers(name)) == 2, writers(name)
     assert "node n3 is lost" in log("head") and "node n3 has returned" in log("head")
-    print(status(job)["attempts"][0]["message"])
     output("ada", "cancel", job)
 
 

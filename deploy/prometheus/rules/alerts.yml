@@ -35,6 +35,13 @@ groups:
         annotations:
           summary: "The leader changes again and again"
           runbook: docs/operate/alerts.md#stokerleaderflapping
+      - alert: StokerJournalSyncSlow
+        expr: stoker_journal_sync_seconds > 1
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} takes over a second for a journal entry"
+          runbook: docs/operate/alerts.md#stokerjournalsyncslow
       - alert: StokerTargetDown
         expr: up{job=~"stoker-.*"} == 0
         for: 5m
@@ -88,6 +95,34 @@ groups:
         annotations:
           summary: "More than a tenth of the nodes of {{ $labels.pool }} are lost"
           runbook: docs/operate/alerts.md#stokernodeslost
+      - alert: StokerNodesSuspected
+        expr: sum by (pool) (stoker_nodes{state="suspect"} and on (instance) stoker_leader == 1) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Nodes of {{ $labels.pool }} are silent, and their jobs wait for them"
+          runbook: docs/operate/alerts.md#stokernodessuspected
+      - alert: StokerAgentsStalled
+        expr: sum by (cause) (stoker_stalled_agents and on (instance) stoker_leader == 1) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Agents are stalled: {{ $labels.cause }}"
+          runbook: docs/operate/alerts.md#stokeragentsstalled
+      - alert: StokerWorkersStuck
+        expr: sum(stoker_stuck_workers and on (instance) stoker_leader == 1) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Workers do not end, and keep their GPUs"
+          runbook: docs/operate/alerts.md#stokerworkersstuck
+      - alert: StokerStartsRefused
+        expr: sum by (node) (increase(stoker_refused_starts_total[10m]) and on (instance) stoker_leader == 1) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} keeps refusing to start workers"
+          runbook: docs/operate/alerts.md#stokerstartsrefused
       - alert: StokerAgentDisconnected
         expr: stoker_agent_registered == 0
         for: 5m

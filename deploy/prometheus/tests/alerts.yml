@@ -35,6 +35,14 @@ tests:
     promql_expr_test:
       - {eval_time: 12m, expr: *firing, exp_samples: []}
       - {eval_time: 15m, expr: *firing, exp_samples: [{labels: '{alertname="StokerLeaderFlapping"}', value: 1}]}
+  - name: StokerJournalSyncSlow
+    interval: 1m
+    input_series:
+      - {series: 'stoker_leader{instance="c1"}', values: 1x200}
+      - {series: 'stoker_journal_sync_seconds', values: 0.2x10 2x20}
+    promql_expr_test:
+      - {eval_time: 13m, expr: *firing, exp_samples: []}
+      - {eval_time: 15m, expr: *firing, exp_samples: [{labels: '{alertname="StokerJournalSyncSlow"}', value: 1}]}
   - name: StokerTargetDown
     interval: 1m
     input_series:
@@ -88,6 +96,38 @@ tests:
     promql_expr_test:
       - {eval_time: 10m, expr: *firing, exp_samples: []}
       - {eval_time: 17m, expr: *firing, exp_samples: [{labels: '{alertname="StokerNodesLost"}', value: 1}]}
+  - name: StokerNodesSuspected
+    interval: 1m
+    input_series:
+      - {series: 'stoker_leader{instance="c1"}', values: 1x200}
+      - {series: 'stoker_nodes{pool="real",state="suspect",instance="c1"}', values: 0x5 1 0x3 1x20}
+    promql_expr_test:
+      - {eval_time: 7m, expr: *firing, exp_samples: []}
+      - {eval_time: 13m, expr: *firing, exp_samples: [{labels: '{alertname="StokerNodesSuspected"}', value: 1}]}
+  - name: StokerAgentsStalled
+    interval: 1m
+    input_series:
+      - {series: 'stoker_leader{instance="c1"}', values: 1x200}
+      - {series: 'stoker_stalled_agents{cause="disk",instance="c1"}', values: 0x10 1x20}
+    promql_expr_test:
+      - {eval_time: 12m, expr: *firing, exp_samples: []}
+      - {eval_time: 14m, expr: *firing, exp_samples: [{labels: '{alertname="StokerAgentsStalled"}', value: 1}]}
+  - name: StokerWorkersStuck
+    interval: 1m
+    input_series:
+      - {series: 'stoker_leader{instance="c1"}', values: 1x200}
+      - {series: 'stoker_stuck_workers{instance="c1"}', values: 0x10 1x20}
+    promql_expr_test:
+      - {eval_time: 12m, expr: *firing, exp_samples: []}
+      - {eval_time: 14m, expr: *firing, exp_samples: [{labels: '{alertname="StokerWorkersStuck"}', value: 1}]}
+  - name: StokerStartsRefused
+    interval: 1m
+    input_series:
+      - {series: 'stoker_leader{instance="c1"}', values: 1x200}
+      - {series: 'stoker_refused_starts_total{node="n1",instance="c1"}', values: 0x2 1x20 2+1x30}
+    promql_expr_test:
+      - {eval_time: 20m, expr: *firing, exp_samples: []}
+      - {eval_time: 42m, expr: *firing, exp_samples: [{labels: '{alertname="StokerStartsRefused"}', value: 1}]}
   - name: StokerAgentDisconnected
     interval: 1m
     input_series:

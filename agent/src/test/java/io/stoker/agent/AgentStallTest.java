@@ -235,4 +235,14 @@ class AgentStallTest {
         assertThat(exited.getMessage()).contains("the agent was paused for");
         controller.await("the pause", said -> said.getHeartbeat().getPauseMillis() > 0);
     }
+
+    @Test
+    void aSilentConnectionIsReplaced() {
+        startAgent();
+
+        controller.seesHeartbeats(false);
+
+        controller.awaitRegistration(2);
+        assertThat(controller.connections).hasValueGreaterThan(1);
+    }
 }

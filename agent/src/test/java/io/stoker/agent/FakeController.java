@@ -1,7 +1,9 @@
 package io.stoker.agent;
 
+import io.grpc.Attributes;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
+import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
@@ -34,12 +36,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /// A controller that takes every registration, answers what it is told to answer, and remembers
 /// what agents said.
 final class FakeController extends AgentsGrpc.AgentsImplBase implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 30;
+
+    final AtomicInteger connections = new AtomicInteger();
 
     private final String name = "fake-" + UUID.randomUUID();
     private final long leaseMillis;
@@ -59,7 +64,19 @@ final class FakeController extends AgentsGrpc.AgentsImplBase implements AutoClos
 
     private Server listen() {
         try {
-            return InProcessServerBuilder.forName(name).addService(this).build().start();
+            var counter =
+                    new ServerTransportFilter() {
+                        @Override
+                        public Attributes transportReady(Attributes attributes) {
+                            connections.incrementAndGet();
+                            return attributes;
+                        }
+                    };
+            return InProcessServerBuilder.forName(name)
+                    .addTransportFilter(counter)
+                    .addService(this)
+                    .build()
+                    .start();
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }

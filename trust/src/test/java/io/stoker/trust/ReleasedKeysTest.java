@@ -1,5 +1,7 @@
 package io.stoker.trust;
 
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -163,4 +165,14 @@ class ReleasedKeysTest {
                     .isEqualTo(Files.readString(ca.resolve("ca.pem")));
         }
     }
+
+@Test
+void aWriteThatIsStalledUnderTheLockBlocksNoHandshake() throws Exception {
+var seconds = new AtomicLong();
+Credentials credentials = Credentials.open(folder.resolve("keys/controller"), ca, () -> CLOCK.instant().plusSeconds(seconds.addAndGet(2)), _ -> {});
+
+synchronized (credentials) {
+assertThat(CompletableFuture.supplyAsync(credentials::certificate).get()).isEqualTo(controller().certificate());
+}
+}
 }
