@@ -30,6 +30,8 @@ def install(**more: str) -> None:
     """Afterwards the head has its own /opt and /var/lib, which may hide the checkout."""
     shutil.copy(os.environ["STOKER_ARCHIVE"], TOP)
     commands = re.findall(r"^both\$ (.*)", lab.PAGE.read_text(), re.MULTILINE)
+    # Five daemons share this machine, and their optimizing compilers would take most of it.
+    machines.VARIABLES["STOKER_JAVA_OPTS"] = "-XX:TieredStopAtLevel=1"
     machines.create(**more)
     for machine, address in machines.ADDRESSES.items():
         on(machine, "\n".join(one for one in commands if not one.endswith("optimize")))

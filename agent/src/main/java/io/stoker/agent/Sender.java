@@ -49,10 +49,13 @@ final class Sender {
                     foreignFiles
                             .describe(encoder.apply(message))
                             .thenAccept(hello -> link.sendOn(one.stream(), hello));
-            case Message.Heartbeat _, Message.WitnessAnswer _, Message.PlannedStop _ ->
+            case Message.Heartbeat _,
+                    Message.WitnessAnswer _,
+                    Message.PlannedStop _,
+                    Message.GpuFault _ ->
                     link.send(encoder.apply(message));
             case Message.AcceptWitnesses _ -> lease.afterSave(() -> write(one));
-            case Message.Started _, Message.GpuFault _ -> report(one, true);
+            case Message.Started _ -> report(one, true);
             case Message.Exited exited -> report(one, exited.exit().refused());
             case Message.Checkpoint _ -> report(one, false);
         }

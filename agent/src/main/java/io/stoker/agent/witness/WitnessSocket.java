@@ -21,7 +21,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -43,7 +43,7 @@ public final class WitnessSocket implements AutoCloseable {
     private final Map<Integer, Seal> witnesses = new ConcurrentHashMap<>();
     private final Map<Integer, SocketAddress> askers = new ConcurrentHashMap<>();
     private final Map<String, InetAddress> resolved = new ConcurrentHashMap<>();
-    private final Set<String> resolving = ConcurrentHashMap.newKeySet();
+    private final Map<String, CompletableFuture<Void>> lookUps = new ConcurrentHashMap<>();
     private final Executor resolvers =
             TaskQueue.pool("stoker-resolver", 2 * NodeLease.MAX_WITNESSES, Integer.MAX_VALUE);
     private final Executor sender = TaskQueue.pool("stoker-datagrams", 1, MAX_UNSENT);
@@ -112,21 +112,24 @@ public final class WitnessSocket implements AutoCloseable {
         if (known != null) {
             send(new InetSocketAddress(known, port), sealed);
         }
-        if (resolving.add(host)) {
-            resolvers.execute(() -> resolveAndSend(host, port, sealed));
-        }
+        lookUps.compute(
+                        host,
+                        (_, last) ->
+                                last == null || last.isDone()
+                                        ? CompletableFuture.runAsync(() -> resolve(host), resolvers)
+                                        : last)
+                .thenRun(() -> {
+                    if (resolved.get(host) instanceof InetAddress found && !found.equals(known)) {
+                        send(new InetSocketAddress(found, port), sealed);
+                    }
+                });
     }
 
-    private void resolveAndSend(String host, int port, Sealed sealed) {
+    private void resolve(String host) {
         try {
-            InetAddress found = InetAddress.getByName(host);
-            if (!found.equals(resolved.put(host, found))) {
-                send(new InetSocketAddress(found, port), sealed);
-            }
+            resolved.put(host, InetAddress.getByName(host));
         } catch (UnknownHostException unknown) {
             LOG.debug("cannot resolve the witness {}", host);
-        } finally {
-            resolving.remove(host);
         }
     }
 
