@@ -30,7 +30,7 @@ public enum PlantedBug {
     HUNG_START_KEPT(
             1,
             "a start that hangs is waited for without end",
-            skips("agent.core.Deadlines", "expire", "abort")),
+            gives("agent.core.Deadlines", "starting", "extraMillis", 1_000_000L)),
     SLOW_START_REFUSED(
             1,
             "a start is given up although it makes progress",
@@ -40,7 +40,7 @@ public enum PlantedBug {
     STOP_WITHOUT_DEADLINE(
             1,
             "a process that survives KILL is not reported",
-            skips("agent.core.Workers", "pressOn", "killed")),
+            skips("agent.core.Deadlines", "killed", "stopping")),
     STUCK_NODE_NOT_DRAINED(
             1,
             "a node with a stuck worker stays in service",
