@@ -43,8 +43,7 @@ def slow_disks_elect_a_leader_and_keep_the_jobs() -> None:
         print(f"a new leader after {time.monotonic() - started:.1f} s")
         (new,) = leaders(others)
         cluster.SERVER = url(new)
-        for _ in range(3):
-            cluster.output("root", "submit", "--hold", "--", "true")
+        until("both nodes register", lambda: all(f"node {node} registered" in faults.log(new) for node in ("n1", "n2")))
         assert leaders(others) == [new]
 
     faults.await_state("COMPLETED", faults.submit("true"))

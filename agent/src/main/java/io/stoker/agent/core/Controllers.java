@@ -15,7 +15,7 @@ final class Controllers {
     private int turn;
     private String hint = "";
     private String called = "";
-    private String unanswered = "";
+    private final Set<String> unanswered = new LinkedHashSet<>();
     private boolean followsHint;
     private long pauseMillis;
 
@@ -80,7 +80,7 @@ final class Controllers {
     /// The leader was found, and says who the controllers are.
     void found(List<String> controllers) {
         learn(controllers);
-        unanswered = "";
+        unanswered.clear();
         pauseMillis = firstPauseMillis;
     }
 
@@ -101,12 +101,12 @@ final class Controllers {
 
     /// The controller that was called last did not answer in time.
     void timedOut() {
-        unanswered = called;
+        unanswered.add(called);
     }
 
     /// {@return whether another controller names the called one as leader after it timed out} Then
     /// it is not frozen, but needs longer to write a registration.
     boolean callsSlowLeader() {
-        return followsHint && called.equals(unanswered);
+        return followsHint && unanswered.contains(called);
     }
 }

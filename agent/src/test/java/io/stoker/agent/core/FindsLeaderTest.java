@@ -226,4 +226,15 @@ class FindsLeaderTest {
 
         assertThat(core.registered()).isTrue();
     }
+
+    @Test
+    void waitsForASlowLeaderAlsoWhileAnotherControllerIsFrozen() {
+        assertThat(called(step(new AgentInput.Begin()))).contains("a:1");
+        assertThat(nextCall()).isEqualTo("b:1");
+        assertThat(nextCall()).isEqualTo("c:1");
+
+        step(notLeader("a:1"));
+
+        assertThat(core.wakeAt() - now).isEqualTo(AgentCore.Settings.DEFAULT.answerMillis());
+    }
 }
