@@ -54,7 +54,10 @@ final class AgentSession implements AgentProtocol.Agent {
             Consumer<AgentInput> agent) {
         this.replica = replica;
         this.spec = sender.hardware().description();
-        this.health = new HealthReports(() -> sender.machine().diskFull, sender.hardware());
+        this.health =
+                new HealthReports(
+                        () -> sender.machine().diskFull || sender.machine().disk.stallNoticed(),
+                        sender.hardware());
         this.machine = sender.machine();
         this.incarnation = sender.incarnation();
         this.files = new Lineage.Claim(false, Lineage.parse(sender.lineage()), Lineage.parse(""));

@@ -10,6 +10,8 @@ import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
 import io.stoker.model.NodeImage;
 import io.stoker.model.SaveReason;
+import io.stoker.model.ServiceCommand;
+import io.stoker.model.ServiceSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -117,6 +119,12 @@ final class Faults {
             case AGENT_FROZEN ->
                     world.node(who).agent().ifPresent(one -> freeze(one.program, millis));
             case NODE_PAUSED -> world.node(who).pause(millis);
+            case NODE_DISK_STALLED -> world.node(who).machine().disk.stall(millis);
+            case MOUNT_MISSING -> {
+                world.node(who).machine().lacksMount = true;
+                time.after(millis, () -> world.node(who).machine().lacksMount = false);
+            }
+            case SERVICE -> serve(who, millis);
             case START_HANGS -> world.node(who).machine().startDelayMillis = millis;
             case UNKILLABLE -> world.node(who).machine().blockMillis = millis;
             case POWER_CUT -> {
@@ -152,6 +160,19 @@ final class Faults {
                 time.after(millis, () -> network.weather(3, 0));
             }
         }
+    }
+
+    private void serve(int replicas, long millis) {
+        ServiceSpec spec = StallTrial.service(replicas);
+        people.ask(
+                at -> new ServiceCommand.PutService(at, spec, "chaos", Optional.empty()),
+                People::requireAccepted);
+        time.after(
+                millis,
+                () ->
+                        people.ask(
+                                at -> new ServiceCommand.DeleteService(at, spec.name(), "chaos"),
+                                _ -> {}));
     }
 
     private static Command extension(long at, long job, long millis) {
@@ -228,6 +249,7 @@ final class Faults {
             Node node = world.node(number);
             node.agent().ifPresent(one -> one.program.thaw());
             node.machine().diskFull = false;
+            node.machine().lacksMount = false;
             for (Hardware.Change change : Hardware.Change.values()) {
                 node.change(change, false);
             }

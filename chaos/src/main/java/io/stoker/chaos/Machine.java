@@ -2,6 +2,7 @@ package io.stoker.chaos;
 
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.chaos.world.NodeDisk;
 import io.stoker.chaos.world.Program;
 import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
@@ -83,6 +84,11 @@ final class Machine {
     /// No worker can start while this is set.
     boolean diskFull;
 
+    /// Every start is refused while this is set, and the agent finds nothing wrong.
+    boolean lacksMount;
+
+    final NodeDisk disk;
+
     /// How long the next start hangs or crawls.
     long startDelayMillis;
 
@@ -99,6 +105,7 @@ final class Machine {
         this.number = number;
         this.seed = seed;
         this.kernel = kernel;
+        this.disk = new NodeDisk(kernel);
         this.watcher = watcher;
     }
 

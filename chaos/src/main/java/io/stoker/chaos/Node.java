@@ -3,6 +3,7 @@ package io.stoker.chaos;
 import io.stoker.agent.core.AgentCore;
 import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.chaos.world.Diary;
 import io.stoker.chaos.world.Network;
 import io.stoker.chaos.world.Program;
 import io.stoker.chaos.world.Timeline;
@@ -126,7 +127,7 @@ final class Node implements NodeAgent.Dial {
     }
 
     void startAgent() {
-        kernel.run(this::start);
+        kernel.run(() -> machine.disk.writesOf(kernel).run(this::start));
     }
 
     private void start() {

@@ -1,10 +1,12 @@
 package io.stoker.chaos;
 
 import io.stoker.agent.core.AgentAction;
+import io.stoker.agent.core.AgentAction.Message;
 import io.stoker.agent.core.AgentCore;
 import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.Predecessor;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.chaos.world.NodeDisk;
 import io.stoker.chaos.world.Program;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
@@ -52,6 +54,12 @@ final class NodeAgent implements Machine.Ears {
     private final Consumer<String> notes;
     private final AgentCore core;
     private final SlowStarts starts;
+    private final NodeDisk.Writes disk;
+
+    /// What the core knows, which the disk may not have yet.
+    private long newestTerm;
+
+    private int nodeId;
 
     private Optional<Connection> connection = Optional.empty();
     private long stream;
@@ -83,6 +91,9 @@ final class NodeAgent implements Machine.Ears {
         this.dial = dial;
         this.starts = new SlowStarts(program, machine, input -> step(ANY_STREAM, input));
 
+        this.disk = machine.disk.writesOf(program);
+        this.newestTerm = memory.newestTerm;
+        this.nodeId = memory.witnesses.nodeId();
         this.clock = clock;
         AgentCore.Settings usual = AgentCore.Settings.DEFAULT;
         var settings =
@@ -174,7 +185,7 @@ final class NodeAgent implements Machine.Ears {
         }
         if (core.registered()
                 && input instanceof AgentInput.Heard heard
-                && heard.term() >= memory.newestTerm
+                && heard.term() >= newestTerm
                 && heard.word() instanceof AgentInput.StopOrdered stop) {
             starts.stopOrdered(stop.key());
             if (machine.runs(stop.key())) {
@@ -183,8 +194,8 @@ final class NodeAgent implements Machine.Ears {
         }
         List<AgentAction> actions = core.step(clock.getAsLong(), input);
         for (AgentAction action : actions) {
-            if (program.alive()) {
-                remember(action);
+            if (program.alive() && action instanceof AgentAction.Remember fact) {
+                remember(fact);
             }
         }
         if (program.alive()) {
@@ -237,7 +248,16 @@ final class NodeAgent implements Machine.Ears {
         return program.alive();
     }
 
-    private void remember(AgentAction action) {
+    private void remember(AgentAction.Remember fact) {
+        if (fact instanceof AgentAction.RememberTerm one) {
+            newestTerm = one.term();
+        } else if (fact instanceof AgentAction.RememberWitnesses one) {
+            nodeId = one.state().nodeId();
+        }
+        disk.run(() -> write(fact));
+    }
+
+    private void write(AgentAction.Remember action) {
         switch (action) {
             case AgentAction.RememberStart one -> {
                 if (goesOn()) {
@@ -280,19 +300,7 @@ final class NodeAgent implements Machine.Ears {
                     memory.witnesses = one.state();
                 }
             }
-            case AgentAction.RememberRead _,
-                    AgentAction.AskWitness _,
-                    AgentAction.GrantLease _,
-                    AgentAction.OpenStream _,
-                    AgentAction.CloseStream _,
-                    AgentAction.Say _,
-                    AgentAction.Launch _,
-                    AgentAction.AbortStart _,
-                    AgentAction.Tell _,
-                    AgentAction.AskToSave _,
-                    AgentAction.Advise _,
-                    AgentAction.ShowGang _,
-                    AgentAction.Note _ -> {}
+            case AgentAction.RememberRead _ -> {}
         }
     }
 
@@ -306,7 +314,7 @@ final class NodeAgent implements Machine.Ears {
             }
             case AgentAction.Say say -> {
                 if (goesOn()) {
-                    connection.ifPresent(one -> one.say(say.message()));
+                    connection.ifPresent(one -> say(one, say.message()));
                 }
             }
             case AgentAction.Launch launch -> {
@@ -327,23 +335,41 @@ final class NodeAgent implements Machine.Ears {
             }
             case AgentAction.Note note -> notes.accept(note.text());
             case AgentAction.AskWitness ask ->
-                    dial.send(
-                            ask.witness().name(),
-                            new AgentInput.FromPeer(memory.witnesses.nodeId(), ask.request()));
-            case AgentAction.GrantLease(int nodeId, var grant) ->
-                    dial.reply(nodeId, new AgentInput.FromPeer(grant.witness(), grant));
-            case AgentAction.Advise _,
-                    AgentAction.RememberFault _,
-                    AgentAction.RememberLimits _,
-                    AgentAction.RememberWitnesses _,
-                    AgentAction.ShowGang _,
-                    AgentAction.RememberStart _,
-                    AgentAction.RememberExit _,
-                    AgentAction.RememberCheckpoint _,
-                    AgentAction.RememberRead _,
-                    AgentAction.RememberSeen _,
-                    AgentAction.RememberFiles _,
-                    AgentAction.RememberTerm _ -> {}
+                    dial.send(ask.witness().name(), new AgentInput.FromPeer(nodeId, ask.request()));
+            case AgentAction.GrantLease(int asker, var grant) ->
+                    afterWritesIf(
+                            grant.millis() > memory.witnesses.shortMillis(),
+                            () ->
+                                    dial.reply(
+                                            asker,
+                                            new AgentInput.FromPeer(grant.witness(), grant)));
+            case AgentAction.Advise _, AgentAction.ShowGang _, AgentAction.Remember _ -> {}
+        }
+    }
+
+    /// As `Sender` does it.
+    private void say(Connection to, Message message) {
+        boolean needsDisk =
+                switch (message) {
+                    case Message.Hello _,
+                            Message.Heartbeat _,
+                            Message.WitnessAnswer _,
+                            Message.PlannedStop _ ->
+                            false;
+                    case Message.AcceptWitnesses _, Message.Checkpoint _ -> true;
+                    case Message.Started _, Message.GpuFault _ -> !machine.disk.stallNoticed();
+                    case Message.Exited exited ->
+                            !(exited.exit().refused() && machine.disk.stallNoticed());
+                };
+        afterWritesIf(
+                needsDisk, () -> connection.filter(to::equals).ifPresent(one -> one.say(message)));
+    }
+
+    private void afterWritesIf(boolean needed, Runnable step) {
+        if (needed) {
+            disk.run(step);
+        } else {
+            step.run();
         }
     }
 
@@ -365,10 +391,16 @@ final class NodeAgent implements Machine.Ears {
         var key = new WorkerKey(order.jobId(), order.epoch(), order.allocation().rank());
         starts.begin(
                 key,
+                disk,
                 () -> {
                     if (clock.getAsLong() >= core.leaseEndsAt()) {
                         var late = new WorkerExit(126, Cause.NODE, "this node's lease is over");
                         step(ANY_STREAM, new AgentInput.WorkerDown(key, late));
+                        return;
+                    }
+                    if (machine.lacksMount) {
+                        var missing = new WorkerExit(127, Cause.USER_ERROR, "no such file", true);
+                        step(ANY_STREAM, new AgentInput.WorkerDown(key, missing));
                         return;
                     }
                     if (machine.diskFull) {

@@ -3,6 +3,7 @@ package io.stoker.chaos;
 import io.stoker.agent.core.AgentAction;
 import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.WorkerKey;
+import io.stoker.chaos.world.NodeDisk;
 import io.stoker.chaos.world.Program;
 import io.stoker.model.RunningWorker;
 import io.stoker.model.WorkerExit;
@@ -38,7 +39,7 @@ final class SlowStarts {
     }
 
     /// Runs `spawn` once the start is prepared, unless it was aborted.
-    void begin(WorkerKey key, Runnable spawn) {
+    void begin(WorkerKey key, NodeDisk.Writes disk, Runnable spawn) {
         long hangMillis = machine.takeStartDelayMillis();
         boolean hangs = hangMillis > 0 && key.epoch() % 3 != 0;
         long millis = hangs ? hangMillis : hangMillis > 0 ? SLOW_MILLIS : 5 + key.epoch() % 50;
@@ -51,9 +52,13 @@ final class SlowStarts {
         agent.after(
                 millis,
                 () -> {
-                    if (pending.remove(key) != null) {
-                        spawn.run();
-                    }
+                    // From here on only a stalled disk delays it, which counts as a hang.
+                    pending.replace(key, true);
+                    disk.run(() -> {
+                        if (pending.remove(key) != null) {
+                            spawn.run();
+                        }
+                    });
                 });
     }
 

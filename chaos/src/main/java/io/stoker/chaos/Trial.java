@@ -59,6 +59,8 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
                     new Share(FLAPPING, 10),
                     new Share(WEATHER, 20),
                     new Share(Kind.NODE_DISK_FULL, 3),
+                    new Share(Kind.NODE_DISK_STALLED, 6),
+                    new Share(Kind.MOUNT_MISSING, 2),
                     new Share(Kind.AGENT_STOPPED, 6),
                     new Share(Kind.CONTROLLERS_AWAY, 3));
 
@@ -66,6 +68,9 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
     public static Trial of(long seed) {
         if (OutageTrial.is(seed)) {
             return OutageTrial.of(seed);
+        }
+        if (StallTrial.is(seed)) {
+            return StallTrial.of(seed);
         }
         Draws draws = Draws.stream(seed, "trial");
         int controllers = List.of(1, 3, 3, 3, 5).get(draws.below(5));
@@ -119,6 +124,8 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
                     new Happening(at, kind, node, 0, millis);
             case AGENT_STOPPED -> new Happening(at, kind, node, 0, millis);
             case CONTROLLERS_AWAY -> new Happening(at, kind, 0, small % 3, 5_000 + millis);
+            case NODE_DISK_STALLED, MOUNT_MISSING, SERVICE ->
+                    new Happening(at, kind, node, 0, small * millis);
             case NODE_DISK_FULL -> new Happening(at, kind, node, 1 + small % 2, 8_000 + millis);
             case HARDWARE ->
                     new Happening(

@@ -4,6 +4,7 @@ import static io.stoker.chaos.Violation.require;
 
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.chaos.history.Watched;
+import io.stoker.chaos.world.Diary;
 import io.stoker.chaos.world.Timeline;
 import io.stoker.control.Effect;
 import io.stoker.control.check.Invariants;
@@ -13,6 +14,7 @@ import io.stoker.control.state.Job;
 import io.stoker.model.Allocation;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.JobKind;
 import io.stoker.model.Order;
 import io.stoker.model.Plan;
 import java.util.ArrayList;
@@ -56,6 +58,9 @@ final class Truth implements Machine.Watcher {
 
     /// Workers that nobody could have ended yet, for their whole machine stood still.
     private final TreeSet<WorkerKey> excused = new TreeSet<>();
+
+    /// These jobs may run on after they were replaced, until their GPUs are used again.
+    private final TreeSet<Long> replicas = new TreeSet<>();
 
     private final Diary diary;
     private final Timeline time;
@@ -177,6 +182,8 @@ final class Truth implements Machine.Watcher {
                 requireHeld(key);
             }
             case Event.CheckpointReported report -> checkpoints.reported(report);
+            case Event.JobSubmitted job when job.spec().kind() == JobKind.SERVICE ->
+                    replicas.add(job.jobId());
             case Event.JobSubmitted job ->
                     require(
                             submitted.add(job.spec().name()),
@@ -223,7 +230,10 @@ final class Truth implements Machine.Watcher {
 
     private void requireHeld(WorkerKey key) {
         require(
-                !processes.containsKey(key) || held.containsKey(key) || excused.contains(key),
+                !processes.containsKey(key)
+                        || held.containsKey(key)
+                        || excused.contains(key)
+                        || replicas.contains(key.jobId()),
                 "I5: rank %d of job %d runs on GPUs that were taken from it",
                 key.rank(),
                 key.jobId());

@@ -24,6 +24,9 @@ final class Wishes {
         if (OutageTrial.is(seed)) {
             return OutageTrial.job(seed, number);
         }
+        if (StallTrial.is(seed)) {
+            return StallTrial.job(seed, number);
+        }
         Draws scope = Draws.stream(seed, "scope/" + number);
         if (seed % 3 == 0 && scope.happens(0.15)) {
             return replaced(number, scope);
@@ -81,7 +84,9 @@ final class Wishes {
 
     /// Each has room for the largest gang, which has six GPUs.
     static List<QueueSpec> queues(long seed) {
-        if (OutageTrial.is(seed) || Draws.stream(seed, "queues").happens(0.5)) {
+        if (OutageTrial.is(seed)
+                || StallTrial.is(seed)
+                || Draws.stream(seed, "queues").happens(0.5)) {
             return List.of();
         }
         return List.of(
@@ -91,9 +96,14 @@ final class Wishes {
     }
 
     static PolicySpec policy(long seed) {
+        if (StallTrial.is(seed)) {
+            return PolicySpec.DEFAULT.withLostAfterMillis(StallTrial.LOST_AFTER_MILLIS);
+        }
         Draws draws = Draws.stream(seed, "policy");
         return PolicySpec.DEFAULT
                 .withPreemption(draws.happens(0.6) ? "order" : "off")
-                .withElastic(draws.happens(0.7));
+                .withElastic(draws.happens(0.7))
+                .withLostAfterMillis(
+                        seed % 4 == 2 && !OutageTrial.is(seed) ? draws.below(20_000) : 0);
     }
 }

@@ -4,6 +4,7 @@ import io.stoker.chaos.history.JobModel;
 import io.stoker.chaos.history.Linearizability;
 import io.stoker.chaos.history.Watched;
 import io.stoker.chaos.journal.Group;
+import io.stoker.chaos.world.Diary;
 import io.stoker.chaos.world.Network;
 import io.stoker.chaos.world.Program;
 import io.stoker.chaos.world.Timeline;
@@ -121,11 +122,15 @@ public final class World implements Replica.Listener {
                 at -> new Command.SetPolicy(at, Wishes.policy(trial.seed()), "chaos"),
                 People::requireAccepted);
         Wishes.queues(trial.seed()).forEach(people::open);
+        var stalls = new StallTrial(time, () -> newest().image());
         for (Happening happening : trial.happenings()) {
             time.runUntil(happening.at());
             diary.note(() -> "  ! " + happening.text());
             if (OutageTrial.is(trial.seed())) {
                 checkOutages(happening);
+            }
+            if (StallTrial.is(trial.seed())) {
+                stalls.watch(happening);
             }
             faults.happens(happening);
         }

@@ -228,6 +228,26 @@ public enum PlantedBug {
             10,
             "a job that outlives its node's lease is started elsewhere at once",
             gives("control.decide.LeaseDecisions", "lost", "lostAfterMillis", 0L)),
+    DEFAULT_LOST_AFTER_NOT_SENT(
+            5,
+            "nodes are not told the policy's lostAfter",
+            gives("control.loop.DispatchLoop", "withLostAfter", "inheritedLostAfterMillis", 0L)),
+    SILENT_REPLICA_RESTARTED(
+            5,
+            "a replica that may still run is started again as the same job",
+            gives("control.decide.ReplicaDecisions", "abandon", "inheritedLostAfterMillis", 0L)),
+    LATE_NODE_LOSES_REPLICA(
+            5,
+            "the node that returns last from an outage loses its replica",
+            gives("control.loop.WitnessQueries", "overdue", "sharedOutage", 0)),
+    REFUSAL_CHARGED_TO_JOB(
+            5,
+            "a start that one node refuses fails the job",
+            gives("control.decide.FailureDecisions", "judge", "mayTryElsewhere", 0)),
+    FAILING_NODE_STAYS(
+            5,
+            "a node that fails everything is not drained",
+            skips("control.failing.FailingNodeLoop", "review", "drain")),
     RANK_GIVEN_AWAY_EARLY(
             6,
             "a replacement starts while the worker that it replaces still runs",

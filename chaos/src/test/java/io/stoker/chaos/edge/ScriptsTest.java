@@ -11,6 +11,7 @@ import io.stoker.chaos.script.ScriptDraw;
 import io.stoker.control.Brain;
 import io.stoker.control.BrainConfig;
 import io.stoker.control.Effect;
+import io.stoker.control.failing.FailingNodeLoop;
 import io.stoker.control.state.ClusterState;
 import io.stoker.testing.Large;
 import io.stoker.testing.Seeded;
@@ -72,6 +73,8 @@ class ScriptsTest {
         }
 
         assertThat(violations).isEmpty();
+        // It watches real jobs only; its command AvoidNode shows that it acts in the fault trials.
+        idleLoops.remove(FailingNodeLoop.class.getName());
         if (Seeds.areFixed()) {
             assertThat(unusedCommands)
                     .as("commands that never took effect; add a step to ScriptDraw")

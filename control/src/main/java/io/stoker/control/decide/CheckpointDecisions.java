@@ -7,6 +7,7 @@ import io.stoker.model.CheckpointReport;
 import io.stoker.model.Checkpoints;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.LostAfter;
 import io.stoker.model.Rejection;
 import io.stoker.model.SaveReason;
 import java.util.List;
@@ -30,6 +31,10 @@ public final class CheckpointDecisions {
         }
         if (attempt.workerRetries().isPresent() && attempt.at(c.rank()).left()) {
             return refused(job, "member %d has left the gang".formatted(c.rank()));
+        }
+        if (attempt.inheritedLostAfterMillis() == LostAfter.UNTIL_REPLACED
+                && !attempt.at(c.rank()).holding()) {
+            return refused(job, "the replica has been replaced");
         }
         Checkpoints known = job.checkpoints();
         if (known.knows(c.epoch(), c.rank(), c.number()) || known.has(c.epoch(), c.report())) {

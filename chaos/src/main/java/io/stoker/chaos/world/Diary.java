@@ -1,11 +1,10 @@
-package io.stoker.chaos;
+package io.stoker.chaos.world;
 
-import io.stoker.chaos.world.Timeline;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// What happened in a trial, for people. Texts are made only where somebody reads them.
-final class Diary {
+public final class Diary {
 
     private final Timeline time;
     private final Consumer<String> reader;
@@ -17,15 +16,15 @@ final class Diary {
         this.read = read;
     }
 
-    static Diary unread(Timeline time) {
+    public static Diary unread(Timeline time) {
         return new Diary(time, _ -> {}, false);
     }
 
-    static Diary readBy(Timeline time, Consumer<String> reader) {
+    public static Diary readBy(Timeline time, Consumer<String> reader) {
         return new Diary(time, reader, true);
     }
 
-    void note(Supplier<String> text) {
+    public void note(Supplier<String> text) {
         if (read) {
             reader.accept("%9.3f s  %s".formatted(time.now() / 1_000.0, text.get()));
         }

@@ -1,0 +1,203 @@
+package io.stoker.chaos;
+
+import io.stoker.chaos.Happening.Kind;
+import io.stoker.chaos.world.Timeline;
+import io.stoker.model.AttemptImage;
+import io.stoker.model.Cause;
+import io.stoker.model.Draws;
+import io.stoker.model.JobImage;
+import io.stoker.model.JobKind;
+import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
+import io.stoker.model.NodeImage;
+import io.stoker.model.NodeState;
+import io.stoker.model.RetryRules;
+import io.stoker.model.ScalingRules;
+import io.stoker.model.ServiceSpec;
+import io.stoker.model.StateImage;
+import io.stoker.model.TimeRules;
+import io.stoker.model.WorkerRequest;
+import io.stoker.model.Workload;
+import io.stoker.model.reason.DrainSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Every twentieth trial, under the policy of a new cluster: long jobs and replicas go through
+/// stalls of a minute that must restart no program. Then one node stays silent until its job moves,
+/// and one refuses every start.
+final class StallTrial {
+    static final long LOST_AFTER_MILLIS = 120_000;
+
+    private static final long STALL_MILLIS = 60_000;
+    private static final long CALM_MILLIS = 45_000;
+    private static final long LONG_SILENCE_MILLIS = 150_000;
+    private static final long DAY_MILLIS = 86_400_000;
+    private static final int SHORT_JOBS = 24;
+    private static final List<Kind> STALLS =
+            List.of(
+                    Kind.AGENT_FROZEN,
+                    Kind.NODE_DISK_STALLED,
+                    Kind.CUT_OFF,
+                    Kind.AGENT_KILLED,
+                    Kind.NODE_PAUSED);
+
+    private final Timeline time;
+    private final Supplier<StateImage> state;
+
+    StallTrial(Timeline time, Supplier<StateImage> state) {
+        this.time = time;
+        this.state = state;
+    }
+
+    static boolean is(long seed) {
+        return seed % 20 == 5;
+    }
+
+    private static int nodes(long seed) {
+        return 3 + Draws.stream(seed, "size").below(4);
+    }
+
+    private static JobSpec program(String name, long runMillis) {
+        return JobSpec.named(name)
+                .withWorkload(new Workload.Exec(List.of("train")))
+                .withTime(new TimeRules(0, 0, 0, runMillis));
+    }
+
+    /// Each node has one long job and one replica. Two users submit the short jobs that follow.
+    static JobSpec job(long seed, int number) {
+        return program("job" + number, number < nodes(seed) ? DAY_MILLIS : 3_000)
+                .withWorker(WorkerRequest.gpus(3))
+                .withUser("user" + number % 2)
+                .withRetries(RetryRules.NONE);
+    }
+
+    static ServiceSpec service(int replicas) {
+        return ServiceSpec.of(program("chat", DAY_MILLIS))
+                .withScaling(ScalingRules.fixed(replicas));
+    }
+
+    static Trial of(long seed) {
+        Draws draws = Draws.stream(seed, "stalls");
+        int controllers = draws.happens(0.5) ? 1 : 3;
+        int nodes = nodes(seed);
+        var steps = new ArrayList<>(Collections.nCopies(nodes, submit(10_000)));
+        long at = CALM_MILLIS;
+        // One GPU stays free in some trials, so that a silent replica has a place to go.
+        steps.add(
+                new Happening(
+                        20_000,
+                        Kind.SERVICE,
+                        nodes - draws.below(2),
+                        0,
+                        (STALLS.size() + 2) * (STALL_MILLIS + CALM_MILLIS)));
+        // All nodes lose the network, and return one by one.
+        for (int node = 0; node < nodes; node++) {
+            steps.add(
+                    new Happening(
+                            at,
+                            Kind.CUT_OFF,
+                            controllers + node,
+                            0,
+                            STALL_MILLIS - 1 - draws.below(15_000)));
+        }
+        for (Kind kind : STALLS) {
+            at += STALL_MILLIS + CALM_MILLIS + draws.below(1_000);
+            int first = kind == Kind.CUT_OFF ? controllers : 0;
+            steps.add(new Happening(at, kind, first + draws.below(nodes), 0, STALL_MILLIS));
+        }
+        at += STALL_MILLIS + CALM_MILLIS;
+        steps.add(new Happening(at, Kind.AGENT_FROZEN, draws.below(nodes), 0, LONG_SILENCE_MILLIS));
+        at += LONG_SILENCE_MILLIS + CALM_MILLIS;
+        for (int job = 0; job < nodes; job++) {
+            steps.add(new Happening(at, Kind.CANCEL, job, 0, 0));
+        }
+        at += CALM_MILLIS;
+        steps.add(new Happening(at, Kind.MOUNT_MISSING, draws.below(nodes), 0, STALL_MILLIS));
+        steps.addAll(Collections.nCopies(SHORT_JOBS, submit(at)));
+        steps.add(new Happening(at + 2 * STALL_MILLIS, Kind.READ, 0, 0, 0));
+        return new Trial(seed, controllers, nodes, steps);
+    }
+
+    private static Happening submit(long at) {
+        return new Happening(at, Kind.SUBMIT, 0, 0, 0);
+    }
+
+    /// Schedules the checks of a step that begins now.
+    void watch(Happening step) {
+        if (step.kind() == Kind.MOUNT_MISSING) {
+            time.after(step.millis(), () -> requireDrainedWithoutFailures(step.who()));
+        } else if (step.millis() == LONG_SILENCE_MILLIS) {
+            time.after(
+                    LOST_AFTER_MILLIS + OutageTrial.DEAD_NODE_MILLIS,
+                    () ->
+                            require(
+                                    node(step.who()).state() == NodeState.LOST,
+                                    "a silent node outlasts lostAfter"));
+        } else if (STALLS.contains(step.kind())) {
+            boolean silentAlone =
+                    step.millis() == STALL_MILLIS && step.kind() != Kind.NODE_DISK_STALLED;
+            long before = interrupted(true);
+            if (silentAlone
+                    && jobs(true).filter(job -> job.state() == JobState.RUNNING).count()
+                            == state.get().nodes().size()) {
+                // An agent is killed only at its next action.
+                time.after(
+                        OutageTrial.DEAD_NODE_MILLIS + 1_000,
+                        () ->
+                                require(
+                                        interrupted(true) > before,
+                                        "a silent replica is not replaced"));
+            }
+            time.after(
+                    STALL_MILLIS + CALM_MILLIS / 2,
+                    () -> {
+                        require(
+                                interrupted(false) == 0,
+                                "a stall of a minute has restarted a program");
+                        require(
+                                silentAlone || interrupted(true) == before,
+                                "an outage has ended a replica");
+                    });
+        }
+    }
+
+    private Stream<JobImage> jobs(boolean replicas) {
+        return state.get().jobs().stream()
+                .filter(job -> replicas == (job.spec().kind() == JobKind.SERVICE));
+    }
+
+    private long interrupted(boolean replicas) {
+        return jobs(replicas)
+                .flatMap(job -> job.attempts().stream())
+                .map(AttemptImage::cause)
+                .filter(Optional.of(Cause.NODE)::equals)
+                .count();
+    }
+
+    private NodeImage node(int number) {
+        return state.get().nodes().stream()
+                .filter(one -> one.spec().name().equals("n" + number))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void requireDrainedWithoutFailures(int broken) {
+        require(
+                jobs(false).noneMatch(job -> job.exitCode() == 127),
+                "a job has failed for one node's missing mount");
+        require(
+                jobs(false).count() < SHORT_JOBS
+                        || node(broken).drainSource().equals(DrainSource.FAILING_JOBS),
+                "a node that fails everything stays in service");
+    }
+
+    private static void require(boolean holds, String problem) {
+        if (!holds) {
+            throw new Violation("stalls: " + problem);
+        }
+    }
+}
