@@ -62,6 +62,9 @@ final class DiskActions {
     void remember(List<AgentAction> actions) {
         boolean any = false;
         for (AgentAction action : actions) {
+            if (action instanceof AgentAction.RememberFiles(var files)) {
+                foreignFiles.claim(files.lineage());
+            }
             if (action instanceof AgentAction.Remember fact) {
                 any = true;
                 queue.execute(() -> write(fact));
@@ -98,6 +101,8 @@ final class DiskActions {
                     journal.forget(files.fork());
                     flush();
                     foreignFiles.remember(files.lineage());
+                } else {
+                    foreignFiles.dropClaim();
                 }
             }
             case AgentAction.RememberFault one -> journal.fault(one.fault());

@@ -52,7 +52,15 @@ final class ForeignFiles {
     private final Supplier<String> cluster;
     private final Executor reader = TaskQueue.pool("stoker-lineage", 1, 1);
     private Optional<String> failure = Optional.empty();
-    private volatile String lineage;
+    private String lineage;
+
+    /// Ahead of [#lineage] while the disk is slow. Orders of the new timeline are taken meanwhile,
+    /// and another registration must not have them set aside.
+    private volatile String claimed;
+
+    /// What an earlier registration could not set aside.
+    private Fork unfinished = Fork.NONE;
+
     private boolean stored = true;
     private volatile String sharedLineage;
 
@@ -67,6 +75,7 @@ final class ForeignFiles {
         this.checkpoints = checkpoints;
         this.sharesOutputs = !directories.outputs().equals(data.resolve("outputs"));
         this.lineage = read(data.resolve("timelines"));
+        this.claimed = lineage;
         this.sharedLineage = sharesOutputs ? read(sharedFile()) : "";
     }
 
@@ -90,7 +99,7 @@ final class ForeignFiles {
                 .getRegisterBuilder()
                 .getFilesBuilder()
                 .setCluster(cluster.get())
-                .setLineage(lineage)
+                .setLineage(claimed)
                 .setOutputsLineage(sharedLineage);
         return described.build();
     }
@@ -116,7 +125,8 @@ final class ForeignFiles {
     }
 
     private void moveAll(Registered answer) throws IOException {
-        Fork fork = Wire.fork(answer.getFiles());
+        Fork fork = unfinished.earliest(Wire.fork(answer.getFiles()));
+        unfinished = fork;
         List<Path> found = new ArrayList<>(beyond(directories.workers(), fork));
         found.addAll(beyond(directories.checkpoints(), fork));
         if (!sharesOutputs) {
@@ -126,6 +136,7 @@ final class ForeignFiles {
             Path target = move(found, data, fork);
             checkpoints.setAside(fork.jobId(), target.resolve("checkpoint-store"));
         }
+        unfinished = Fork.NONE;
         if (sharesOutputs) {
             setAsideShared(answer.getOutputs());
         }
@@ -158,6 +169,16 @@ final class ForeignFiles {
                 write(sharedFile(), verdict.getLineage());
             }
         }
+    }
+
+    /// Takes the lineage of a registration, without waiting for the disk.
+    void claim(String next) {
+        claimed = next;
+    }
+
+    /// Makes the next registration try again to set files aside.
+    void dropClaim() {
+        claimed = lineage;
     }
 
     /// Stores the lineage, after the agent's journal has forgotten what was set aside.

@@ -154,6 +154,29 @@ class AgentStallTest {
     }
 
     @Test
+    void aRegistrationDuringAStallNamesTheNewestTimeline() throws Exception {
+        startAgent();
+        stallDisk();
+        ToAgent.Builder next = ToAgent.newBuilder();
+        next.getRegisteredBuilder()
+                .setNodeId(1)
+                .setLeaseMillis(8_000)
+                .getFilesBuilder()
+                .setLineage("newest");
+        controller.send(next.build());
+        ToAgent.Builder again = ToAgent.newBuilder();
+        again.getRefusedBuilder().setCode("register_again");
+
+        controller.send(again.build());
+
+        FromAgent hello =
+                controller.await(
+                        "a second registration",
+                        said -> !said.getRegister().getFiles().getLineage().isEmpty());
+        assertThat(hello.getRegister().getFiles().getLineage()).isEqualTo("newest");
+    }
+
+    @Test
     void theRecorderSeesLookUpsOfFilesAndNames() throws Exception {
         try (var calls = new BlockingCalls()) {
             Files.exists(directory);

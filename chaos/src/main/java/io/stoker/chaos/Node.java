@@ -232,7 +232,8 @@ final class Node implements NodeAgent.Dial {
     }
 
     @Override
-    public Optional<Connection> open(String name, Program program, Consumer<AgentInput> hears) {
+    public Optional<Connection> open(
+            String name, String lineage, Program program, Consumer<AgentInput> hears) {
         int controller = names.indexOf(name);
         stream.map(Connection::starts)
                 .filter(sent -> !sent.isEmpty())
@@ -247,8 +248,7 @@ final class Node implements NodeAgent.Dial {
                                         host,
                                         program,
                                         replica,
-                                        new AgentSession.Sender(
-                                                hardware, "disk", memory.lineage, machine),
+                                        new AgentSession.Sender(hardware, "disk", lineage, machine),
                                         names,
                                         ears));
         return stream;

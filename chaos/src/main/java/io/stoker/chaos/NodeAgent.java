@@ -33,7 +33,8 @@ final class NodeAgent implements Machine.Ears {
     /// How an agent reaches a controller.
     interface Dial {
         /// {@return a new stream, empty when nobody answers there}
-        Optional<Connection> open(String controller, Program agent, Consumer<AgentInput> hears);
+        Optional<Connection> open(
+                String controller, String lineage, Program agent, Consumer<AgentInput> hears);
 
         /// Sends a datagram to the node of this name.
         void send(String node, AgentInput.FromPeer datagram);
@@ -60,6 +61,7 @@ final class NodeAgent implements Machine.Ears {
     private long newestTerm;
 
     private int nodeId;
+    private String lineage;
 
     private Optional<Connection> connection = Optional.empty();
     private long stream;
@@ -93,6 +95,7 @@ final class NodeAgent implements Machine.Ears {
 
         this.disk = machine.disk.writesOf(program);
         this.newestTerm = memory.newestTerm;
+        this.lineage = memory.lineage;
         this.nodeId = memory.witnesses.nodeId();
         this.clock = clock;
         AgentCore.Settings usual = AgentCore.Settings.DEFAULT;
@@ -253,6 +256,8 @@ final class NodeAgent implements Machine.Ears {
             newestTerm = one.term();
         } else if (fact instanceof AgentAction.RememberWitnesses one) {
             nodeId = one.state().nodeId();
+        } else if (fact instanceof AgentAction.RememberFiles one) {
+            lineage = one.files().lineage();
         }
         disk.run(() -> write(fact));
     }
@@ -380,7 +385,7 @@ final class NodeAgent implements Machine.Ears {
     private void open(String controller) {
         connection.ifPresent(Connection::close);
         long mine = ++stream;
-        connection = dial.open(controller, program, word -> step(mine, word));
+        connection = dial.open(controller, lineage, program, word -> step(mine, word));
         if (connection.isEmpty()) {
             var refused = new AgentInput.Disconnected("connection refused");
             program.after(1, () -> step(mine, refused));

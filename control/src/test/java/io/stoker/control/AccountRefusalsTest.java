@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Jobs whose user has an account on some nodes only.
-class StartRefusalsTest extends RulesCluster {
+class AccountRefusalsTest extends RulesCluster {
 
     private final Set<Integer> withAccount = new TreeSet<>(Set.of(0));
     private int refusals;

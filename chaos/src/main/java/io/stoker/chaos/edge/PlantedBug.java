@@ -28,21 +28,21 @@ public enum PlantedBug {
             "a repeated report of an exit counts again",
             gives("control.decide.AttemptDecisions", "exited", "exited", 0)),
     HUNG_START_KEPT(
-            1,
+            3,
             "a start that hangs is waited for without end",
             gives("agent.core.Deadlines", "starting", "extraMillis", 1_000_000L)),
     SLOW_START_REFUSED(
-            1,
+            11,
             "a start is given up although it makes progress",
             skips("agent.core.Workers", "progress", "starting")),
     STOP_WAITS_FOR_START(
             1, "a stop waits for a start that hangs", skips("agent.core.Workers", "ask", "abort")),
     STOP_WITHOUT_DEADLINE(
-            1,
+            4,
             "a process that survives KILL is not reported",
             skips("agent.core.Deadlines", "killed", "stopping")),
     STUCK_NODE_NOT_DRAINED(
-            1,
+            4,
             "a node with a stuck worker stays in service",
             gives("control.repair.Repairs", "drainCommands", "mayDrain", 0)),
     OUTAGE_CHARGED(
