@@ -35,7 +35,8 @@ def a_bad_minute_restarts_no_program() -> None:
     jobs.append(submit("/bin/busybox sleep 999", "n2", image="small"))
     step = ["--parsable", "-w", "n2", "--wrap", f"srun sh -c '{ticking('step')}'"]
     jobs.append(output("ada", "compat", "slurm", "--", "sbatch", *step))
-    unwanted = submit(f"exec 2>/dev/null; trap 'touch {HOME}/term' TERM; while :; do {ticking('unwanted')}; done", "n3", checkpoint={"grace": "10s"})
+    stubborn = f"exec 2>/dev/null; trap 'touch {HOME}/term' TERM; while :; do {ticking('unwanted')}; done"
+    unwanted = submit(stubborn, "n3", checkpoint={"grace": "10s"})
     await_state("RUNNING", *jobs)
     until("all tick", lambda: all(map(writers, (*FAULTY, "step", "unwanted"))))
 

@@ -77,7 +77,8 @@ def metric(series: str) -> float:
 
 
 def submit(run: str | list[str], node: str = "", **keys: object) -> str:
-    (HOME / "job.yaml").write_text(json.dumps({"run": run, "gpus": 1, "nodeSelector": {"at": node} if node else {}} | keys))
+    job = {"run": run, "gpus": 1, "nodeSelector": {"at": node} if node else {}}
+    (HOME / "job.yaml").write_text(json.dumps(job | keys))
     return output("ada", "submit", "--parsable", "job.yaml").split()[-1]
 
 
