@@ -31,6 +31,7 @@ measure() (
     agents[$node]=$!
   done
   await has_lines 3 'registered as' controller.log
+  await has_lines 1 'is up' controller.log
   case $1 in
     default) ;;
     lostAfter=0) "$stoker" policy set lostAfter=0 >/dev/null ;;
