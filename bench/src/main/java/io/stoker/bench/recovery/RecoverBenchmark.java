@@ -74,7 +74,9 @@ public final class RecoverBenchmark implements Benchmark {
         int gangKills = parameters.whole("gangKills");
         int gangFreezes = parameters.whole("gangFreezes");
         if (gangKills > 0 || gangFreezes > 0) {
-            try (LiveCluster cluster = LiveCluster.start(parameters.text("stoker"), 0)) {
+            try (LiveCluster cluster =
+                    LiveCluster.start(
+                            parameters.text("stoker"), 0, LiveCluster.NO_WAIT_FOR_NODES)) {
                 var rows = GangFaults.measure(cluster, parameters, gangKills, gangFreezes);
                 return result(parameters, cluster, rows, 3 * (gangKills + gangFreezes));
             }
@@ -83,7 +85,10 @@ public final class RecoverBenchmark implements Benchmark {
         var pace = new CountingWork.Pace(MOST_STEPS, stepMillis, saveEvery, MOST_RETRIES);
         try (CountingWork work = new CountingWork(pace);
                 LiveCluster cluster =
-                        LiveCluster.start(parameters.text("stoker"), freeze > 0 ? 0 : 1)) {
+                        LiveCluster.start(
+                                parameters.text("stoker"),
+                                freeze > 0 ? 0 : 1,
+                                LiveCluster.NO_WAIT_FOR_NODES)) {
             List<Map<String, Object>> rows =
                     freeze > 0
                             ? freeze(cluster, work, parameters, freeze)

@@ -23,6 +23,9 @@ import java.util.stream.Stream;
 /// process and deletes the directory.
 public final class LiveCluster implements AutoCloseable {
 
+    /// Flags under which jobs move as soon as the lease of their node has expired.
+    public static final List<String> NO_WAIT_FOR_NODES = List.of("--policy-lost-after=0");
+
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String OPEN = "--insecure-loopback";
     private static final long READY_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(60);

@@ -35,7 +35,7 @@ class SlowDisksIT {
         String library = folder.resolve("slow-sync.so").toString();
         var gcc =
                 new ProcessBuilder(
-                        "gcc", "-shared", "-fPIC", "-o", library, "src/test/resources/slow-sync.c");
+                        "gcc", "-shared", "-fPIC", "-o", library, "../system/stalls/slow-sync.c");
         assertThat(gcc.inheritIO().start().waitFor()).isZero();
         for (String name : List.of("c1", "c2", "c3")) {
             var flags =
@@ -44,7 +44,7 @@ class SlowDisksIT {
             controllers.stream().limit(1).forEach(first -> flags.add("--join=" + first.url()));
             controllers.add(
                     LiveProcess.start(
-                            List.of("LD_PRELOAD=" + library),
+                            List.of("LD_PRELOAD=" + library, "SLOW_SYNC=" + folder.resolve("slow")),
                             "controller",
                             folder,
                             flags.toArray(String[]::new)));
