@@ -52,7 +52,7 @@ public enum PlantedBug {
     RETRY_DROPPED(
             1,
             "a job that failed is not tried again",
-            skips("control.decide.AttemptDecisions", "memberExited", "after")),
+            skips("control.decide.FailureDecisions", "judge", "after")),
     ENDED_JOB_CANCELLED(
             1,
             "a job that has ended can be cancelled",
@@ -125,7 +125,7 @@ public enum PlantedBug {
     START_NOT_WRITTEN_DOWN(
             1,
             "an agent does not write down which workers it started",
-            skips("chaos.NodeAgent", "remember", "start")),
+            skips("chaos.NodeAgent", "write", "start")),
     ACKNOWLEDGED_BEFORE_COMMIT(
             1,
             "an entry counts as committed before a majority has it",
