@@ -200,7 +200,7 @@ public final class Agent implements AutoCloseable {
                         processes,
                         inside,
                         new Launches.Sources(pulls, link.uploads()),
-                        lease::endsAt);
+                        lease.table()::endsAt);
         this.requests =
                 new SideRequests(
                         link,

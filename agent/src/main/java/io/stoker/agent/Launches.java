@@ -6,7 +6,6 @@ import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.health.SiteChecks;
-import io.stoker.agent.process.LeaseGuard;
 import io.stoker.agent.process.PendingStart;
 import io.stoker.agent.process.ProcessWorkers;
 import io.stoker.agent.process.WorkerStarts;
@@ -26,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +48,7 @@ final class Launches {
     private final InsideWorkers inside;
     private final ImagePulls pulls;
     private final NodeUploads.Source uploads;
-    private final LongSupplier leaseEndsAt;
+    private final ToLongFunction<WorkerKey> leaseEndsAt;
     private final Map<WorkerKey, List<String>> uuids = new ConcurrentHashMap<>();
 
     /// Where the files come from that a worker starts with.
@@ -61,7 +60,7 @@ final class Launches {
             ProcessWorkers processes,
             InsideWorkers inside,
             Sources sources,
-            LongSupplier leaseEndsAt) {
+            ToLongFunction<WorkerKey> leaseEndsAt) {
         this.vitals = vitals;
         this.checks = vitals.checks();
         this.checkpoints = checkpoints;
@@ -82,7 +81,7 @@ final class Launches {
                         .mapToObj(i -> gpus.get(i).uuid())
                         .toList();
         uuids.put(key, own);
-        PendingStart start = starts.begin(key, () -> LeaseGuard.now() < leaseEndsAt.getAsLong());
+        PendingStart start = starts.begin(key, () -> leaseEndsAt.applyAsLong(key));
         processes.spares().ordered(order);
         CompletableFuture<?> devices = processes.devices().ordered(key, order);
         devices.thenCompose(_ -> prolog(start, own))

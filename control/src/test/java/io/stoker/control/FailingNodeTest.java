@@ -6,6 +6,7 @@ import io.stoker.model.ArrayRules;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.ExitCodes;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
@@ -17,6 +18,7 @@ import io.stoker.model.RetryRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workload;
+import io.stoker.model.feature.RefusedStarts;
 import io.stoker.model.reason.DrainSource;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +38,7 @@ class FailingNodeTest {
 
     private final Theatre t = new Theatre();
     private int runMillis = 5_000;
+    private boolean refusesAfterSpawn;
     private final Map<Order.StartWorker, Long> running = new LinkedHashMap<>();
     private Function<Order.StartWorker, WorkerExit> result = _ -> WorkerExit.SUCCESS;
 
@@ -69,7 +72,7 @@ class FailingNodeTest {
 
     private void start(Order.StartWorker order) {
         WorkerExit exit = result.apply(order);
-        if (!exit.refused()) {
+        if (!exit.refused() || refusesAfterSpawn) {
             t.startAll(order.jobId());
         }
         if (exit.cause() == Cause.SUCCESS) {
@@ -141,6 +144,7 @@ class FailingNodeTest {
         submit(6, "bob");
         pass(1);
         broken(10, REFUSED);
+        refusesAfterSpawn = true;
         long job = t.submit(JOB);
 
         pass(2);
@@ -167,7 +171,9 @@ class FailingNodeTest {
         broken(16, REFUSED);
         long job = t.submit(JOB);
 
-        pass(10);
+        pass(5);
+        assertThat(running.keySet()).map(RefusedStarts::restarts).containsExactly(0);
+        pass(5);
 
         assertThat(t.stateOf(job)).isEqualTo(JobState.COMPLETED);
     }
@@ -194,6 +200,34 @@ class FailingNodeTest {
         pass(7 * 3_600);
 
         assertThat(ended(JobState.COMPLETED)).isEqualTo(12);
+    }
+
+    @Test
+    void jobsReturnToAnAvoidedNodeWhenTheOthersAreDrained() {
+        nodes(2);
+        broken(1, FAILED);
+        t.submit(array(8).withRetries(RetryRules.DEFAULT));
+        pass(4);
+
+        broken(0, FAILED);
+        t.ask(new Command.DrainNode(t.now, 1, "root", "repair"));
+        pass(120);
+
+        assertThat(ended(JobState.COMPLETED)).isEqualTo(8);
+    }
+
+    @Test
+    void aRefusalIsNoExitCodeOfTheProgram() {
+        nodes(2);
+        broken(1, REFUSED);
+        t.submit(
+                JOB.withRetries(
+                        RetryRules.NONE.withExitCodes(
+                                new ExitCodes(List.of(), List.of(), List.of(127)))));
+
+        pass(10);
+
+        assertThat(ended(JobState.COMPLETED)).isOne();
     }
 
     @Test

@@ -148,6 +148,10 @@ final class Workers {
         workers.put(key, worker);
         boolean process = !(order.spec().workload() instanceof Workload.Builtin);
         out.add(new AgentAction.RememberStart(key, process));
+        if (worker.limits.extraMillis() > 0) {
+            // A slow start outlasts a silence too: the rest of its gang may run already.
+            out.add(new AgentAction.RememberLimits(key, worker.limits));
+        }
         out.add(new AgentAction.Launch(order));
         deadlines.launched(now, key);
     }

@@ -2,6 +2,7 @@ package io.stoker.agent.launch;
 
 import io.stoker.model.Order;
 import io.stoker.model.OutputRules;
+import io.stoker.model.feature.RefusedStarts;
 import io.stoker.spec.sbatch.OptionVariables;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ public final class OutputFile {
             return argv;
         }
         boolean successor = order.joinsSurvivors() && place != order.allocation().rank();
-        boolean first = order.attempt() <= 1 && !rules.append() && !successor;
+        boolean first = RefusedStarts.restarts(order) == 0 && !rules.append() && !successor;
         String output = files.getFirst();
         if (files.size() > 1) {
             return ErrorFile.command(

@@ -4,6 +4,7 @@ import io.stoker.model.HostList;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
 import io.stoker.model.feature.JobQueues;
+import io.stoker.model.feature.RefusedStarts;
 import io.stoker.spec.sbatch.OptionVariables;
 import java.util.Collections;
 import java.util.List;
@@ -68,8 +69,8 @@ public record SlurmVariables(
         all.put("SLURM_JOBID", Long.toString(order.jobId()));
         all.put("SLURM_JOB_NAME", spec.name());
         all.put("SLURM_JOB_USER", spec.user());
-        if (order.attempt() > 1) {
-            all.put("SLURM_RESTART_COUNT", Integer.toString(order.attempt() - 1));
+        if (RefusedStarts.restarts(order) > 0) {
+            all.put("SLURM_RESTART_COUNT", Integer.toString(RefusedStarts.restarts(order)));
         }
         spec.task()
                 .ifPresent(task -> {

@@ -3,6 +3,7 @@ package io.stoker.agent.launch;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.Order;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.RefusedStarts;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,7 +47,7 @@ public record TorchVariables(Order.StartWorker order, GangPlace place, int ranks
         if (!place.role().name().isEmpty()) {
             variables.put("ROLE_NAME", place.role().name());
         }
-        put(variables, "TORCHELASTIC_RESTART_COUNT", Math.max(0, order.attempt() - 1));
+        put(variables, "TORCHELASTIC_RESTART_COUNT", RefusedStarts.restarts(order));
         put(variables, "TORCHELASTIC_MAX_RESTARTS", order.spec().retries().maxRetries());
         variables.put("TORCHELASTIC_RUN_ID", runId());
         int cores = order.allocation().cpuMilli() / 1_000 / ranks;

@@ -23,6 +23,7 @@ public record ShmFolder(Path worker) {
     public static final Path NODE = Path.of("/dev/shm");
 
     private static final String PREFIX = ".stoker-job-";
+    private static final String ENDED = PREFIX + "ended-";
     private static final String USERS = "users";
     private static final String FILES = "files";
     private static final int MAX_TRIES = 500;
@@ -103,7 +104,7 @@ public record ShmFolder(Path worker) {
             Files.deleteIfExists(link);
             Files.delete(top.resolve(USERS));
             // Deleting can take long, and the attempt's next worker needs the name.
-            Trees.deleteIfPossible(Files.move(top, NODE.resolve(PREFIX + link.getFileName())));
+            Trees.deleteIfPossible(Files.move(top, NODE.resolve(ENDED + link.getFileName())));
         } catch (IOException inUseOrGone) {
             // Another worker deletes it, or has done so.
         }
@@ -121,6 +122,10 @@ public record ShmFolder(Path worker) {
     private static void leaveDeleted(Path top, Path workers) {
         try {
             requireOwn(top);
+            if (NODE.relativize(top).toString().startsWith(ENDED)) {
+                Trees.deleteIfPossible(top); // An agent stopped while it deleted this.
+                return;
+            }
             try (DirectoryStream<Path> links = Files.newDirectoryStream(top.resolve(USERS))) {
                 for (Path link : links) {
                     if (Files.readSymbolicLink(link).startsWith(workers) && Files.notExists(link)) {

@@ -179,6 +179,13 @@ public final class GuardTable implements AutoCloseable {
         return leaseEndsAt;
     }
 
+    /// {@return when one worker must be gone}
+    public synchronized long endsAt(WorkerKey key) {
+        return leaseEndsAt != Long.MAX_VALUE && rows.get(key) instanceof Row row && !row.expired
+                ? leaseEndsAt + limits(row).extraMillis()
+                : leaseEndsAt;
+    }
+
     synchronized String agent() {
         return agent;
     }

@@ -3,11 +3,11 @@ package io.stoker.agent.process;
 import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
+import io.stoker.model.LostAfter;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /// One start, from its order until it has a process: the step that it is at, and whether it may go
@@ -27,15 +27,15 @@ public final class PendingStart {
     }
 
     private final WorkerKey key;
-    private final BooleanSupplier leased;
+    private final LongSupplier leaseEndsAt;
     private State state = State.PREPARING;
     private AgentInput.StartWaits step;
     private LongSupplier counter = () -> 0;
     private List<Object> reported = List.of();
 
-    PendingStart(WorkerKey key, BooleanSupplier leased) {
+    PendingStart(WorkerKey key, LongSupplier leaseEndsAt) {
         this.key = key;
-        this.leased = leased;
+        this.leaseEndsAt = leaseEndsAt;
         this.step = new AgentInput.StartWaits(key, "its agent", "", 0);
     }
 
@@ -85,12 +85,17 @@ public final class PendingStart {
     }
 
     /// Must be the last call before the worker's process is made.
-    synchronized void commit() {
+    ///
+    /// @return what is left of the lease, in milliseconds
+    synchronized long commit() {
         requireWanted();
-        if (!leased.getAsBoolean()) {
+        long now = LeaseGuard.now();
+        long endsAt = Math.min(leaseEndsAt.getAsLong(), now + LostAfter.MAX_MILLIS);
+        if (now >= endsAt) {
             throw new LeaseOver();
         }
         state = State.SPAWNING;
+        return endsAt - now;
     }
 
     private void requireWanted() {

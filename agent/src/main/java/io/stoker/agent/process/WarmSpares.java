@@ -44,6 +44,9 @@ public final class WarmSpares {
         @Nullable Future<?> end;
         boolean claimed;
 
+        /// The worker that it is becoming.
+        @Nullable WorkerKey promotedTo;
+
         Spare(WorkerKey key, Order.StartWorker order) {
             this.key = key;
             this.order = order;
@@ -138,7 +141,9 @@ public final class WarmSpares {
         try {
             program =
                     launch.start(
-                            new PendingStart(spare.key, () -> true), spare.order, Optional.empty());
+                            new PendingStart(spare.key, () -> Long.MAX_VALUE),
+                            spare.order,
+                            Optional.empty());
         } catch (IOException | RuntimeException | Program.NotRunnable | MasterPort.Taken failed) {
             LOG.warn("a spare of job {} stays cold: {}", spare.key.jobId(), failed.toString());
         }
@@ -178,12 +183,13 @@ public final class WarmSpares {
     synchronized void refused(WorkerKey key) {
         List.copyOf(spares).stream()
                 .filter(one -> one.claimed && one.key.epoch() == key.epoch())
+                .filter(one -> one.promotedTo == null || one.promotedTo.equals(key))
                 .forEach(this::end);
     }
 
     /// {@return the spare's program as this worker; empty if it must start cold}
     Optional<LiveWorker> promote(PendingStart start, Order.StartWorker order) throws IOException {
-        Spare spare = take(order).orElse(null);
+        Spare spare = take(start.key(), order).orElse(null);
         if (spare == null || spare.program == null) {
             return Optional.empty();
         }
@@ -201,7 +207,7 @@ public final class WarmSpares {
         }
     }
 
-    private synchronized Optional<Spare> take(Order.StartWorker order) {
+    private synchronized Optional<Spare> take(WorkerKey worker, Order.StartWorker order) {
         Spare spare = find(order).filter(one -> one.claimed).orElse(null);
         // A checkpoint has been restored into the worker's own directory.
         if (spare != null
@@ -210,6 +216,9 @@ public final class WarmSpares {
                         || !order.recovery().path().isEmpty())) {
             end(spare);
             return Optional.empty();
+        }
+        if (spare != null) {
+            spare.promotedTo = worker;
         }
         return Optional.ofNullable(spare);
     }

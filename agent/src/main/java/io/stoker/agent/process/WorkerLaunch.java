@@ -29,6 +29,7 @@ import io.stoker.agent.sandbox.Handover;
 import io.stoker.agent.sandbox.JobUser;
 import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.sandbox.Secrets;
+import io.stoker.agent.sandbox.Shim;
 import io.stoker.agent.sandbox.ShortTmp;
 import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.agent.setup.SetupCache;
@@ -303,14 +304,16 @@ record WorkerLaunch(
         }
         // By this the guard of the lease knows them.
         outside.put("STOKER_NOTIFY", directory.notifications().toString());
-        start.commit();
+        long latestUptimeMillis = GuardTable.uptimeMillis() + start.commit();
         Spawn.Child child =
                 enclosure.start(
-                        enclosure.command(
-                                directory.path(),
-                                spec.memoryMib(),
-                                cell.joins(),
-                                wrappers.export().apply(argv)),
+                        Shim.startingBy(
+                                latestUptimeMillis,
+                                enclosure.command(
+                                        directory.path(),
+                                        spec.memoryMib(),
+                                        cell.joins(),
+                                        wrappers.export().apply(argv))),
                         outside,
                         contained || user.isPresent() ? Path.of("/") : work,
                         attachments.input(key, order, directory),

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /// Carries out starts so that one which hangs holds up no other, and aborts them. The deadlines are
 /// the core's. Safe for any thread.
@@ -59,9 +59,9 @@ public final class WorkerStarts {
         this.listener = listener;
     }
 
-    /// @param leased whether the node's lease still holds
-    public PendingStart begin(WorkerKey key, BooleanSupplier leased) {
-        var start = new PendingStart(key, leased);
+    /// @param leaseEndsAt when the lease and the worker's `lostAfter` end, on the agent's clock
+    public PendingStart begin(WorkerKey key, LongSupplier leaseEndsAt) {
+        var start = new PendingStart(key, leaseEndsAt);
         pending.put(key, start);
         start.reportTo(listener);
         return start;
@@ -128,8 +128,9 @@ public final class WorkerStarts {
             case Program.NotRunnable notRunnable -> notRunnable.exit();
             case JobUsers.UnknownAccount _ ->
                     new WorkerExit(WorkerExit.NO_ACCOUNT, Cause.NODE, message, true);
-            case MasterPort.Taken _, NodeDevices.ChannelTaken _ ->
-                    new WorkerExit(126, Cause.NETWORK, message, true);
+            // The next attempt has another port.
+            case MasterPort.Taken _ -> new WorkerExit(126, Cause.NETWORK, message);
+            case NodeDevices.ChannelTaken _ -> new WorkerExit(126, Cause.NETWORK, message, true);
             case PendingStart.LeaseOver _ ->
                     new WorkerExit(
                             126,

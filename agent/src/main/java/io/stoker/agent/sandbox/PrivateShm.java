@@ -39,7 +39,8 @@ public final class PrivateShm {
             Map<String, String> variables,
             List<Path> folders)
             throws IOException, Program.NotRunnable {
-        variables.remove(PolicySpec.PRIVATE_SHM_VARIABLE);
+        // An opt-out stays, so that jobs which this one submits inherit it.
+        variables.remove(PolicySpec.PRIVATE_SHM_VARIABLE, "true");
         String attempt = ShortTmp.attemptName(order);
         // The policy or the agent's version may have changed since the attempt's first worker
         // started.

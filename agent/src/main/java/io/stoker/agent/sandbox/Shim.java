@@ -33,6 +33,9 @@ public final class Shim {
               shift; _joins=$((_joins - 1))
             done
             [ "$_most" = 0 ] || ulimit -u "$_most" 2>/dev/null || ulimit -p "$_most" 2>/dev/null
+            if [ -n "$_latest" ] && read -r _up _ < /proc/uptime && [ "${_up%.*}" -ge "$_latest" ]; then
+              set -- /bin/sh -c 'echo "stoker: the start was blocked for longer than the lease" >&2; exit 126'
+            fi
             _stop=
             trap : HUP INT QUIT USR1 USR2 ALRM
             trap _stop=1 TERM
@@ -76,6 +79,16 @@ public final class Shim {
         joins.forEach(join -> command.add(join.toString()));
         command.addAll(argv);
         return command;
+    }
+
+    /// The guard cannot find a process that a stalled disk blocks before it becomes the shim.
+    ///
+    /// @return such a command that runs no program after this time in `/proc/uptime`
+    public static List<String> startingBy(long uptimeMillis, List<String> command) {
+        var limited = new ArrayList<>(command);
+        int text = command.indexOf("-c") + 1;
+        limited.set(text, "_latest=" + uptimeMillis / 1_000 + "\n" + command.get(text));
+        return limited;
     }
 
     /// {@return such a command for who makes the session himself}

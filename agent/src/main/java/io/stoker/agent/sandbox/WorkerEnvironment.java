@@ -19,6 +19,7 @@ import io.stoker.model.Order;
 import io.stoker.model.WholeNodes;
 import io.stoker.model.WorkerRetries;
 import io.stoker.model.Workload;
+import io.stoker.model.feature.RefusedStarts;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -169,7 +170,7 @@ public record WorkerEnvironment(
             Map<String, String> variables,
             long nowMillis) {
         JobSpec spec = order.spec();
-        int restarts = Math.max(0, order.attempt() - 1);
+        int restarts = RefusedStarts.restarts(order);
         variables.put("STOKER_JOB_ID", Long.toString(order.jobId()));
         variables.put("STOKER_JOB_NAME", spec.name());
         variables.put("STOKER_QUEUE", spec.queue());

@@ -10,6 +10,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.CheckpointReport.Outcome;
 import io.stoker.model.JobSpec;
+import io.stoker.model.LostAfter;
 import io.stoker.model.Order;
 import io.stoker.model.SaveReason;
 import io.stoker.model.StopRules;
@@ -93,6 +94,17 @@ class AgentCoreTest {
             }
         }
         return told;
+    }
+
+    @Test
+    void theGuardLearnsLostAfterBeforeTheWorkerIsUp() {
+        register();
+        JobSpec job = LostAfter.with(JobSpec.named("job"), 100_000);
+
+        assertThat(step(new AgentInput.StartOrdered(order(WORKER, job))))
+                .anyMatch(action ->
+                        action instanceof AgentAction.RememberLimits one
+                                && one.limits().extraMillis() == 95_000);
     }
 
     @Test

@@ -52,6 +52,19 @@ class WorkerPartsTest {
     }
 
     @Test
+    void aShimThatStartsAfterItsDeadlineRunsNoProgram() throws Exception {
+        var worker = new WorkerDirectory(directory);
+        Path ran = directory.resolve("ran");
+        List<String> command =
+                Shim.command(directory, 0, 0, List.of(), List.of("touch", ran.toString()));
+
+        new ProcessBuilder(Shim.startingBy(1_000, command)).start().waitFor();
+
+        assertThat(worker.exitCode()).hasValue(126);
+        assertThat(ran).doesNotExist();
+    }
+
+    @Test
     void givesAWorkerToOnlyOneOfAgentAndShim() throws Exception {
         WorkerDirectory worker = new WorkerDirectory(directory.resolve("1.1.0"));
         worker.create(new WorkerDirectory.Spec("boot", 5, "USR1", "", 0, 0, "", 0, ""));

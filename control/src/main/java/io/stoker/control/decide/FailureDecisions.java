@@ -284,11 +284,6 @@ final class FailureDecisions {
         return cause == Cause.NODE || cause == Cause.GPU || cause == Cause.NETWORK;
     }
 
-    private static boolean wasRefused(Attempt attempt) {
-        return attempt.workers().stream()
-                .anyMatch(worker -> worker.exit() instanceof WorkerExit exit && exit.refused());
-    }
-
     private static long ranMillis(Attempt attempt, long at) {
         return attempt.startedAt() == 0
                 ? 0
@@ -305,7 +300,7 @@ final class FailureDecisions {
         int fruitless = 0;
         for (Attempt attempt : job.attempts().reversed()) {
             if (attempt.live()
-                    || failedByItsPlace(attempt.cause()) && !wasRefused(attempt)
+                    || failedByItsPlace(attempt.cause()) && !attempt.wasRefused()
                     || attempt.cause() != null && attempt.cause().blame() == Cause.Blame.JOB) {
                 if (savedMillis(job, attempt, at) > 0) {
                     break;

@@ -19,7 +19,9 @@ final class OwnWish {
     /// {@return the end of a worker as its job's exit codes explain it}
     static WorkerExit read(Job job, WorkerExit exit) {
 
-        if (exit.cause() != Cause.USER_ERROR || job.spec().failures().names(exit.code())) {
+        if (exit.cause() != Cause.USER_ERROR
+                || exit.refused()
+                || job.spec().failures().names(exit.code())) {
             return exit;
         }
         ExitCodes codes = job.spec().retries().exitCodes();

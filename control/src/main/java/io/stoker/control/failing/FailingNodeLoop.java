@@ -165,10 +165,7 @@ public final class FailingNodeLoop implements Loop {
         }
         Worker worker = attempt.at(e.rank());
         WorkerExit exit = e.exit();
-        long ranMillis =
-                exit.refused() || attempt.startedAt() == 0
-                        ? 0
-                        : worker.exitedAt() - attempt.startedAt();
+        long ranMillis = attempt.startedAt() == 0 ? 0 : worker.exitedAt() - attempt.startedAt();
         // In a gang, the rank that fails first need not be the cause.
         boolean quick =
                 exit.cause() == Cause.USER_ERROR

@@ -23,6 +23,7 @@ import io.stoker.model.RunningWorker;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerState;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.model.feature.RefusedStarts;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -463,7 +464,12 @@ public final class DispatchLoop implements Loop {
                         allocation,
                         channels.withChannel(
                                 JobFeature.forNodes(
-                                        withLostAfter(withTimeLeft(now, worker), worker, state)),
+                                        withLostAfter(
+                                                RefusedStarts.with(
+                                                        withTimeLeft(now, worker),
+                                                        muster.refusedStarts()),
+                                                worker,
+                                                state)),
                                 worker,
                                 state),
                         muster.seenBy(worker),

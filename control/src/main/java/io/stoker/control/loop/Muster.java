@@ -23,11 +23,11 @@ import java.util.Set;
 /// from.
 ///
 /// @param afterMoves the gang as the new workers of a move see it
-record Muster(Order.Gang gang, Order.Gang afterMoves, Order.Recovery recovery) {
+record Muster(Order.Gang gang, Order.Gang afterMoves, Order.Recovery recovery, long refusedStarts) {
 
     private static final Order.Gang NOBODY = new Order.Gang(List.of(), "", 0);
 
-    static final Muster NONE = new Muster(NOBODY, NOBODY, Order.Recovery.NONE);
+    static final Muster NONE = new Muster(NOBODY, NOBODY, Order.Recovery.NONE, 0);
 
     /// Ports for rank 0 to listen on: below the kernel's ephemeral range (32768), above the
     /// registered ones in common use. Two gangs on one node get the same port only 12,000 epochs
@@ -57,7 +57,21 @@ record Muster(Order.Gang gang, Order.Gang afterMoves, Order.Recovery recovery) {
                                                         .orElse(one))
                                         .toList(),
                                 membership);
-        return new Muster(gang, afterMoves, recovery(state, attempt.job(), attempt));
+        return new Muster(
+                gang, afterMoves, recovery(state, attempt.job(), attempt), refusedStarts(attempt));
+    }
+
+    /// The state keeps only the last attempts. The older ones count as restarts if any has started.
+    private static long refusedStarts(Attempt attempt) {
+        if (attempt.number() == 1) {
+            return 0;
+        }
+        List<Attempt> kept = attempt.job().attempts();
+        long refused =
+                kept.stream().filter(one -> one.cause() == Cause.NODE && one.wasRefused()).count();
+        return refused == kept.size() - 1 && attempt.job().firstStartedAt() == 0
+                ? attempt.number() - 1
+                : refused;
     }
 
     Order.Gang seenBy(Worker worker) {

@@ -1,6 +1,7 @@
 package io.stoker.control.node;
 
 import io.stoker.control.repair.Quarantine;
+import io.stoker.control.state.ArrayProgress;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
@@ -9,6 +10,7 @@ import io.stoker.model.Event;
 import io.stoker.model.FailingNodesChanged;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
+import io.stoker.model.JobState;
 import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.NodeState;
 import io.stoker.model.PendingReason;
@@ -25,6 +27,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Decides how a job's [RefusedNodes] change.
 public final class StartRefusals {
@@ -54,7 +58,7 @@ public final class StartRefusals {
         if (!fitsWithout(state, job.spec(), ids)) {
             return Optional.of("too few other nodes could run it");
         }
-        keepOff(at, job, ids, false, events);
+        keepOff(retryAt(at, job), job, ids, false, events);
         return Optional.empty();
     }
 
@@ -65,7 +69,7 @@ public final class StartRefusals {
             ClusterState state, long at, Job job, int nodeId, List<Event> events) {
         List<Integer> ids = with(job, nodeId);
         Job whole = job.array() instanceof Job array ? array : job;
-        boolean hasRun = whole.firstStartedAt() != 0;
+        boolean hasRun = hasRun(job, whole);
         long plausible =
                 Math.clamp(
                         Quarantine.maxDrained(state.nodesByName().size()),
@@ -73,14 +77,19 @@ public final class StartRefusals {
                         MAX_BROKEN_NODES);
         // A likely typo still tries idle nodes, but neither waits for busy ones nor preempts there.
         boolean mayWait = hasRun || ids.size() <= plausible;
-        var unusable = new ArrayList<>(ids);
-        for (Node node : state.knownNodes()) {
-            if (isAway(node, at, hasRun) || !mayWait && isBusy(node, job)) {
-                unusable.add(node.id());
-            }
-        }
+        List<Integer> unusable =
+                join(
+                        ids,
+                        nodes(
+                                state,
+                                node -> isAway(node, at, hasRun) || !mayWait && isBusy(node, job)));
         if (ids.size() < RefusedNodes.MAX_NODES && fitsWithout(state, job.spec(), unusable)) {
-            keepOff(at, job, ids, true, events);
+            keepOff(
+                    hasRun ? Math.min(retryAt(at, job), at + MAX_AWAY_MILLIS) : retryAt(at, job),
+                    job,
+                    ids,
+                    true,
+                    events);
             return true;
         }
         // One task that starts nowhere says nothing about the nodes.
@@ -103,13 +112,14 @@ public final class StartRefusals {
         if (c.failures() > 0) {
             events.add(new NodeFaultEvent.NodeAvoided(c.nodeId(), c.failures(), c.untilAt()));
         }
+        List<Integer> away = nodes(state, node -> isAway(node, c.at(), false));
         for (long id : c.jobIds()) {
             if (state.jobs().get(id) instanceof Job job && isUnplaced(job)) {
                 RefusedNodes before = RefusedNodes.of(job.spec());
                 List<Integer> ids = with(job, c.nodeId());
                 if ((!ids.equals(before.nodeIds()) || c.untilAt() > before.retryAt())
                         && ids.size() < RefusedNodes.MAX_NODES
-                        && fitsWithout(state, job.spec(), ids)) {
+                        && fitsWithout(state, job.spec(), join(ids, away))) {
                     events.add(changed(job, ids, Math.max(c.untilAt(), before.retryAt()), true));
                 }
             }
@@ -166,6 +176,27 @@ public final class StartRefusals {
         return List.copyOf(nodes);
     }
 
+    /// A worker counts as started before its container or interpreter can fail.
+    private static boolean hasRun(Job job, Job whole) {
+        return whole.firstStartedAt() != 0 && job.startedAttempt() == null
+                || whole.tasks() instanceof ArrayProgress tasks
+                        && tasks.endedIn(JobState.COMPLETED) > 0
+                || job.attempts().stream()
+                        .anyMatch(one ->
+                                one.resizedAt() != 0
+                                        || !one.live()
+                                                && one.startedAt() != 0
+                                                && !one.wasRefused());
+    }
+
+    private static List<Integer> nodes(ClusterState state, Predicate<Node> which) {
+        return state.knownNodes().stream().filter(which).map(Node::id).toList();
+    }
+
+    private static List<Integer> join(List<Integer> some, List<Integer> others) {
+        return Stream.concat(some.stream(), others.stream()).toList();
+    }
+
     private static boolean isBusy(Node node, Job job) {
         return node.holders().stream()
                 .anyMatch(worker -> worker.job() != job && worker.state() != WorkerState.ORDERED);
@@ -180,10 +211,14 @@ public final class StartRefusals {
                 : lost || node.drained();
     }
 
+    /// The time doubles, so that it outlasts any wait for the next node's answer in the end.
+    private static long retryAt(long at, Job job) {
+        return at + Math.max(MIN_RETRY_MILLIS, at - job.submittedAt());
+    }
+
     private static void keepOff(
-            long at, Job job, List<Integer> ids, boolean failing, List<Event> events) {
-        // The time doubles, so that it outlasts any wait for the next node's answer in the end.
-        long retryAt = at + Math.max(MIN_RETRY_MILLIS, at - job.submittedAt());
+            long retryAt, Job job, List<Integer> ids, boolean failing, List<Event> events) {
+
         events.add(changed(job, ids, retryAt, failing));
         if (job.array() instanceof Job array
                 && !array.state().terminal()
@@ -199,7 +234,15 @@ public final class StartRefusals {
         return state.featureLevel() >= FeatureLevel.ACCOUNTS
                 && !refused.isEmpty()
                 && job.listed()
-                && (at >= refused.retryAt() || !fitsWithout(state, job.spec(), refused.nodeIds()));
+                && (at >= refused.retryAt()
+                        || !fitsWithout(state, job.spec(), unusable(state, at, job)));
+    }
+
+    private static List<Integer> unusable(ClusterState state, long at, Job job) {
+        List<Integer> refused = RefusedNodes.of(job.spec()).nodeIds();
+        return RefusedNodes.areFailing(job.spec())
+                ? join(refused, nodes(state, node -> isAway(node, at, true)))
+                : refused;
     }
 
     private static boolean fitsWithout(ClusterState state, JobSpec job, List<Integer> refused) {

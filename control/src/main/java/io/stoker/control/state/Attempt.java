@@ -105,6 +105,12 @@ public final class Attempt {
         return LostAfter.millis(job().spec, inheritedLostAfterMillis);
     }
 
+    /// {@return whether a node could not start one of the workers that it was placed with}
+    public boolean wasRefused() {
+        return resizedAt == 0
+                && workers.stream().anyMatch(one -> one.exit != null && one.exit.refused());
+    }
+
     public Roster roster() {
         return roster;
     }

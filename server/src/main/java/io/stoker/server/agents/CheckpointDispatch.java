@@ -3,6 +3,7 @@ package io.stoker.server.agents;
 import io.stoker.model.Event;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
+import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.Order;
@@ -112,6 +113,8 @@ final class CheckpointDispatch implements AutoCloseable {
     private void hear(Views.Recorded recorded) {
         if (recorded.event() instanceof Event.NodeLost lost) {
             gone(lost.nodeId());
+        } else if (recorded.event() instanceof NodeFaultEvent.NodeLeaseExpired expired) {
+            gone(expired.nodeId());
         } else if (recorded.event() instanceof Event.NodeRemoved removed) {
             copies.forget(removed.nodeId());
         } else if (recorded.event() instanceof Event.NodeReturned) {
@@ -180,6 +183,7 @@ final class CheckpointDispatch implements AutoCloseable {
     private boolean unheard(NodeImage node) {
         return node.spec().realm() == Realm.REAL
                 && node.state() != NodeState.LOST
+                && node.leaseExpiredAt() == 0
                 && !copies.heard(node.id());
     }
 
