@@ -123,6 +123,12 @@ groups:
         annotations:
           summary: "{{ $labels.node }} keeps refusing to start workers"
           runbook: docs/operate/alerts.md#stokerstartsrefused
+      - alert: StokerNodeFailsJobs
+        expr: sum(increase(stoker_failing_nodes_total[30m]) and on (instance) stoker_leader == 1) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A node keeps failing work that runs on other nodes
+          runbook: docs/operate/alerts.md#stokernodefailsjobs
       - alert: StokerAgentDisconnected
         expr: stoker_agent_registered == 0
         for: 5m

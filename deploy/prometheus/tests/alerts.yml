@@ -128,6 +128,14 @@ tests:
     promql_expr_test:
       - {eval_time: 20m, expr: *firing, exp_samples: []}
       - {eval_time: 42m, expr: *firing, exp_samples: [{labels: '{alertname="StokerStartsRefused"}', value: 1}]}
+  - name: StokerNodeFailsJobs
+    interval: 1m
+    input_series:
+      - {series: 'stoker_leader{instance="c1"}', values: 1x200}
+      - {series: 'stoker_failing_nodes_total{instance="c1"}', values: 0x10 1x60}
+    promql_expr_test:
+      - {eval_time: 9m, expr: *firing, exp_samples: []}
+      - {eval_time: 13m, expr: *firing, exp_samples: [{labels: '{alertname="StokerNodeFailsJobs"}', value: 1}]}
   - name: StokerAgentDisconnected
     interval: 1m
     input_series:

@@ -1,6 +1,7 @@
 package io.stoker.server.agents;
 
 import io.stoker.model.Event;
+import io.stoker.model.NodeFaultEvent;
 import io.stoker.server.view.Views;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,14 @@ final class NodeLog implements Views.EventListener {
                     LOG.info("node {} is drained: {}", name(views, e.nodeId()), e.reason());
             case Event.NodeUndrained e ->
                     LOG.info("node {} takes work again", name(views, e.nodeId()));
+            case NodeFaultEvent.NodeLeaseExpired e ->
+                    LOG.warn(
+                            "the lease of node {} has expired; its jobs move after their lostAfter",
+                            name(views, e.nodeId()));
+            case NodeFaultEvent.NodeAvoided e ->
+                    LOG.warn(
+                            "node {} is avoided: it keeps failing work that runs elsewhere",
+                            name(views, e.nodeId()));
             default -> {}
         }
     }

@@ -40,6 +40,7 @@ final class JobMeters {
     final Counter transitions;
     final Counter faults;
     final Counter refusedStarts;
+    final Counter failingNodes;
     final Histogram queueWait;
     final Histogram startup;
     final Histogram run;
@@ -206,6 +207,11 @@ final class JobMeters {
                         "from",
                         "to",
                         "reason");
+        failingNodes =
+                counter(
+                        registry,
+                        "stoker_failing_nodes_total",
+                        "Times that a node was avoided or drained for failing work that runs elsewhere");
         refusedStarts =
                 counter(
                         registry,

@@ -12,6 +12,7 @@ import io.stoker.model.FaultReport;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
+import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.NodeImage;
 import io.stoker.model.PodEvent;
 import io.stoker.model.Replacement;
@@ -19,6 +20,7 @@ import io.stoker.model.ReplacementEvent;
 import io.stoker.model.Roster;
 import io.stoker.model.WorkerImage;
 import io.stoker.model.WorkerState;
+import io.stoker.model.reason.DrainSource;
 import io.stoker.server.view.Ranks;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.Views.Recorded;
@@ -138,7 +140,8 @@ final class JobMetrics implements Views.EventListener {
             case Event.NodeSuspected _ -> moved("up", "suspect", "silence");
             case Event.NodeCleared _ -> moved("suspect", "up", "heartbeat");
             case Event.NodeLost _ -> moved("suspect", "lost", "lease");
-            case Event.NodeDrained _ -> moved("up", "drained", "request");
+            case Event.NodeDrained e -> drained(e);
+            case NodeFaultEvent.NodeAvoided _ -> meters.failingNodes.inc();
             case Event.NodeUndrained _ -> moved("drained", "up", "request");
             case Event.NodeRemoved _ -> moved("lost", "none", "request");
             case Event.FaultOpened e -> fault(e.fault());
@@ -151,6 +154,13 @@ final class JobMetrics implements Views.EventListener {
             default -> {
                 // Counted by type only.
             }
+        }
+    }
+
+    private void drained(Event.NodeDrained e) {
+        moved("up", "drained", "request");
+        if (e.source().equals(DrainSource.FAILING_JOBS)) {
+            meters.failingNodes.inc();
         }
     }
 

@@ -87,5 +87,6 @@ class NodeFaultsApiTest {
 
         assertThat(server.get("/api/v1/health/nodes/n1").json().findValue("state").asText())
                 .isEqualTo("degraded");
+        assertThat(server.get("/metrics").body()).contains("stoker_failing_nodes_total 1");
     }
 }

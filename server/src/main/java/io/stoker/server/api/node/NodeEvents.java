@@ -122,8 +122,8 @@ final class NodeEvents {
                                     node);
                     case NodeFaultEvent.NodeAvoided e ->
                             of(
-                                            "node %s failed %d jobs of one user whose work runs elsewhere; that user's jobs avoid it",
-                                            node, e.failures())
+                                            "node %s failed %s of one user whose work runs elsewhere; that user's jobs avoid it",
+                                            node, Plural.of(e.failures(), "job"))
                                     .with("untilAt", Json.time(e.untilAt()));
                 };
         return text.warning(true).with("nodeId", event.nodeId());
