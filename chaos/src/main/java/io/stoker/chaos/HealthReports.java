@@ -43,12 +43,7 @@ final class HealthReports {
         long index = leader.state().appliedIndex();
         List<Object> wanted = List.of(broken, machine, stuck);
         int step = index > lastIndex && leader.leading() ? 1 : 0; // A stalled journal is excused.
-        boolean drainObeyed =
-                broken || stuck
-                        ? node.drained() || !broken && !Quarantine.mayDrain(leader.state())
-                        : !node.drainSource().isAutomatic()
-                                || node.drainSource().equals(DrainSource.FAILING_JOBS)
-                                || mayStayDrained(leader, node);
+        boolean drainObeyed = drainObeyed(leader, node, broken, stuck);
         boolean busy =
                 leader.state().node(node.id()) instanceof io.stoker.control.state.Node live
                         && !live.holders().isEmpty();
@@ -80,6 +75,15 @@ final class HealthReports {
                                 List.of(),
                                 source)
                         .withWaits(waits));
+    }
+
+    private static boolean drainObeyed(
+            Replica leader, NodeImage node, boolean broken, boolean stuck) {
+        return broken || stuck
+                ? node.drained() || !broken && !Quarantine.mayDrain(leader.state())
+                : !node.drainSource().isAutomatic()
+                        || node.drainSource().equals(DrainSource.FAILING_JOBS)
+                        || mayStayDrained(leader, node);
     }
 
     /// The leader also waits for the answers to its own orders.

@@ -1,7 +1,5 @@
 package io.stoker.trust;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -22,6 +20,8 @@ import java.time.InstantSource;
 import java.util.Date;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -166,13 +166,19 @@ class ReleasedKeysTest {
         }
     }
 
-@Test
-void aWriteThatIsStalledUnderTheLockBlocksNoHandshake() throws Exception {
-var seconds = new AtomicLong();
-Credentials credentials = Credentials.open(folder.resolve("keys/controller"), ca, () -> CLOCK.instant().plusSeconds(seconds.addAndGet(2)), _ -> {});
+    @Test
+    void aWriteThatIsStalledUnderTheLockBlocksNoHandshake() throws Exception {
+        var seconds = new AtomicLong();
+        Credentials credentials =
+                Credentials.open(
+                        folder.resolve("keys/controller"),
+                        ca,
+                        () -> CLOCK.instant().plusSeconds(seconds.addAndGet(2)),
+                        _ -> {});
 
-synchronized (credentials) {
-assertThat(CompletableFuture.supplyAsync(credentials::certificate).get()).isEqualTo(controller().certificate());
-}
-}
+        synchronized (credentials) {
+            assertThat(CompletableFuture.supplyAsync(credentials::certificate).get())
+                    .isEqualTo(controller().certificate());
+        }
+    }
 }

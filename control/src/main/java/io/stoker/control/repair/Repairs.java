@@ -45,11 +45,7 @@ public final class Repairs {
         retryDeferred(state, now, node, check).ifPresent(commands::add);
         if (!check.problem().isEmpty()) {
             commands.addAll(drainCommands(state, now, node, check, repairs));
-        } else if (mayReturn
-                && Quarantine.automatic(node)
-                && ended(node.drainSource(), check)
-                && !(node.drainSource().equals(DrainSource.STUCK_WORKER)
-                        && OrderDeadlines.anyOverdue(now, state, node))) {
+        } else if (mayReturn && Quarantine.automatic(node) && ended(state, now, node, check)) {
             commands.add(new Command.UndrainNode(now, nodeId, Quarantine.ACTOR));
         }
         List<FaultImage> open =
@@ -130,6 +126,12 @@ public final class Repairs {
     /// {@return whether only a person may end a drain from this source}
     public static boolean needsPerson(DrainSource source) {
         return source.equals(DrainSource.KERNEL_LOG);
+    }
+
+    private static boolean ended(ClusterState state, long now, Node node, NodeCheck check) {
+        return ended(node.drainSource(), check)
+                && !(node.drainSource().equals(DrainSource.STUCK_WORKER)
+                        && OrderDeadlines.anyOverdue(now, state, node));
     }
 
     private static boolean ended(DrainSource source, NodeCheck check) {
