@@ -8,6 +8,7 @@
 # needs: crun crun
 # needs: busybox busybox-static
 # needs: podman podman
+# needs: /usr/lib/podman/netavark netavark
 # needs: docker-registry docker-registry
 set -uo pipefail
 # shellcheck source=system/lib.sh

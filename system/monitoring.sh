@@ -15,6 +15,7 @@
 # needs: runc runc
 # needs: catatonit catatonit
 # needs: podman podman
+# needs: /usr/lib/podman/netavark netavark
 # needs: podman-compose podman-compose
 # needs: /usr/lib/podman/netavark netavark
 # needs: /usr/lib/podman/aardvark-dns aardvark-dns

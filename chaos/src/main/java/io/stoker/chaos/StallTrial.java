@@ -9,6 +9,7 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
+import io.stoker.model.LostAfter;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.RetryRules;
@@ -35,6 +36,7 @@ final class StallTrial {
     private static final long STALL_MILLIS = 60_000;
     private static final long CALM_MILLIS = 45_000;
     private static final long LONG_SILENCE_MILLIS = 150_000;
+    private static final long EXPIRY_MILLIS = 25_000;
     private static final long DAY_MILLIS = 86_400_000;
     private static final int SHORT_JOBS = 24;
     private static final List<Kind> STALLS =
@@ -58,7 +60,7 @@ final class StallTrial {
     }
 
     private static int nodes(long seed) {
-        return 3 + Draws.stream(seed, "size").below(4);
+        return 6 - Math.floorMod(seed / 20, 4);
     }
 
     private static JobSpec program(String name, long runMillis) {
@@ -67,12 +69,16 @@ final class StallTrial {
                 .withTime(new TimeRules(0, 0, 0, runMillis));
     }
 
-    /// Each node has one long job and one replica. Two users submit the short jobs that follow.
+    /// Each node has one long job and one replica, and later a long job that does not wait for it.
+    /// Two users submit the short jobs that follow.
     static JobSpec job(long seed, int number) {
-        return program("job" + number, number < nodes(seed) ? DAY_MILLIS : 3_000)
-                .withWorker(WorkerRequest.gpus(3))
-                .withUser("user" + number % 2)
-                .withRetries(RetryRules.NONE);
+        int round = number / nodes(seed);
+        JobSpec job =
+                program("job" + number, round < 2 ? DAY_MILLIS : 3_000)
+                        .withWorker(WorkerRequest.gpus(3))
+                        .withUser("user" + number % 2)
+                        .withRetries(RetryRules.NONE);
+        return round == 1 ? LostAfter.with(job, 0) : job;
     }
 
     static ServiceSpec service(int replicas) {
@@ -82,16 +88,16 @@ final class StallTrial {
 
     static Trial of(long seed) {
         Draws draws = Draws.stream(seed, "stalls");
-        int controllers = draws.happens(0.5) ? 1 : 3;
+        int controllers = seed % 3 == 0 ? 1 : 3;
         int nodes = nodes(seed);
         var steps = new ArrayList<>(Collections.nCopies(nodes, submit(10_000)));
         long at = CALM_MILLIS;
-        // One GPU stays free in some trials, so that a silent replica has a place to go.
+        // One GPU stays free in most trials, so that a silent replica has a place to go.
         steps.add(
                 new Happening(
                         20_000,
                         Kind.SERVICE,
-                        nodes - draws.below(2),
+                        nodes - (seed % 7 == 0 ? 0 : 1),
                         0,
                         (STALLS.size() + 2) * (STALL_MILLIS + CALM_MILLIS)));
         // All nodes lose the network, and return one by one.
@@ -115,11 +121,36 @@ final class StallTrial {
         for (int job = 0; job < nodes; job++) {
             steps.add(new Happening(at, Kind.CANCEL, job, 0, 0));
         }
-        at += CALM_MILLIS;
+        at = expireLeases(steps, at + CALM_MILLIS, controllers, nodes) + CALM_MILLIS;
         steps.add(new Happening(at, Kind.MOUNT_MISSING, draws.below(nodes), 0, STALL_MILLIS));
         steps.addAll(Collections.nCopies(SHORT_JOBS, submit(at)));
         steps.add(new Happening(at + 2 * STALL_MILLIS, Kind.READ, 0, 0, 0));
         return new Trial(seed, controllers, nodes, steps);
+    }
+
+    /// Lets the lease of a busy node expire in the ways that random faults rarely meet.
+    ///
+    /// @return when that is over
+    private static long expireLeases(List<Happening> steps, long from, int controllers, int nodes) {
+        steps.addAll(Collections.nCopies(nodes, submit(from)));
+        steps.add(new Happening(from + 5_000, Kind.AGENT_STOPPED, 0, 0, 2_000));
+        steps.add(new Happening(from + 20_000, Kind.CUT_OFF, controllers, 0, EXPIRY_MILLIS));
+        long at = from + STALL_MILLIS;
+
+        // The last node is left with each controller in turn, and then with one witness.
+        for (int host = 0; host <= controllers; host++, at += STALL_MILLIS) {
+            steps.add(
+                    new Happening(
+                            at,
+                            Kind.SPLIT,
+                            0,
+                            1 << host | 1 << (controllers + nodes - 1),
+                            EXPIRY_MILLIS));
+        }
+        for (int job = nodes; job < 2 * nodes; job++) {
+            steps.add(new Happening(at, Kind.CANCEL, job, 0, 0));
+        }
+        return at;
     }
 
     private static Happening submit(long at) {
@@ -137,7 +168,7 @@ final class StallTrial {
                             require(
                                     node(step.who()).state() == NodeState.LOST,
                                     "a silent node outlasts lostAfter"));
-        } else if (STALLS.contains(step.kind())) {
+        } else if (STALLS.contains(step.kind()) && step.millis() > EXPIRY_MILLIS) {
             boolean silentAlone =
                     step.millis() == STALL_MILLIS && step.kind() != Kind.NODE_DISK_STALLED;
             long before = interrupted(true);

@@ -6,6 +6,7 @@ import io.stoker.chaos.Happening.Kind;
 import io.stoker.model.Draws;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// What is to happen in one run: a cluster and the happenings in it. Everything else follows from
 /// the seed.
@@ -50,8 +51,6 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
                     new Share(AGENT_FROZEN, 15),
                     new Share(NODE_PAUSED, 8),
                     new Share(POWER_CUT, 8),
-                    new Share(Kind.START_HANGS, 4),
-                    new Share(Kind.UNKILLABLE, 2),
                     new Share(STREAM_BROKEN, 40),
                     new Share(CUT_OFF, 10),
                     new Share(SPLIT, 20),
@@ -59,10 +58,20 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
                     new Share(FLAPPING, 10),
                     new Share(WEATHER, 20),
                     new Share(Kind.NODE_DISK_FULL, 3),
-                    new Share(Kind.NODE_DISK_STALLED, 6),
-                    new Share(Kind.MOUNT_MISSING, 2),
                     new Share(Kind.AGENT_STOPPED, 6),
                     new Share(Kind.CONTROLLERS_AWAY, 3));
+
+    /// These keep nodes from working for long, which hides rarer races, so only every third trial
+    /// has them.
+    private static final List<Share> WITH_STALLS =
+            Stream.concat(
+                            SHARES.stream(),
+                            Stream.of(
+                                    new Share(Kind.START_HANGS, 6),
+                                    new Share(Kind.UNKILLABLE, 4),
+                                    new Share(Kind.NODE_DISK_STALLED, 6),
+                                    new Share(Kind.MOUNT_MISSING, 2)))
+                    .toList();
 
     /// {@return the trial of a seed}
     public static Trial of(long seed) {
@@ -79,7 +88,13 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
         long at = 2_000;
         for (int step = 0; step < STEPS; step++) {
             at += (long) draws.exponential(MEAN_GAP_MILLIS);
-            Happening next = draw(draws, kind(draws), at, controllers, nodes);
+            Happening next =
+                    draw(
+                            draws,
+                            kind(draws, seed % 3 == 0 ? WITH_STALLS : SHARES),
+                            at,
+                            controllers,
+                            nodes);
             boolean changes =
                     seed % HARDWARE_EVERY == HARDWARE_EVERY - 1
                             && next.kind() == READ
@@ -94,9 +109,9 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
         return new Trial(seed, controllers, nodes, others);
     }
 
-    private static Kind kind(Draws draws) {
-        int left = draws.below(SHARES.stream().mapToInt(Share::weight).sum());
-        for (Share share : SHARES) {
+    private static Kind kind(Draws draws, List<Share> shares) {
+        int left = draws.below(shares.stream().mapToInt(Share::weight).sum());
+        for (Share share : shares) {
             left -= share.weight();
             if (left < 0) {
                 return share.kind();

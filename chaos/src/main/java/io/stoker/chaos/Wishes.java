@@ -104,6 +104,6 @@ final class Wishes {
                 .withPreemption(draws.happens(0.6) ? "order" : "off")
                 .withElastic(draws.happens(0.7))
                 .withLostAfterMillis(
-                        seed % 4 == 2 && !OutageTrial.is(seed) ? draws.below(20_000) : 0);
+                        seed % 6 == 0 && !OutageTrial.is(seed) ? draws.below(20_000) : 0);
     }
 }

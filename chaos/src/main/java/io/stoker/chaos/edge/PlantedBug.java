@@ -28,21 +28,21 @@ public enum PlantedBug {
             "a repeated report of an exit counts again",
             gives("control.decide.AttemptDecisions", "exited", "exited", 0)),
     HUNG_START_KEPT(
-            3,
+            6,
             "a start that hangs is waited for without end",
             gives("agent.core.Deadlines", "starting", "extraMillis", 1_000_000L)),
     SLOW_START_REFUSED(
-            11,
+            3,
             "a start is given up although it makes progress",
             skips("agent.core.Workers", "progress", "starting")),
     STOP_WAITS_FOR_START(
-            1, "a stop waits for a start that hangs", skips("agent.core.Workers", "ask", "abort")),
+            3, "a stop waits for a start that hangs", skips("agent.core.Workers", "ask", "abort")),
     STOP_WITHOUT_DEADLINE(
-            4,
+            3,
             "a process that survives KILL is not reported",
             skips("agent.core.Deadlines", "killed", "stopping")),
     STUCK_NODE_NOT_DRAINED(
-            4,
+            6,
             "a node with a stuck worker stays in service",
             gives("control.repair.Repairs", "drainCommands", "mayDrain", 0)),
     OUTAGE_CHARGED(
@@ -82,7 +82,7 @@ public enum PlantedBug {
             "a node with a full disk stays in service once automation has drained its share",
             gives("control.repair.Quarantine", "exempt", "equals", 0)),
     LEASE_CUT_SHORT(
-            8,
+            5,
             "a node is given up before its lease is over",
             gives("control.loop.LeaseLoop", "wake", "leaseMillis", 4_000L)),
     NO_LEASE_AT_FAILOVER(
@@ -107,13 +107,14 @@ public enum PlantedBug {
             10,
             "an agent obeys an order that it reads after its lease",
             gives("agent.core.Workers", "start", "ordersUntil", Long.MAX_VALUE),
+            skips("agent.core.Workers", "ask", "abort"),
             gives("chaos.NodeAgent", "launch", "leaseEndsAt", Long.MAX_VALUE)),
     LEASE_IGNORED(
-            4,
+            5,
             "an agent lets workers run on after its lease",
             skips("agent.core.Workers", "watchLease", "ask")),
     LEASE_TOO_LONG(
-            4,
+            5,
             "an agent thinks that its lease is three times as long",
             new Edit("agent.core.Lease", "termAt", new Edit.Number(80L, 300L)),
             new Edit("agent.core.Lease", "usable", new Edit.Number(95L, 300L))),
@@ -139,7 +140,7 @@ public enum PlantedBug {
             "a snapshot lacks the last entry that it stands for",
             new Edit("chaos.journal.Member", "snapshot", new Edit.OneMore("handedOver"))),
     REPLACED_LEADER_RENEWS_LEASES(
-            1,
+            5,
             "a leader that was replaced without knowing it renews leases",
             gives("chaos.journal.Member", "confirmLeading", "size", 1)),
     OLD_LEADER_OBEYED(
@@ -192,15 +193,15 @@ public enum PlantedBug {
             "automation takes any number of nodes out of service",
             gives("control.decide.NodeDecisions", "fault", "mayQuarantine", 1)),
     WITNESSES_NOT_ASKED(
-            4,
+            10,
             "a leader gives a node up without its witnesses' denials",
             gives("control.loop.WitnessQueries", "answered", "denialsNeeded", 0)),
     ONE_DENIAL_SUFFICES(
-            5,
+            10,
             "a leader believes a minority of witnesses",
             gives("control.loop.WitnessQueries", "answered", "denialsNeeded", 1)),
     ONE_GRANT_SUFFICES(
-            43,
+            5,
             "a node believes a minority of witnesses",
             gives("agent.core.WitnessRequests", "extendedUntil", "grantsNeeded", 1)),
     GRANTS_FORGOTTEN(
@@ -220,7 +221,7 @@ public enum PlantedBug {
             "a leader does not wait for an agent that announced its stop",
             gives("control.loop.LeaseLoop", "wake", "stopMillis", 0L)),
     LONG_LEASE_KEPT(
-            14,
+            5,
             "an agent that is back keeps the lease of its planned stop",
             skips("agent.core.AgentCore", "registered", "shorten"),
             skips("agent.core.Witnesses", "assign", "shorten")),
@@ -233,7 +234,7 @@ public enum PlantedBug {
             "nodes are not told the policy's lostAfter",
             gives("control.loop.DispatchLoop", "withLostAfter", "inheritedLostAfterMillis", 0L)),
     SILENT_REPLICA_RESTARTED(
-            5,
+            25,
             "a replica that may still run is started again as the same job",
             gives("control.decide.ReplicaDecisions", "abandon", "inheritedLostAfterMillis", 0L)),
     LATE_NODE_LOSES_REPLICA(
