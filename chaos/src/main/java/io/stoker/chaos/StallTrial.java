@@ -124,6 +124,11 @@ final class StallTrial {
         at = expireLeases(steps, at + CALM_MILLIS, controllers, nodes) + CALM_MILLIS;
         steps.add(new Happening(at, Kind.MOUNT_MISSING, draws.below(nodes), 0, STALL_MILLIS));
         steps.addAll(Collections.nCopies(SHORT_JOBS, submit(at)));
+        at += STALL_MILLIS + CALM_MILLIS;
+        for (int node = 0; node < nodes; node++) {
+            steps.add(new Happening(at, Kind.START_HANGS, node, 0, STALL_MILLIS));
+            steps.add(submit(at));
+        }
         steps.add(new Happening(at + 2 * STALL_MILLIS, Kind.READ, 0, 0, 0));
         return new Trial(seed, controllers, nodes, steps);
     }

@@ -28,7 +28,7 @@ public enum PlantedBug {
             "a repeated report of an exit counts again",
             gives("control.decide.AttemptDecisions", "exited", "exited", 0)),
     HUNG_START_KEPT(
-            6,
+            5,
             "a start that hangs is waited for without end",
             gives("agent.core.Deadlines", "starting", "extraMillis", 1_000_000L)),
     SLOW_START_REFUSED(
@@ -42,7 +42,7 @@ public enum PlantedBug {
             "a process that survives KILL is not reported",
             skips("agent.core.Deadlines", "killed", "stopping")),
     STUCK_NODE_NOT_DRAINED(
-            6,
+            15,
             "a node with a stuck worker stays in service",
             gives("control.repair.Repairs", "drainCommands", "mayDrain", 0)),
     OUTAGE_CHARGED(
@@ -189,7 +189,7 @@ public enum PlantedBug {
             "a GPU that failed gets new work",
             skips("control.state.NodeEvolver", "nodeChanged", "setFaulty")),
     QUARANTINE_WITHOUT_LIMIT(
-            21,
+            3,
             "automation takes any number of nodes out of service",
             gives("control.decide.NodeDecisions", "fault", "mayQuarantine", 1)),
     WITNESSES_NOT_ASKED(
@@ -259,7 +259,7 @@ public enum PlantedBug {
             gives("control.loop.Muster", "membership", "rank", 0),
             gives("control.state.Attempt", "byRank", "isEmpty", 1)),
     REMOVED_WORKER_SAVES(
-            9,
+            12,
             "a checkpoint of a worker that was removed from its gang counts",
             gives("control.decide.CheckpointDecisions", "report", "left", 0)),
     OUTAGE_REMOVES_MEMBERS(

@@ -14,11 +14,14 @@ import io.stoker.model.NodeLease;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.Realm;
+import io.stoker.model.ReservationImage;
+import io.stoker.model.ReservationSpec;
 import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class StateDigestTest {
@@ -64,6 +67,22 @@ class StateDigestTest {
         Evolver.evolve(
                 state, 1, new Event.NodeLeaseChanged(new NodeLease(0, 1, "", List.of(), 0, "")));
         Evolver.evolve(state, 1, new Event.GeneratorChanged(new GeneratorSpec(5, 2), ""));
+        var window =
+                new ReservationSpec(
+                        "fans",
+                        true,
+                        600_000,
+                        60_000,
+                        Optional.empty(),
+                        ReservationSpec.Place.nodes(List.of("n1")),
+                        List.of(),
+                        List.of(),
+                        "");
+        Evolver.evolve(
+                state,
+                1,
+                new Event.ReservationChanged(
+                        new ReservationImage(window, window.startAt(), false, List.of(0)), ""));
         return state.image();
     }
 
