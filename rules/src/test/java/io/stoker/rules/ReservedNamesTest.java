@@ -9,6 +9,7 @@ import io.stoker.model.feature.Capability;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.KubeNodes;
 import io.stoker.model.feature.NodeHardware;
+import io.stoker.model.feature.RefusedStarts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,7 @@ class ReservedNamesTest {
                                 NodeSelector.GPU_COUNT,
                                 Workload.PODS_LABEL_PREFIX,
                                 Capability.RUNTIME,
+                                RefusedStarts.LABEL,
                                 NodeHardware.NOT_READY,
                                 NodeHardware.GPU_NUMA,
                                 NodeHardware.NVLINK_DOMAIN,

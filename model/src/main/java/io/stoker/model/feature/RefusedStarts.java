@@ -7,7 +7,7 @@ import java.util.TreeMap;
 /// How many of a job's earlier attempts were refused, and so are no restarts to its program. Only
 /// start orders carry the label.
 public final class RefusedStarts {
-    private static final String LABEL = "stoker/refused-starts";
+    public static final String LABEL = "stoker/refused-starts";
 
     private RefusedStarts() {}
 
