@@ -50,4 +50,9 @@ public final class LostAfter {
                     "lostAfter: expected 0 to 30 days, found %d ms".formatted(millis));
         }
     }
+
+    /// {@return whether the job has a valid value of its own, which may be 0}
+    public static boolean isSet(JobSpec job) {
+        return millis(job) > 0 || "0".equals(job.labels().get(LABEL));
+    }
 }

@@ -60,7 +60,7 @@ final class AttemptEvolver {
                 || spec.realm() != Realm.REAL
                 || spec.workload() instanceof Workload.Builtin
                 || spec.workload().standsForPods()
-                || spec.labels().containsKey(LostAfter.LABEL)
+                || LostAfter.isSet(spec)
                 || WorkerRetries.of(spec).isPresent()) {
             return 0;
         }

@@ -183,9 +183,7 @@ public final class JobSpecShape {
                 Json.secondsOrNull(failures.hangMillis()),
                 failures.noProgressRestarts(),
                 failures.rules().stream().map(JobSpecShape::rule).toList(),
-                spec.labels().containsKey(LostAfter.LABEL)
-                        ? Double.valueOf(LostAfter.millis(spec) / 1000.0)
-                        : null,
+                LostAfter.isSet(spec) ? Double.valueOf(LostAfter.millis(spec) / 1000.0) : null,
                 perWorker.isPresent() ? "worker" : "gang",
                 perWorker.map(WorkerRetries::group).orElse(null),
                 Json.secondsOrNull(perWorker.map(WorkerRetries::replaceMillis).orElse(0L)),
