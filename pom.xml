@@ -15,7 +15,7 @@
   </licenses>
 
   <modules>
-    <module>testing</module>
+    <module>tests/testing</module>
     <module>model</module>
     <module>api</module>
     <module>spec</module>
@@ -34,7 +34,7 @@
     <module>kubernetes</module>
     <module>dist</module>
     <module>bench</module>
-    <module>rules</module>
+    <module>tests/rules</module>
   </modules>
 
   <properties>
@@ -48,7 +48,7 @@
     <test.jit.level>1</test.jit.level>
     <!-- Test classes of a module that run with the integration tests, so that `mvn test` stays quick. -->
     <slow.tests>NoSuchTest</slow.tests>
-    <test.flags>"@${project.basedir}/../testing/jvm.args" -XX:TieredStopAtLevel=${test.jit.level}</test.flags>
+    <test.flags>"@${maven.multiModuleProjectDirectory}/tests/testing/jvm.args" -XX:TieredStopAtLevel=${test.jit.level}</test.flags>
 
     <vertx.version>5.2.5</vertx.version>
     <!-- One Netty for HTTP and gRPC. It has frequent advisories: raise it often. -->

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # ./verify and .ci/steps.sh set the variables.
-# Chooses and runs the suites in system/ for ./verify. docs/develop/testing.md describes their header lines.
+# Chooses and runs the suites in tests/system/ for ./verify. docs/develop/testing.md describes their header lines.
 
 # For each piece: a file in `passed` with time, commit and duration of its last pass, and one in `left-out` with a
 # line for each run since then that had no time for it.
@@ -7,11 +7,11 @@ records=$STOKER_CACHE/suites
 all_pieces=()
 declare -A piece_seconds=() piece_lanes=() piece_arguments=()
 
-header() { sed -n "s/^# $2: //p" "system/${1%%:*}.sh"; }
+header() { sed -n "s/^# $2: //p" "tests/system/${1%%:*}.sh"; }
 
 read_pieces() {
   local file suite part seconds mode words piece
-  for file in system/*.sh; do
+  for file in tests/system/*.sh; do
     [[ -x $file ]] || continue
     suite=$(basename "$file" .sh)
     while read -r part seconds mode words; do
@@ -50,7 +50,7 @@ change_base() {
 # Whether a file that a suite covers has changed since a commit: touched PIECE COMMIT
 touched() {
   local paths
-  read -r -a paths <<<"system/${1%%:*}.sh system/${1%%:*} $(header "$1" covers | paste -sd' ')"
+  read -r -a paths <<<"tests/system/${1%%:*}.sh tests/system/${1%%:*} $(header "$1" covers | paste -sd' ')"
   [[ -n $({ git diff --name-only "$2" -- "${paths[@]}" && git ls-files -o --exclude-standard -- "${paths[@]}"; } 2>/dev/null) ]]
 }
 
@@ -86,7 +86,7 @@ start_piece() {
   local words limit=$((piece_seconds[$1] * 4 + 600))
   read -r -a words <<<"${piece_arguments[$1]}"
   if ((deadline && deadline - SECONDS < limit)); then limit=$((deadline - SECONDS)); fi
-  start "$1" "$limit" "system/${1%%:*}.sh" "${words[@]}"
+  start "$1" "$limit" "tests/system/${1%%:*}.sh" "${words[@]}"
   free_lanes=$((free_lanes - piece_lanes[$1]))
 }
 
@@ -111,7 +111,7 @@ run_pieces() {
   provide "$(echo git git; for piece in "${pieces[@]}"; do header "$piece" needs; done)"
   step "build" .ci/build --optimize || return
   # Without hosts of their own, suites would bind the same ports.
-  system/test-host --check >/dev/null || for piece in "${pieces[@]}"; do piece_lanes[$piece]=2; done
+  tests/system/test-host --check >/dev/null || for piece in "${pieces[@]}"; do piece_lanes[$piece]=2; done
   for piece in "${pieces[@]}"; do
     if [[ $piece = faults && $faults = no ]]; then
       skipped+=("faults: --no-faults")

@@ -55,7 +55,7 @@ public final class KubernetesBenchmark implements Benchmark {
                         "binding",
                         "extender",
                         "scripts",
-                        "system/kubernetes",
+                        "tests/system/kubernetes",
                         "stoker",
                         "./stoker"));
     }

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Opens what version 0.2.0 (commit fa66967b) wrote under `system/package/record-data.sh`, which
-/// describes the jobs.
+/// Opens what version 0.2.0 (commit fa66967b) wrote under `tests/system/package/record-data.sh`,
+/// which describes the jobs.
 ///
 /// `first` is the journal from the cluster's start to `cluster.backup`. `controller` was restored
 /// from that backup and used, so it has a snapshot and a later log. `n1` is the agent of both.

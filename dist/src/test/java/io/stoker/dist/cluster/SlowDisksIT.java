@@ -35,7 +35,12 @@ class SlowDisksIT {
         String library = folder.resolve("slow-sync.so").toString();
         var gcc =
                 new ProcessBuilder(
-                        "gcc", "-shared", "-fPIC", "-o", library, "../system/stalls/slow-sync.c");
+                        "gcc",
+                        "-shared",
+                        "-fPIC",
+                        "-o",
+                        library,
+                        "../tests/system/stalls/slow-sync.c");
         assertThat(gcc.inheritIO().start().waitFor()).isZero();
         for (String name : List.of("c1", "c2", "c3")) {
             var flags =

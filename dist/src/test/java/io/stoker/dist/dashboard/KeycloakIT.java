@@ -24,8 +24,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Signing in under TLS at a Keycloak with `system/oidc/realm.json`: its tokens last 5 s, and a
-/// refresh token works once.
+/// Signing in under TLS at a Keycloak with `tests/system/oidc/realm.json`: its tokens last 5 s, and
+/// a refresh token works once.
 @EnabledIfEnvironmentVariable(
         named = "STOKER_TEST_ISSUER",
         matches = ".+",

@@ -231,7 +231,7 @@ class ExtenderRoutesTest {
     @Test
     void theChartHasTheConfigurationOfTheTests() {
         assertThat(Path.of("../deploy/helm/stoker/files/scheduler.yaml"))
-                .hasSameTextualContentAs(Path.of("../system/kubernetes/scheduler.yaml"));
+                .hasSameTextualContentAs(Path.of("../tests/system/kubernetes/scheduler.yaml"));
     }
 
     private <T extends AutoCloseable> T keep(T part) {

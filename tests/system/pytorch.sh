@@ -1,0 +1,171 @@
+#!/bin/bash
+# PyTorch 2.x, Lightning and submitit from conda-forge, unmodified, and worker replacement; on CPUs with virtual GPUs.
+# usage: tests/system/pytorch.sh [CHECK...]     all checks without a name
+# STOKER_TORCH_ENV names an environment to use instead of installing one; STOKER_LAUNCHER another launcher.
+# piece: frameworks 160s shared lightning_default_launcher lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
+# piece: protocol 180s shared failover_protocol
+# piece: warm 240s shared failover_warm
+# piece: rescue 240s alone failover_rescue
+# piece: rescue-times 300s alone failover_rescue_times
+# piece: times 260s alone failover_times
+# piece: cases 180s alone failover_cases
+# piece: faults 340s alone failover_faults
+# covers: python */control/replace/* */agent/launch/* */agent/checkpoints/* */agent/process/*
+# needs: jq jq
+# needs: g++ g++
+set -euo pipefail
+# shellcheck source=tests/system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+programs=$PWD/tests/system/pytorch
+stoker=${STOKER_LAUNCHER:-$PWD/stoker}
+torch=${STOKER_TORCH_ENV:-$STOKER_CACHE/pytorch-env}
+require jq
+[[ -v STOKER_TORCH_ENV ]] || conda_environment "$torch" python=3.12 pytorch-cpu=2.13 lightning=2.6 submitit=1.5 \
+  transformers=5.17 accelerate=1.13 torchdata=0.11
+isolate "$@"
+
+work=$(mktemp -d)
+cluster=$work
+# shellcheck source=tests/system/package/cluster.sh
+. tests/system/package/cluster.sh
+clean_up() {
+  if [[ -v pids[up] ]]; then "$stoker" jobs -o name 2>/dev/null | xargs -r "$stoker" cancel >/dev/null 2>&1 || true; fi
+  kill "${pids[@]}" 2>/dev/null || true
+  wait
+  rm -rf "$work"
+}
+trap clean_up EXIT
+
+next_port && http=$port
+next_port && raft=$port
+next_port && agents=$port
+export STOKER_SERVER=http://127.0.0.1:$http PATH=$torch/bin:$work/bin:$PATH OMP_NUM_THREADS=1
+start_cluster() {
+  "$stoker" up --insecure-loopback --gpus 4 --data-dir "$work/data" --http "127.0.0.1:$http" \
+    --raft "127.0.0.1:$raft" --agents "127.0.0.1:$agents" >"$work/up.out" 2>&1 &
+  pids[up]=$!
+  await "the cluster" grep -q 'Stoker is up' "$work/up.out"
+}
+mkdir "$work/bin"
+for name in sbatch srun sacct scancel scontrol; do
+  printf '#!/bin/bash\nexec %q compat slurm -- %s "$@"\n' "$stoker" "$name" >"$work/bin/$name"
+  chmod +x "$work/bin/$name"
+done
+
+cli() { "$stoker" "$@"; }
+
+# Submits the job file or script that comes in, and sets $job. Its log is printed when a check fails.
+submit() {
+  cat >"$1"
+  job=$(cli submit "$1" --workdir "$PWD" --parsable 2>submit.err) || fail "$1: $(cat submit.err)"
+  cli logs "$job" -f >"$work/job.out" 2>&1 &
+}
+
+has_ended() { [[ $(cli job "$job" -o json | jq -r .status.state) =~ COMPLETED|FAILED|CANCELLED|TIMED_OUT ]]; }
+
+completes_in_attempt() {
+  await "the end of job $job" has_ended
+  job_is "$job" "COMPLETED $1" || fail "expected COMPLETED in attempt $1: $(cli job "$job")"
+}
+
+holds() { [[ $(sort "$1" | xargs) = "$2" ]] || fail "$1: expected '$2', found '$(sort "$1" | xargs)'"; }
+
+lightning_default_launcher() {
+  submit job.yaml <<YAML
+gpus: 2
+retries: 0
+run: [python, "$programs/fit.py"]
+YAML
+  completes_in_attempt 1
+  holds ranks "0/2 1/2"
+}
+
+lightning_sbatch() {
+  submit job.sh <<SCRIPT
+#!/bin/bash
+#SBATCH --gres=gpu:2
+python "$programs/fit.py"
+SCRIPT
+  completes_in_attempt 1
+  holds ranks "0/2 1/2"
+}
+
+# Lightning saves on the signal, calls `scontrol requeue`, and finds its checkpoint again.
+lightning_srun_requeue() {
+  submit job.sh <<SCRIPT
+#!/bin/bash
+#SBATCH --ntasks-per-node=2 --gpus-per-node=2 --signal=SIGUSR1@90 --output=job.out
+srun python "$programs/fit.py" until-requeued
+SCRIPT
+  await "training" test -e training
+  scancel --signal=USR1 "$job"
+  completes_in_attempt 2
+  holds ranks "0/2 1/2"
+  [[ $(grep -c 'Requeued SLURM job' job.out) = 1 ]] || fail "expected one requeue: $(cat job.out)"
+  [[ $(cat first-step) -gt 0 ]] || fail "the second attempt began at step $(cat first-step)"
+}
+
+trains_on() { [[ $(cat size) = "$1" ]]; }
+
+torchrun_elastic() {
+  submit job.yaml <<YAML
+workers: 2
+gpus: 1
+elastic: {min: 2, max: 3}
+retries: 0
+run: [torchrun, "$programs/steps.py"]
+YAML
+  await "two ranks" trains_on 2
+  cli scale "$job" 3 >/dev/null
+  await "three ranks" trains_on 3
+  cli scale "$job" 2 >/dev/null
+  await "two ranks again" trains_on 2
+  touch stop
+  completes_in_attempt 1
+}
+
+# Both ranks end with 75 and torchrun with 1. The job has no retries.
+torchrun_save_and_requeue() {
+  submit job.yaml <<YAML
+gpus: 2
+retries: 0
+checkpoint: {signal: USR1}
+run: [torchrun, "$programs/steps.py"]
+YAML
+  await "two ranks" trains_on 2
+  cli checkpoint "$job" >/dev/null
+  await "the resumed attempt" test -s resumed
+  touch stop
+  completes_in_attempt 2
+}
+
+submitit_map_array() {
+  timeout 150 python "$programs/sweep.py" >"$work/job.out" 2>&1 || fail "submitit: $(tail -n 5 logs/*.err)"
+}
+
+# These checks start a cluster of their own, with three agents.
+failover() {
+  env -u STOKER_SERVER -u STOKER_LEASE STOKER_LAUNCHER="$stoker" PYTHONPATH="$programs/../../../python" \
+    python -u "$programs/${program:-failover.py}" "$@" || cluster=$PWD fail "worker replacement"
+}
+rescue() { program=rescue.py failover "$@"; }
+failover_rescue() { rescue faults preemption spares straggler groups; }
+failover_rescue_times() { rescue times overhead; }
+failover_times() { failover times warm_spare overhead sharded regrouping; }
+failover_cases() { failover example frozen_rank drain several_ranks_scale_and_restart plain_ddp torchrun; }
+failover_faults() { failover thirty_faults; }
+unit_tests() { PYTHONPATH="$programs/../../../python" python -m unittest discover -s "$programs/../../../python/tests" -p "$1"; }
+failover_protocol() { FAULT_ROUNDS=50 unit_tests 'test_torch*.py'; }
+failover_warm() { unit_tests 'test_warm*.py'; }
+
+(($#)) || set -- failover_protocol failover_warm failover_rescue failover_rescue_times \
+  failover_times failover_cases failover_faults lightning_default_launcher \
+  lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
+for check; do
+  echo "-- $check (at $SECONDS s)"
+  [[ $check = failover_* || -v pids[up] ]] || start_cluster
+  mkdir "$work/$check"
+  cd "$work/$check"
+  "$check"
+done
+echo "all passed after $SECONDS s"

@@ -1,0 +1,36 @@
+#!/bin/bash
+# Debian's Slurm with its accounting database: it must still give the answers that ./verify compares Stoker's with.
+# usage: tests/system/slurm.sh [check | record | steps] [WORD]     record: rewrites the answers; steps: times 1,000 short steps on both
+#        tests/system/slurm.sh dump                                prints examples/traces/small-site.txt anew
+# piece: all 420s shared
+# covers: tests/system/slurm
+# needs: python3 python3
+# needs: munged munge
+# needs: /usr/sbin/mariadbd mariadb-server-core
+# needs: my_print_defaults mariadb-client-core
+# needs: /usr/lib/*/libmariadb.so.3 libmariadb3
+# needs: /usr/lib/*/libjwt.so.0 libjwt0
+# needs: /usr/lib/*/libhwloc.so.15 libhwloc15
+# needs: /usr/lib/*/libdbus-1.so.3 libdbus-1-3
+set -uo pipefail
+# shellcheck source=tests/system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+require_test_host
+require munged /usr/sbin/mariadbd apt-get
+
+# Slurm is unpacked and not installed, so that no other test finds its commands.
+export SLURM_FILES=$STOKER_CACHE/slurm
+if [[ ! -d $SLURM_FILES ]]; then
+  [[ ${STOKER_INSTALL:-yes} = yes ]] || unavailable "--no-install, and $SLURM_FILES lacks Slurm"
+  mkdir -p "$STOKER_CACHE" && next=$(mktemp -d "$SLURM_FILES.XXXXXX") || exit
+  (
+    cd "$next" && chmod 755 . &&
+      apt-get download -qq slurmd slurmctld slurmdbd slurm-client slurm-wlm-basic-plugins slurm-wlm-mysql-plugin 2>/dev/null &&
+      for package in *.deb; do dpkg -x "$package" . || exit; done &&
+      for daemon in slurmctld slurmd slurmstepd; do ln -s "$daemon-wlm" "usr/sbin/$daemon"; done
+  ) || { rm -rf "$next"; unavailable "apt-get did not download Slurm"; }
+  mv -T "$next" "$SLURM_FILES" || rm -rf "$next"
+fi
+[[ ${1:-} != dump ]] || exec tests/system/test-host python3 tests/system/slurm/dump.py
+[[ ${1:-} != steps ]] || .ci/build --optimize || exit
+exec tests/system/test-host python3 tests/system/slurm/compare.py "${1:-check}" "${@:2}"

@@ -1,0 +1,155 @@
+"""Starts the site of the folder `site` under Slurm and under Stoker: two nodes with 8 cores and 4 GPUs each."""
+
+import contextlib
+import os
+import shutil
+import socket
+import stat
+import subprocess
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+SITE = Path(__file__).resolve().parent / "site"
+STOKER = os.environ.get("STOKER_LAUNCHER", str(SITE.parents[3] / "stoker"))
+FIRST_JOB = 70_000
+Variables = dict[str, str]
+
+
+class Daemons(contextlib.ExitStack):
+    """Processes that end with the block, the newest first."""
+
+    def __init__(self, work: Path, variables: Variables) -> None:
+        super().__init__()
+        self.work = work
+        self.variables = variables
+        self.processes: list[subprocess.Popen[bytes]] = []
+
+    def start(self, log: str, *argv: str) -> None:
+        with open(self.work / f"{log}.log", "w") as output:
+            process = subprocess.Popen(argv, env=self.variables, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+        self.processes.append(process)
+        self.callback(process.wait)
+        self.callback(process.terminate)
+
+    def run(self, *argv: str, check: bool = True) -> str:
+        done = subprocess.run(argv, env=self.variables, cwd=self.work, capture_output=True, text=True, timeout=120)
+        if check and done.returncode:
+            raise SystemExit(f"failure: {' '.join(argv)}: {done.stdout}{done.stderr}")
+        return done.stdout if done.returncode == 0 else ""
+
+    def wait(self, what: str, holds: Callable[[], object]) -> None:
+        deadline = time.monotonic() + 300
+        while not holds():
+            if time.monotonic() > deadline or any(process.poll() is not None for process in self.processes):
+                logs = "".join(log.read_text()[-1500:] for log in self.work.glob("*.log"))
+                raise SystemExit(f"failure: {what} did not start:\n{logs}")
+            time.sleep(0.3)
+
+    def wait_for_nodes(self) -> None:
+        query = ("sinfo", "-h", "-p", "batch", "-t", "idle", "-o", "%N")
+        self.wait("the nodes", lambda: self.run(*query, check=False).strip() == "n[1-2]")
+
+
+def base_variables(work: Path) -> Variables:
+    return {"PATH": "/usr/local/bin:/usr/bin:/bin:/usr/sbin", "HOME": str(work), "LANG": "C.UTF-8", "TZ": "UTC"}
+
+
+@contextlib.contextmanager
+def slurm(work: Path) -> Iterator[Variables]:
+    """Needs a test host, whose /usr gets Slurm's files."""
+    variables = base_variables(work) | {"SLURM_CONF": str(work / "site/slurm.conf")}
+    with Daemons(work, variables) as daemons:
+        daemons.run("mount", "-t", "overlay", "overlay", "-o", f"lowerdir={os.environ['SLURM_FILES']}/usr:/usr", "/usr")
+        socket.sethostname("localhost")
+        # Name lookups only return IPv4 addresses on a host that has another than 127.0.0.1.
+        daemons.run("ip", "address", "add", "127.0.0.2/8", "dev", "lo")
+        for folder in ("munge", "slurm/state", "slurm/n1", "slurm/n2"):
+            os.makedirs(f"/run/{folder}")
+        for gpu in range(4):
+            os.mknod(f"/run/slurm/gpu{gpu}", stat.S_IFCHR | 0o666, os.makedev(195, gpu))
+        shutil.copytree(SITE, work / "site")
+        start_accounting(daemons)
+        daemons.start("slurmctld", "/usr/sbin/slurmctld", "-D")
+        for node in ("n1", "n2"):
+            daemons.start(node, "/usr/sbin/slurmd", "-D", "-N", node)
+        daemons.wait_for_nodes()
+        load_accounts(daemons)
+        yield variables
+
+
+def start_accounting(daemons: Daemons) -> None:
+    work = daemons.work
+    secrets = {
+        work / "munge.key": os.urandom(64).hex(),
+        work / "site/slurmdbd.conf": "DbdHost=localhost\nSlurmUser=root\nPidFile=/run/slurm/dbd.pid\n"
+        "StorageType=accounting_storage/mysql\nStorageHost=127.0.0.1\nStorageUser=root\n",
+    }
+    for file, text in secrets.items():
+        file.write_text(text)
+        file.chmod(0o600)
+    daemons.start("munge", "munged", "-Ff", f"--key-file={work}/munge.key", f"--seed-file={work}/munge.seed")
+    os.makedirs("/run/mysqld/data")
+    options = ["--no-defaults", "--user=root", "--datadir=/run/mysqld/data", "--innodb-log-file-size=8M"]
+    daemons.run("mariadb-install-db", *options, "--force", "--skip-test-db")
+    daemons.start("mariadb", "mariadbd", *options, "--bind-address=127.0.0.1", "--skip-grant-tables")
+    daemons.wait("MariaDB", lambda: daemons.run("mariadb", "--no-defaults", "-e", "select 1", check=False))
+    daemons.start("slurmdbd", "slurmdbd", "-D")
+    daemons.wait("slurmdbd", lambda: daemons.run("sacctmgr", "show", "qos", check=False))
+    daemons.run("sacctmgr", "-i", "add", "cluster", "stoker")
+
+
+def load_accounts(daemons: Daemons) -> None:
+    """Adds the dump line by line: `sacctmgr load` of 22.05 reads no QOS."""
+    parent = "root"
+    for line in (SITE / "accounts.cfg").read_text().replace("'", "").splitlines()[1:]:
+        kind, fields = line.split(" - ")
+        name, *values = fields.split(":")
+        if kind == "Parent":
+            parent = name
+        elif kind != "Cluster" and (kind, parent) != ("User", "root"):
+            place = {"QOS": [], "Account": [f"Parent={parent}"], "User": [f"Account={parent}"]}[kind]
+            daemons.run("sacctmgr", "-i", "add", kind, name, *place, *(values if kind != "User" else []))
+    daemons.run("sacctmgr", "-i", "modify", "user", "root", "set", "DefaultAccount=main")
+    daemons.run("sacctmgr", "-i", "modify", "user", "root", "set", "QOS=normal,high,single")
+    trial = "sbatch --test-only --account=lab --qos=high --wrap=: 2>&1"
+    daemons.wait("the accounts", lambda: daemons.run("sh", "-c", trial, check=False))
+
+
+def free_addresses(count: int) -> list[str]:
+    """Returns ports on an address of this process's own, so that no other test takes them meanwhile."""
+    host = f"127.{100 + os.getpid() % 100}.{os.getpid() // 100 % 250}.1"
+    return [f"{host}:{7300 + number}" for number in range(count)]
+
+
+@contextlib.contextmanager
+def stoker(work: Path) -> Iterator[Variables]:
+    """Sets the site up as an administrator would, from what `stoker import slurm-site` writes."""
+    http, raft, agents = free_addresses(3)
+    variables = base_variables(work) | {"STOKER_SERVER": f"http://{http}", "STOKER": STOKER, "STOKER_MAVEN": "no"}
+    variables["PATH"] = f"{work}/bin:{variables['PATH']}"
+    (work / "hosts").write_text(f"127.0.0.1 localhost n1 n2 {socket.gethostname()}\n")
+    variables["STOKER_JAVA_OPTS"] = f"-Djdk.net.hosts.file={work}/hosts"
+    (work / "host/sys/devices/system/cpu").mkdir(parents=True)
+    (work / "host/sys/devices/system/cpu/online").write_text("0-7\n")
+    (work / "host/proc").mkdir()
+    (work / "host/proc/meminfo").write_text(f"MemTotal: {16_000 << 10} kB\n")
+    with Daemons(work, variables) as daemons:
+        shutil.copytree(SITE, work / "site")
+        accounts = work / "site/accounts.cfg"
+        accounts.write_text(accounts.read_text().replace("User - 'root'", f"User - '{user()}'"))
+        daemons.run(STOKER, "import", "slurm-site", "site", "--out", "imported")
+        daemons.run(STOKER, "compat", "slurm", "--install", "bin")
+        for node, verb in (("n1", ["up", "--insecure-loopback", "--http", http, "--raft", raft]), ("n2", ["agent"])):
+            places = ["--config", f"{work}/imported/agents/{node}.yaml", "--data-dir", f"{work}/{node}"]
+            daemons.start(node, STOKER, *verb, *places, "--agents", agents, "--host-root", f"{work}/host")
+            daemons.wait(node, lambda node=node: daemons.run(STOKER, "node", node, check=False))  # type: ignore[misc]
+        # The tasks of one array take the numbers below Slurm's first.
+        daemons.run("scancel", daemons.run("sbatch", "--parsable", "-H", f"-a1-{FIRST_JOB - 2}", "--wrap=:").strip())
+        daemons.run("imported/queues.sh")
+        daemons.wait_for_nodes()
+        yield variables
+
+
+def user() -> str:
+    return subprocess.run(["id", "-un"], capture_output=True, text=True, check=True).stdout.strip()

@@ -1,0 +1,121 @@
+#!/bin/bash
+# Upgrades a cluster of an earlier release to the archive, one daemon at a time, under running jobs.
+# usage: tests/system/upgrade.sh [COMMIT]      from each release without a commit
+# The builds of these releases are kept in STOKER_CACHE.
+# STOKER_ARCHIVE names an archive of `./stoker package` to use instead of packing one.
+# piece: 0.3.0 120s shared c1322a97
+# piece: 0.2.0 120s shared fa66967b
+# piece: 0.1.0 120s shared c0a9fa77
+# covers: tests/system/package protocol */FeatureLevel.java */control/state/* *.sql
+# needs: zip zip
+# needs: git git
+# needs: jq jq
+# needs: curl curl
+set -euo pipefail
+# shellcheck source=tests/system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+first_release=c0a9fa77
+releases=(c1322a97 fa66967b "$first_release")
+builds=$STOKER_CACHE/releases
+(($# == 0)) || releases=("$@")
+
+# Builds in place, because a build of 0.1.0 cannot be moved.
+build_release() (
+  flock 9
+  [[ ! -e $builds/$1/built ]] || exit 0
+  rm -rf "${builds:?}/$1"
+  mkdir "$builds/$1"
+  git archive "$1" | tar -xm -C "$builds/$1"
+  home=$PWD
+  # shellcheck source=deploy/toolchain.sh
+  . deploy/toolchain.sh
+  provide_toolchain yes
+  STOKER_TRAIN=no "$builds/$1/stoker" version --client
+  touch "$builds/$1/built"
+) 9>"$builds/$1.lock"
+
+mkdir -p "$builds"
+for i in "${!releases[@]}"; do
+  commit=$(git rev-parse -q --verify "${releases[i]}^{commit}" 2>/dev/null) ||
+    unavailable "the history lacks commit ${releases[i]}"
+  releases[i]=${commit:0:8}
+  build_release "${releases[i]}"
+done
+
+# shellcheck source=tests/system/package/suite.sh
+. tests/system/package/suite.sh
+
+# Starts a gang with a worker on each node, which runs until the file `stop` exists.
+start_gang() {
+  mkdir "$cluster/job"
+  cat >"$cluster/gang.yaml" <<YAML
+workers: 2
+gpus: 1
+workdir: $cluster/job
+run: [sh, -c, 'echo \$\$ >>starts; while [ -e starts ] && [ ! -e stop ]; do sleep 0.2; done; echo rank \$RANK ends']
+YAML
+  running=$(cli submit --parsable "$cluster/gang.yaml")
+  await "both workers" awk 'END { exit NR != 2 }' "$cluster/job/starts"
+}
+
+# The nodes take new work beside the gang, whose workers keep their processes.
+cluster_works() {
+  local pid
+  await_both_nodes
+  expect 42 cli run --workers 2 --cpus 0.1 --gpus 0 -- expr 40 + 2
+  while read -r pid; do kill -0 "$pid" || fail "a worker lost its process"; done <"$cluster/job/starts"
+  job_is "$running" "RUNNING 1" || fail "job $running no longer runs its first attempt"
+}
+
+upgrade_from() {
+  local previous=$builds/$1/stoker lease="" completed held name
+  section "upgrade from $1"
+  stoker=$previous
+  # 0.1.0 stops its workers when a restart outlasts the lease: docs/operate/backup-and-upgrade.md.
+  [[ $1 != "$first_release" ]] || lease=5m
+  STOKER_LEASE=$lease new_cluster "$1"
+  start_cluster
+  completed=$(cli submit --parsable --wait --gpus 1 -- echo from before the upgrade)
+  printf '%s\n' 'held: true' 'gpus: 1' 'run: "true"' >"$cluster/held.yaml"
+  held=$(cli submit --parsable "$cluster/held.yaml")
+  start_gang
+
+  section "the new controller with the previous agents"
+  stoker=$installed/bin/stoker
+  stop controller
+  start_controller
+  await "feature level $level" prints "feature level $level" cli events --type FeatureLevelRaised
+  expect lostAfter=0s cli policy -o name
+  expect privateShm=false cli policy -o name
+  cluster_works
+  for name in n1 n2; do
+    section "the new agent on $name"
+    stop "$name"
+    start_agent "$name"
+    cluster_works
+  done
+
+  job_is "$completed" "COMPLETED 1" || fail "job $completed is no longer completed"
+  await "the stored log" prints "from before the upgrade" cli logs "$completed"
+  cli release "$held" >/dev/null
+  touch "$cluster/job/stop"
+  await "the gang to complete in its first attempt" job_is "$running" "COMPLETED 1"
+  expect "rank 1 ends" cli logs "$running"
+  await "the held job to complete" job_is "$held" "COMPLETED 1"
+
+  section "the previous command line against the new controller"
+  stoker=$previous
+  expect 42 cli run --gpus 1 -- expr 40 + 2
+  expect COMPLETED cli job "$completed"
+  expect n2 cli nodes
+  expect "weight 3" cli queue create upgraded --weight 3
+  expect ready cli status
+  stop_cluster
+  stoker=$installed/bin/stoker
+  expect "same state" cli replay "$cluster/controller"
+}
+
+level=$(grep -oP 'int \w+ = \K\d+' model/src/main/java/io/stoker/model/FeatureLevel.java | sort -n | tail -n 1)
+unpack_archive
+for release in "${releases[@]}"; do upgrade_from "$release"; done
+section "done"
