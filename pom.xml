@@ -81,6 +81,7 @@
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.50.0</errorprone.version>
+    <recordbuilder.version>52</recordbuilder.version>
     <nullaway.version>0.14.3</nullaway.version>
     <checkstyle.version>14.4.0</checkstyle.version>
     <formatter.version>2.0.0</formatter.version>
@@ -184,6 +185,8 @@
 
   <dependencies>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
+    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-core</artifactId><version>${recordbuilder.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version><scope>test</scope></dependency>
@@ -243,6 +246,9 @@
         <configuration>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
+          <annotationProcessorPaths>
+            <path><groupId>io.soabase.record-builder</groupId><artifactId>record-builder-processor</artifactId><version>${recordbuilder.version}</version></path>
+          </annotationProcessorPaths>
           <compilerArgs>
             <arg>-Xlint:all,-path,-processing,-serial,-classfile,-requires-automatic,-restricted,-missing-explicit-ctor,-exports</arg>
             <arg>-Werror</arg>
@@ -348,8 +354,8 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <!-- one line: a plugin argument ends at a line break. Only NullAway runs: its one rule is worth failing a build for. -->
-                <arg>-Xplugin:ErrorProne -XepDisableAllChecks -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=io.stoker -XepOpt:NullAway:UnannotatedSubPackages=io.stoker.protocol.proto -XepOpt:NullAway:JSpecifyMode=true -Xep:NullAway:ERROR</arg>
+                <!-- one line: a plugin argument ends at a line break. Only these two checks are worth failing a build for. -->
+                <arg>-Xplugin:ErrorProne -XepDisableAllChecks -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -XepOpt:NullAway:AnnotatedPackages=io.stoker -XepOpt:NullAway:UnannotatedSubPackages=io.stoker.protocol.proto -XepOpt:NullAway:JSpecifyMode=true -Xep:NullAway:ERROR -Xep:GuardedBy:ERROR</arg>
                 <!-- For a compiler of its own, when Maven runs on an older JDK. Otherwise .mvn/jvm.config has these. -->
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
@@ -366,7 +372,7 @@
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J-XX:+UseSerialGC</arg>
               </compilerArgs>
-              <annotationProcessorPaths>
+              <annotationProcessorPaths combine.children="append">
                 <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
                 <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
               </annotationProcessorPaths>

@@ -8,6 +8,8 @@
     <slow.tests>BenchmarksTest</slow.tests>
   </properties>
   <dependencies>
+    <!-- The GuardedBy check reads the annotations of all that the code calls, and Vert.x does not bring its own. -->
+    <dependency><groupId>io.vertx</groupId><artifactId>vertx-codegen-api</artifactId><version>${vertx.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-dist</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>

@@ -9,6 +9,8 @@
     <slow.tests>ControllerProcessTest, HttpLimitsTest, RelayTest, RotationTest, StreamTest</slow.tests>
   </properties>
   <dependencies>
+    <!-- The GuardedBy check reads the annotations of all that the code calls, and Vert.x does not bring its own. -->
+    <dependency><groupId>io.vertx</groupId><artifactId>vertx-codegen-api</artifactId><version>${vertx.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-api</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-spec</artifactId></dependency>
     <dependency><groupId>io.stoker</groupId><artifactId>stoker-control</artifactId></dependency>
