@@ -32,7 +32,7 @@ class CommandCodecTest {
     @Test
     void everyBatchComesBackAsItWas() throws MalformedException {
         Set<Class<?>> seen = new HashSet<>();
-        for (long seed = Seeds.of(0); seed < Seeds.of(5_000); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(5_000)); seed++) {
             List<Command> batch = new RandomCommands(seed).batch();
             byte[] bytes = CommandCodec.encode(batch);
             assertThat(CommandCodec.decode(bytes)).as("seed " + seed).isEqualTo(batch);
@@ -53,7 +53,7 @@ class CommandCodecTest {
     @Seeded
     @Test
     void wordsOfTheAgentsProtocolComeBackAsTheyWere() throws MalformedException {
-        for (long seed = Seeds.of(0); seed < Seeds.of(500); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(500)); seed++) {
             RandomCommands random = new RandomCommands(seed);
             JobSpec job = random.job();
             assertThat(WordsCodec.decode(WordsCodec.encode(job)))

@@ -103,7 +103,7 @@ class SimilarJobsTest {
     @Seeded
     @Test
     void randomSweepsAmongOtherCommandsComeBackAsTheyWere() throws MalformedException {
-        for (long seed = Seeds.of(0); seed < Seeds.of(1_000); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(1_000)); seed++) {
             Draws draws = Draws.stream(seed, "sweep");
             RandomCommands random = new RandomCommands(seed);
             List<Command> batch = new ArrayList<>(random.batch());
@@ -133,7 +133,7 @@ class SimilarJobsTest {
         RecordComponent[] parts = JobSpec.class.getRecordComponents();
         var constructor = JobSpec.class.getConstructors()[0];
         Set<String> differed = new TreeSet<>();
-        for (long seed = Seeds.of(0); seed < Seeds.of(200); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(200)); seed++) {
             RandomCommands random = new RandomCommands(seed);
             JobSpec job = random.job();
             JobSpec other = random.job();

@@ -15,7 +15,7 @@ class SnapshotCodecTest {
     @Seeded
     @Test
     void everyImageComesBackAsItWas() throws MalformedException {
-        for (long seed = Seeds.of(0); seed < Seeds.of(100); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(100)); seed++) {
             StateImage image = new RandomStates(seed).state();
             byte[] bytes = SnapshotCodec.encode(image);
             assertThat(SnapshotCodec.decode(bytes)).as("seed " + seed).isEqualTo(image);

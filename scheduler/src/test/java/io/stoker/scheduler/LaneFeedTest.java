@@ -60,7 +60,7 @@ class LaneFeedTest {
     @CsvSource({"easy,4,0", "easy,3,2", "conservative,1,0"})
     void leavingShapesOutChangesNoStart(String backfill, int seeds, int windows) {
         PolicySpec policy = Clusters.PLAIN.withBackfill(backfill).withBackfillDepth(5);
-        for (long seed = Seeds.of(0); seed < Seeds.of(seeds); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(seeds)); seed++) {
             Draws draws = Draws.stream(seed, "lanes");
             List<PendingJob> jobs = new ArrayList<>();
             for (int id = 1; id <= 400; id++) {
@@ -91,7 +91,7 @@ class LaneFeedTest {
     void leavingOutFailedSearchesChangesNoPreemption() {
         int evictions = 0;
         int leftOut = 0;
-        for (long seed = Seeds.of(0); seed < Seeds.of(300); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(300)); seed++) {
             CyclePlan indexed = preemptingCycle(seed, 0);
             CyclePlan each = preemptingCycle(seed, EACH_TURN);
 

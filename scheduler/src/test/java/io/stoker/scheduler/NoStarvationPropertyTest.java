@@ -59,7 +59,7 @@ class NoStarvationPropertyTest {
     private static Set<Long> late(PolicySpec policy) {
         Order order = Policies.order(policy).orElseThrow();
         Set<Long> late = new TreeSet<>();
-        for (long seed = Seeds.of(1); seed <= Seeds.of(SEEDS); seed++) {
+        for (long seed = Seeds.of(1); seed <= Seeds.of(Seeds.count(SEEDS)); seed++) {
             List<PendingJob> jobs = jobs(seed);
             Rehearsal rehearsal = new Rehearsal(nodes());
             rehearsal.state.pending().setPolicy(policy);

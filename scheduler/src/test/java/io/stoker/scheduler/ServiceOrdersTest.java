@@ -233,7 +233,7 @@ class ServiceOrdersTest {
     @Seeded
     @Test
     void gittinsAgreesWithItsDefinitionOnRandomHistories() {
-        for (long seed = Seeds.of(0); seed < Seeds.of(50); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(50)); seed++) {
             Draws draws = Draws.stream(seed, "gittins");
             List<Long> samples = new ArrayList<>();
             ServiceHistory history = new ServiceHistory();
@@ -270,7 +270,7 @@ class ServiceOrdersTest {
     @Seeded
     @Test
     void keepsEveryOrderThroughRandomHistories() {
-        for (long seed = Seeds.of(0); seed < Seeds.of(30); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(30)); seed++) {
             Draws draws = Draws.stream(seed, "service-orders");
             List<String> names = Policies.orderNames();
             PendingQueue queue = new PendingQueue(named("fifo", 0));

@@ -3,12 +3,14 @@ package io.stoker.chaos.edge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.testing.Slow;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class BugBankTest {
 
+    @Slow
     @Test
     void trialsFindEveryBug() {
         List<BugBank.Found> bank =

@@ -60,10 +60,10 @@ class ScriptsTest {
                 };
         List<String> violations = new ArrayList<>();
 
-        for (long seed = Seeds.of(1); seed <= Seeds.of(SEEDS); seed++) {
+        for (long seed = Seeds.of(1); seed <= Seeds.of(Seeds.count(SEEDS)); seed++) {
             Verdict verdict = Scripts.run(ScriptDraw.of(seed), callers);
             verdict =
-                    seed <= Seeds.of(FAULT_SEEDS)
+                    seed <= Seeds.of(Seeds.count(FAULT_SEEDS))
                             ? verdict.and(World.run(Trial.of(seed)))
                             : verdict;
             unusedCommands.removeAll(verdict.commands());

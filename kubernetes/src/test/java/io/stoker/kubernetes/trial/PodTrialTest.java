@@ -14,7 +14,7 @@ class PodTrialTest {
     void noNodeIsOverbookedAndEveryGangRunsWhole() {
         long preempted = 0;
         List<String> violations = new ArrayList<>();
-        for (long seed = Seeds.of(1); seed <= Seeds.of(25); seed++) {
+        for (long seed = Seeds.of(1); seed <= Seeds.of(Seeds.count(25)); seed++) {
             PodTrial.Result result = PodTrial.run(seed, 20);
             if (result.violation().isPresent() || Seeds.areFixed() && result.binds() < 20) {
                 violations.add("seed " + seed + ": " + result);

@@ -52,7 +52,7 @@ class FreeOverTimeTest {
     @Seeded
     @Test
     void findsTheFirstTimeThatAMillisecondByMillisecondCountFinds() {
-        for (long seed = Seeds.of(0); seed < Seeds.of(300); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(300)); seed++) {
             Draws draws = Draws.stream(seed, "free-over-time");
             long[] free = new long[60];
             java.util.Arrays.fill(free, draws.below(4) * WHOLE);

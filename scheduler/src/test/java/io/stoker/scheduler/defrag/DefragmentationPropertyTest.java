@@ -56,7 +56,7 @@ class DefragmentationPropertyTest {
                         .withBackfill(backfill)
                         .withPlace(place)
                         .withDefragment("on");
-        for (long seed = Seeds.of(0); seed < Seeds.of(HISTORIES); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(HISTORIES)); seed++) {
             movedAt.clear();
             Draws draws = Draws.stream(seed, "defragment/" + order + preemption + backfill);
             var world = new PreemptionWorld(policy, 3 + draws.below(5), 8);

@@ -136,7 +136,7 @@ class LearnedLineTest {
     @Seeded
     @Test
     void rulesHoldUnderArbitraryWeights() {
-        for (long seed = Seeds.of(0); seed < Seeds.of(90); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(90)); seed++) {
             Draws draws = Draws.stream(seed, "learned");
             double[] weights = new double[Weights.NETWORK.size()];
             Arrays.setAll(weights, _ -> 100 * draws.normal());

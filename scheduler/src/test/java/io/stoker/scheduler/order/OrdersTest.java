@@ -163,7 +163,7 @@ class OrdersTest {
     @Seeded
     @Test
     void keepsTheNaiveOrderThroughAddsRemovesAndChangesOfPolicy() {
-        for (long seed = Seeds.of(0); seed < Seeds.of(20); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(20)); seed++) {
             Draws draws = Draws.stream(seed, "order");
             PendingQueue queue = new PendingQueue(named("fifo"));
             List<PendingJob> model = new ArrayList<>();

@@ -170,7 +170,7 @@ final class EvictionSearchTest {
     @Test
     void noVictimIsOneTooMany() {
         int found = 0;
-        for (long seed = Seeds.of(0); seed < Seeds.of(300); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(300)); seed++) {
             Draws draws = Draws.stream(seed, "evictions");
             running.byExpectedEnd().stream().toList().forEach(this::forget);
             FreeIndex free = Clusters.eights(4);

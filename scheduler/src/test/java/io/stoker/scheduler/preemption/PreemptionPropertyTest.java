@@ -43,7 +43,7 @@ class PreemptionPropertyTest {
     void stopsOnlyWhomItMayAndComesToRest(String order, String preemption) {
         PolicySpec policy = PolicySpec.PLAIN.withOrder(order).withPreemption(preemption);
         evictions = 0;
-        for (long seed = Seeds.of(0); seed < Seeds.of(HISTORIES); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(HISTORIES)); seed++) {
             Draws draws = Draws.stream(seed, "preemption/" + order);
             var world = new PreemptionWorld(policy, 3 + draws.below(4), 8);
             for (int step = 0; step < STEPS; step++) {

@@ -21,7 +21,7 @@ class ContestTest {
     @Seeded
     @Test
     void treesAndCyclesAreSolvedExactly() {
-        for (long seed = Seeds.of(0); seed < Seeds.of(200); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(200)); seed++) {
             var random = new SplittableRandom(seed);
             int count = 3 + random.nextInt(4);
             boolean cycle = seed % 2 == 0;
@@ -62,7 +62,7 @@ class ContestTest {
         int cases = 300;
         double gaps = 0;
         double greedyGaps = 0;
-        for (long seed = Seeds.of(0); seed < Seeds.of(cases); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(cases)); seed++) {
             var random = new SplittableRandom(seed);
             int count = 3 + random.nextInt(4);
             var gangs = new ArrayList<List<Candidate>>();

@@ -23,7 +23,7 @@ class RandomWishesTest {
     @Test
     void noMixOfJobFilesAndCommandsStopsTheBrain() {
         int workers = 0;
-        for (long seed = Seeds.of(1); seed <= Seeds.of(SEEDS); seed++) {
+        for (long seed = Seeds.of(1); seed <= Seeds.of(Seeds.count(SEEDS)); seed++) {
             SmallCluster cluster = new SmallCluster();
             Draws draws = Draws.stream(seed, "wishes");
             assertThatCode(() -> run(cluster, draws))

@@ -104,7 +104,7 @@ class StillnessTest {
     @Seeded
     @Test
     void plansTheSameWithAndWithoutATickThatPlansInAnyCase() {
-        for (long seed = Seeds.of(1); seed <= Seeds.of(24); seed++) {
+        for (long seed = Seeds.of(1); seed <= Seeds.of(Seeds.count(24)); seed++) {
             SimulatedCluster with = run(seed, BrainConfig.DEFAULT);
             SimulatedCluster without = run(seed, BrainConfig.DEFAULT.planningWhenAsked());
 

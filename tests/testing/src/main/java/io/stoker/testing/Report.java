@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.ClassSource;
+import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
@@ -21,6 +22,8 @@ import org.junit.platform.launcher.TestPlan;
 /// also under Maven; it prints only when the system property `stoker.report` is set. Tests run in
 /// their module's directory.
 public final class Report implements TestExecutionListener {
+
+    private static final long MIN_METHOD_MILLIS = 1_000;
 
     private final String module;
     private final PrintStream out;
@@ -49,7 +52,8 @@ public final class Report implements TestExecutionListener {
     @Override
     public synchronized void executionStarted(TestIdentifier test) {
         classOfId.put(test.getUniqueId(), classOf(test));
-        if (!ownClass(test).isEmpty() && ownClass(test).equals(classOf(test))) {
+        if (!ownClass(test).isEmpty() && ownClass(test).equals(classOf(test))
+                || !methodOf(test).isEmpty()) {
             startNanos.put(test, System.nanoTime());
         }
     }
@@ -75,7 +79,9 @@ public final class Report implements TestExecutionListener {
         Long began = startNanos.remove(test);
         if (began != null) {
             long millis = (System.nanoTime() - began) / 1_000_000;
-            out.printf("time: %d ms %s%n", millis, classOf(test));
+            if (methodOf(test).isEmpty() || millis >= MIN_METHOD_MILLIS) {
+                out.printf("time: %d ms %s%s%n", millis, classOf(test), methodOf(test));
+            }
         }
     }
 
@@ -118,6 +124,14 @@ public final class Report implements TestExecutionListener {
     private static String ownClass(TestIdentifier test) {
         return test.getSource().orElse(null) instanceof ClassSource source
                 ? source.getJavaClass().getSimpleName()
+                : "";
+    }
+
+    /// {@return `#name` for a test method, but nothing for each of its several runs}
+    private static String methodOf(TestIdentifier test) {
+        boolean oneRun = test.getUniqueIdObject().getLastSegment().getValue().startsWith("#");
+        return !oneRun && test.getSource().orElse(null) instanceof MethodSource source
+                ? "#" + source.getMethodName()
                 : "";
     }
 }

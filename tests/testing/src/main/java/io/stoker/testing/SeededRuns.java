@@ -23,7 +23,9 @@ final class SeededRuns implements TestTemplateInvocationContextProvider {
     public Stream<TestTemplateInvocationContext> provideTestTemplateInvocationContexts(
             ExtensionContext context) {
         SeededRange range = context.getRequiredTestMethod().getAnnotation(SeededRange.class);
-        return Seeds.range(range.first(), range.last()).mapToObj(Run::new);
+        return FewSeeds.scope(context)
+                .call(() -> Seeds.range(range.first(), range.last()))
+                .mapToObj(Run::new);
     }
 
     private record Run(long seed)

@@ -16,13 +16,20 @@ public final class Seeds {
         return fixed + Long.getLong(PROPERTY, 0);
     }
 
-    /// {@return the seeds that stand for `first` to `last`, both included}
+    /// {@return the seeds that stand for `first` to `last`; the first few in the quick run}
     public static LongStream range(long first, long last) {
-        return LongStream.rangeClosed(of(first), of(last));
+        return LongStream.rangeClosed(of(first), of(last))
+                .limit(count(Math.toIntExact(last - first + 1)));
     }
 
-    /// {@return whether a test may assert what holds only for its fixed seeds, such as coverage}
+    /// {@return how many of `all` seeds or random inputs this run takes}
+    public static int count(int all) {
+        return FewSeeds.count(all);
+    }
+
+    /// {@return whether a test may assert what holds only for all its fixed seeds, such as
+    /// coverage}
     public static boolean areFixed() {
-        return of(0) == 0;
+        return of(0) == 0 && !FewSeeds.active();
     }
 }

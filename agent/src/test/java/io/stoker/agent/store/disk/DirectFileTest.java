@@ -53,7 +53,7 @@ class DirectFileTest {
     @Seeded
     @Test
     void aForceLeavesExactlyTheBytesWrittenSoFar() throws IOException {
-        for (long seed = Seeds.of(0); seed < Seeds.of(6); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(6)); seed++) {
             Path file = directory.resolve("file-" + seed);
             assertEachForceLeavesAllBytes(file, DirectFile.create(file), seed);
         }

@@ -64,7 +64,7 @@ class GitIgnoreTest {
                 Files.writeString(inner.resolve(name), "");
             }
         }
-        for (long seed = Seeds.of(0); seed < Seeds.of(150); seed++) {
+        for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(150)); seed++) {
             Random random = new Random(seed);
             List<String> all = new ArrayList<>();
             for (String file :

@@ -20,7 +20,7 @@ import io.stoker.model.WorkerExit;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.jobfile.JobFile;
-import io.stoker.testing.Seeded;
+import io.stoker.testing.SeededRange;
 import io.stoker.testing.Seeds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,13 +29,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.stream.LongStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /// Job files with ordinary and extreme values go through the brain under random policies. Whatever
 /// the reader accepts must neither throw nor break an invariant.
-@Seeded
 class BrainFuzzTest {
     /// A key, then its values.
     private static final List<String> KEYS =
@@ -75,12 +71,7 @@ class BrainFuzzTest {
     private int accepted;
     private int started;
 
-    static LongStream seeds() {
-        return Seeds.range(1, 12);
-    }
-
-    @ParameterizedTest
-    @MethodSource("seeds")
+    @SeededRange(last = 12)
     void whatIsAcceptedCanBeScheduled(long seed) {
         random = new SplittableRandom(seed);
         step(new Input.Lead());

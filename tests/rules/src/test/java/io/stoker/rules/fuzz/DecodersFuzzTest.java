@@ -91,19 +91,14 @@ class DecodersFuzzTest {
     private static final long SEED = Seeds.of(1);
     private static final JobFile.Defaults DEFAULTS =
             new JobFile.Defaults(1_766_000_000_000L, "ana");
-    private static final Path REPOSITORY = repository();
+    private static final Path REPOSITORY = Path.of("../..");
 
     @TempDir Path directory;
-
-    private static Path repository() {
-        Path folder = Path.of("").toAbsolutePath();
-        return Files.isDirectory(folder.resolve("examples")) ? folder : folder.resolveSibling("");
-    }
 
     static void holds(List<byte[]> honest, int inputs, Trial... trials) {
         List<String> wrong = new ArrayList<>();
         for (Trial trial : trials) {
-            wrong.addAll(trial.run(SEED, inputs, honest));
+            wrong.addAll(trial.run(SEED, Seeds.count(inputs), honest));
         }
         assertThat(wrong).isEmpty();
     }
