@@ -10,7 +10,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,24 +32,9 @@ final class ReleasedApi {
                     "released-api-0.2.0.txt",
                     "released-api-0.3.0.txt");
 
-    private static final Pattern STABLE_SOURCE =
-            Pattern.compile(
-                    "[^/]+/src/main/java/(io/stoker/(?:model(?!/edge)|simulator|api|client|embedded)/[\\w/]+)\\.java");
-
-    private static final List<String> ENTRY_POINTS =
-            List.of(
-                    "io.stoker.agent.Agent",
-                    "io.stoker.agent.work.Executor",
-                    "io.stoker.agent.work.Running",
-                    "io.stoker.agent.work.WorkContext",
-                    "io.stoker.cli.Main",
-                    "io.stoker.control.Brain",
-                    "io.stoker.control.Effect",
-                    "io.stoker.control.Fleet",
-                    "io.stoker.control.Input",
-                    "io.stoker.control.Outcome",
-                    "io.stoker.scheduler.Planner",
-                    "io.stoker.server.shell.LiveShell");
+    /// The types whose present members, and nested types, the coming release makes stable. What is
+    /// neither here nor in a release's list is internal.
+    static final List<Class<?>> STABLE_FROM_NEXT_RELEASE = List.of();
 
     private static final Pattern QUALIFIER = Pattern.compile("\\w+[.$](?=\\w)");
     private static final Set<String> IMPLIED =
@@ -78,15 +62,9 @@ final class ReleasedApi {
                 .collect(Collectors.toSet());
     }
 
-    /// {@return one line for each type that a release of this repository would freeze}
-    static List<String> describeAll(Path repository) {
-        Stream<String> sources =
-                Tidy.files(repository).stream()
-                        .map(file -> STABLE_SOURCE.matcher(file.toString()))
-                        .filter(match -> match.matches())
-                        .map(match -> match.group(1).replace('/', '.'));
-        return Stream.concat(ENTRY_POINTS.stream(), sources)
-                .flatMap(name -> load(name).stream())
+    /// {@return one line for each of these types, and for each public type within them}
+    static List<String> describeAll(List<Class<?>> types) {
+        return types.stream()
                 .flatMap(ReleasedApi::withNested)
                 .map(ReleasedApi::describe)
                 .sorted()

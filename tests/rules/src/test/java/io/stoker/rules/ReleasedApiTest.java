@@ -2,6 +2,7 @@ package io.stoker.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.model.key.TokenScope;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,11 +31,21 @@ class ReleasedApiTest {
     void theReleasedApiIsUnchanged(String file) throws IOException {
         Files.write(
                 RULES.resolve("target/released-api.txt"),
-                ReleasedApi.describeAll(Tidy.repository()));
+                ReleasedApi.describeAll(ReleasedApi.STABLE_FROM_NEXT_RELEASE));
         List<String> released = ReleasedApi.read(file);
 
-        assertThat(released).hasSizeGreaterThan(400);
+        assertThat(released).isNotEmpty();
         assertThat(released.stream().flatMap(line -> ReleasedApi.breaks(line).stream())).isEmpty();
+    }
+
+    @Test
+    void aReleaseFreezesOnlyTheListedTypesAndThoseWithinThem() {
+        assertThat(ReleasedApi.describeAll(List.of(TokenScope.class)))
+                .map(line -> line.substring(0, line.indexOf(';')))
+                .containsExactlyInAnyOrder(
+                        TokenScope.class.getName(),
+                        TokenScope.Kind.class.getName(),
+                        TokenScope.Grant.class.getName());
     }
 
     @Test
