@@ -16,6 +16,11 @@
       <property name="checks" value="MethodLength"/>
       <property name="message" value="Method JobSubmission "/>
     </module>
+    <!-- One switch has a case for each command, so that the compiler asks for a new one. -->
+    <module name="SuppressionXpathSingleFilter">
+      <property name="checks" value="MethodLength|CyclomaticComplexity"/>
+      <property name="query" value="//CLASS_DEF[IDENT[@text='RequiredFeature']]//METHOD_DEF[.//PARAMETER_DEF/IDENT[@text='command']]"/>
+    </module>
     <!-- libpmix fixes the signatures of its upcalls. -->
     <module name="SuppressionXpathSingleFilter">
       <property name="checks" value="ParameterNumber"/>

@@ -1,7 +1,7 @@
 package io.stoker.agent;
 
 import io.stoker.agent.sandbox.ApiFiles;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.edge.AtomicFile;
 import io.stoker.protocol.proto.ClusterAccess;
 import io.stoker.protocol.proto.ToAgent;
@@ -48,7 +48,8 @@ final class ClusterFollower {
         switch (message.getMessageCase()) {
             case REGISTERED -> {
                 controllers.remember(message.getRegistered().getControllersList());
-                if (message.getRegistered().getFeatureLevel() < FeatureLevel.RELEASE_0_3) {
+                if (!ClusterFeature.ACCESS_UPDATES.isOn(
+                        message.getRegistered().getFeatureLevel())) {
                     follow(ClusterAccess.getDefaultInstance());
                 }
             }

@@ -9,7 +9,7 @@ import io.stoker.agent.files.NodeUploads;
 import io.stoker.agent.rack.HeartbeatWay;
 import io.stoker.agent.trust.SecureLines;
 import io.stoker.agent.tunnel.TunnelDesk;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.edge.Frames;
 import io.stoker.protocol.MalformedException;
 import io.stoker.protocol.gang.GangLists;
@@ -195,7 +195,9 @@ final class Link {
         public void onNext(ToAgent message) {
             heardAtNanos = System.nanoTime();
             if (message.hasRegistered()) {
-                unpacks = message.getRegistered().getFeatureLevel() >= FeatureLevel.RELEASE_0_3;
+                unpacks =
+                        ClusterFeature.COMPRESSED_MESSAGES.isOn(
+                                message.getRegistered().getFeatureLevel());
                 registered(message.getRegistered());
             }
             heartbeats().ifPresent(way -> way.heard(message));

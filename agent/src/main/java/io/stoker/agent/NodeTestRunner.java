@@ -1,6 +1,6 @@
 package io.stoker.agent;
 
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeTestStatus;
@@ -98,7 +98,7 @@ final class NodeTestRunner implements AutoCloseable {
             cancel(); // An operator has overridden the test.
         } else if (message.hasRegistered()
                 && !boot.isEmpty()
-                && message.getRegistered().getFeatureLevel() < FeatureLevel.RELEASE_0_3) {
+                && !ClusterFeature.NODE_TESTS.isOn(message.getRegistered().getFeatureLevel())) {
             LOG.warn("nodeTest: this controller runs no node tests; upgrade it to 0.3.0");
         } else if (message.hasHeartbeatSeen() && !boot.isEmpty()) {
             follow(message.getHeartbeatSeen())

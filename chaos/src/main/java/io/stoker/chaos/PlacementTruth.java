@@ -5,6 +5,7 @@ import static io.stoker.chaos.Violation.require;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Allocation;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
 import io.stoker.model.Eviction;
 import io.stoker.model.FeatureLevel;
@@ -64,7 +65,7 @@ final class PlacementTruth {
             int node = one.nodeId();
             require(!drained.get(node), "drains: job %d is placed on drained node %d", job, node);
             require(
-                    featureLevel < FeatureLevel.RELEASE_0_3
+                    !ClusterFeature.HARDWARE_PLACEMENT.isOn(featureLevel)
                             || (one.gpuMask() & notReady.getOrDefault(node, 0L)) == 0,
                     "hardware: job %d is placed on a GPU of node %d that is not ready",
                     job,

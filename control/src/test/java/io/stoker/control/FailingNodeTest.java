@@ -256,7 +256,7 @@ class FailingNodeTest {
         assertThat(t.state().node(drained().getFirst()).drainSource())
                 .isEqualTo(DrainSource.FAILING_JOBS);
         assertThat(t.state().image().forPlanning(FeatureLevel.RELEASE_0_3).nodes())
-                .noneMatch(node -> node.drainSource().needsRelease04());
+                .noneMatch(node -> node.drainSource().equals(DrainSource.FAILING_JOBS));
         t.pass(1_800_000);
 
         assertThat(drained()).isEmpty();

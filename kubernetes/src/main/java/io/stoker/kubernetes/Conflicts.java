@@ -13,8 +13,8 @@ import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.PodSelector;
 import io.stoker.kubernetes.object.Traits;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.PodCommand;
 import io.stoker.model.feature.PodJob;
 import io.stoker.scheduler.preemption.Preemption;
@@ -345,7 +345,7 @@ final class Conflicts {
         String why =
                 "pod %s cannot share node %s with job %d"
                         .formatted(pod.name(), pod.node(), forJobId);
-        if (state.featureLevel() >= FeatureLevel.RELEASE_0_3) {
+        if (state.has(ClusterFeature.POD_PREEMPTIONS)) {
             cache.proposeForJob(
                     victim.id(),
                     at -> new PodCommand.PreemptJob(at, victim.id(), live.epoch(), forJobId, why));

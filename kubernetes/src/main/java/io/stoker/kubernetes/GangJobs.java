@@ -11,8 +11,8 @@ import io.stoker.kubernetes.object.Needs;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Traits;
 import io.stoker.kubernetes.object.Waits;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.FailureRules;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.QueueAdmission;
@@ -97,7 +97,7 @@ final class GangJobs {
     /// {@return whether a job for pods can change} Until an upgrade is complete it is cancelled
     /// instead.
     static boolean canChange(ClusterState state) {
-        return state.featureLevel() >= FeatureLevel.PODS;
+        return state.has(ClusterFeature.POD_CHANGES);
     }
 
     static boolean preempts(ClusterState state) {

@@ -9,8 +9,8 @@ import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.ResourceNames;
 import io.stoker.model.Allocation;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NamedResources;
@@ -50,7 +50,7 @@ final class NodeCapacity {
                 .gpus(gpus())
                 .scratchMib(has.get(Amounts.DISK))
                 .named(
-                        featureLevel < FeatureLevel.RELEASE_0_3
+                        !ClusterFeature.POD_BYTE_RESOURCES.isOn(featureLevel)
                                 ? named
                                 : real.allocatable()
                                         .addBytesTo(named)

@@ -6,8 +6,8 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.kubernetes.object.KubeNode;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.RunningWorker;
@@ -76,7 +76,7 @@ final class NodeStep {
 
     private Optional<LongFunction<Command>> follow(ClusterState state, Node node, KubeNode real) {
         int id = node.id();
-        boolean grows = state.featureLevel() >= FeatureLevel.PODS;
+        boolean grows = state.has(ClusterFeature.GROWING_NODES);
         // A change that would end the node's workers waits until they end.
         List<Worker> holders = node.holders();
         NodeSpec wanted = described(state, real);
@@ -117,7 +117,7 @@ final class NodeStep {
     }
 
     private NodeSpec described(ClusterState state, KubeNode node) {
-        if (state.featureLevel() >= FeatureLevel.PODS) {
+        if (state.has(ClusterFeature.POD_RESOURCES)) {
             NodeSpec spec = new NodeCapacity(cache, node).spec(state.featureLevel());
             return state.locate(
                     Capability.withPods(
@@ -127,7 +127,7 @@ final class NodeStep {
                                                     node, state.nodesByName().get(spec.name())))
                                     .build()));
         }
-        return state.featureLevel() < FeatureLevel.RULES
+        return !state.has(ClusterFeature.NODE_CAPABILITIES)
                 ? node.spec()
                 : Capability.withPods(node.spec());
     }

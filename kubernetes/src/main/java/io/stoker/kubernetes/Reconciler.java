@@ -14,9 +14,9 @@ import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Related;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.DecommissionEvent;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
 import io.stoker.model.UserEvent;
@@ -324,7 +324,7 @@ public final class Reconciler {
     public void step(long now, ClusterState state, boolean current) {
         advance(now);
         boolean agents = nodes.agents(state);
-        if (!current || state.featureLevel() < FeatureLevel.SIXTH) {
+        if (!current || !state.has(ClusterFeature.KUBERNETES_NODES)) {
             cache.behindAt = now;
             scheduler.refuseAll("Stoker cannot watch the apiserver, or not yet");
             if (!agents && !state.foreign().isEmpty() && now + PAUSE_MILLIS / 2 > pausedUntil) {

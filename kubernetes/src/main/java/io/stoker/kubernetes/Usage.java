@@ -15,7 +15,7 @@ import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.ResourceNames;
 import io.stoker.model.Allocation;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSpec;
@@ -54,7 +54,7 @@ final class Usage {
     /// @param sizedAs see [Devices#requested]
     /// @throws IllegalArgumentException that says why the pod cannot be counted, or not yet
     WorkerRequest request(ClusterState state, Pod pod, Optional<String> sizedAs) {
-        boolean countsAll = state.featureLevel() >= FeatureLevel.PODS;
+        boolean countsAll = state.has(ClusterFeature.POD_RESOURCES);
         boolean roundUp =
                 cache.pods.get(pod.key()) instanceof Tracked one
                         && one.gang instanceof Gang gang
@@ -65,7 +65,7 @@ final class Usage {
         Map<String, Long> kinds = milliByKind(pod, wants);
         GpuRequest gpus = countsAll ? largest(kinds) : GpuRequest.whole(wants.count(Amounts.GPU));
         long otherMilli =
-                state.featureLevel() < FeatureLevel.RELEASE_0_3
+                !state.has(ClusterFeature.MIXED_POD_GPUS)
                         ? 0
                         : Math.max(
                                 0,
@@ -94,7 +94,7 @@ final class Usage {
                         && workers(job)
                                 .map(WorkerRequest::named)
                                 .noneMatch(ResourceNames::hasBytes);
-        return older || state.featureLevel() < FeatureLevel.RELEASE_0_3
+        return older || !state.has(ClusterFeature.POD_BYTE_RESOURCES)
                 ? named
                 : pod.requests().addBytesTo(named);
     }
@@ -223,7 +223,7 @@ final class Usage {
 
     /// {@return the selector conditions for nodes that have a pod's kinds of resources}
     List<String> conditions(ClusterState state, Pod pod) {
-        if (state.featureLevel() >= FeatureLevel.PODS && pod.requests().gpus().size() < 2) {
+        if (state.has(ClusterFeature.POD_RESOURCES) && pod.requests().gpus().size() < 2) {
             return List.of();
         }
         return pod.requests().others().stream().map(name -> KubeNode.HAS + name).toList();

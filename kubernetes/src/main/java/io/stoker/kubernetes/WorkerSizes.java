@@ -20,8 +20,8 @@ import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Placement;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.model.Allocation;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NamedResources;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PodCommand;
@@ -321,8 +321,7 @@ final class WorkerSizes {
         boolean own = GangJobs.pods(worker.job().spec()).isEmpty();
         Amounts wants = pod.requests();
         NamedResources named = own ? extended(pod) : held.named();
-        if (state.featureLevel() >= FeatureLevel.RELEASE_0_3
-                && (!own || cache.usage.seenFractions)) {
+        if (state.has(ClusterFeature.POD_BYTE_RESOURCES) && (!own || cache.usage.seenFractions)) {
             named = wants.addBytesTo(named);
         }
         return own

@@ -96,10 +96,10 @@ public record NamedResources(SortedMap<String, Long> counts) {
         return new NamedResources(counts);
     }
 
-    /// {@return the feature level from which the journal may hold this}
-    int featureLevel() {
+    /// {@return what the journal needs to hold this}
+    ClusterFeature feature() {
         if (isEmpty()) {
-            return FeatureLevel.FIRST;
+            return ClusterFeature.BASE;
         }
         boolean parses =
                 counts.size() <= MAX_NAMES
@@ -108,7 +108,7 @@ public record NamedResources(SortedMap<String, Long> counts) {
                                         one.getValue() <= MAX_COUNT
                                                 && NAME.matcher(one.getKey()).matches()
                                                 && !BUILT_IN.contains(one.getKey()));
-        return parses ? FeatureLevel.RULES : FeatureLevel.PODS;
+        return parses ? ClusterFeature.NAMED_RESOURCES : ClusterFeature.POD_RESOURCES;
     }
 
     /// {@return whether Stoker's own jobs cannot have this resource of a Kubernetes node}

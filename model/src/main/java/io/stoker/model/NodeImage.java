@@ -116,7 +116,7 @@ public record NodeImage(
     /// {@return this image, without a drain source that a reader of this feature level would
     /// refuse}
     NodeImage readableAt(int featureLevel) {
-        return featureLevel >= FeatureLevel.RELEASE_0_4 || !drainSource.needsRelease04()
+        return RequiredFeature.of(drainSource).isOn(featureLevel)
                 ? this
                 : new NodeImage(
                         id,

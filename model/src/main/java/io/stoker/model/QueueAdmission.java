@@ -122,7 +122,7 @@ public record QueueAdmission(
     /// {@return the rules as they hold at a feature level} Without a bound on the grace period, a
     /// job could outlast the maximum time by a day.
     public QueueAdmission at(int featureLevel) {
-        return featureLevel < FeatureLevel.RELEASE_0_3 || maxTimeMillis == 0
+        return !ClusterFeature.GRACE_LIMITS.isOn(featureLevel) || maxTimeMillis == 0
                 ? this
                 : withBoundedGrace();
     }

@@ -252,7 +252,7 @@ public record StateImage(
                 reliability,
                 AccessImage.NONE,
                 Math.min(featureLevel, maxLevel),
-                maxLevel < FeatureLevel.SIXTH
+                !ClusterFeature.PRICES.isOn(maxLevel)
                         ? List.of()
                         : List.copyOf(resources(RateImage.class)));
     }

@@ -3,7 +3,7 @@ package io.stoker.protocol;
 import io.stoker.model.ArrayImage;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Places;
 import io.stoker.protocol.proto.ArrayProgressRecord;
 import io.stoker.protocol.proto.ArrayRange;
@@ -67,7 +67,7 @@ final class ArrayCodec {
                         .setAllBegunAt(image.allBegunAt())
                         .setAccount(ImageCodec.encode(image.account()));
         Places all = Places.first(image.ended().size());
-        if (featureLevel >= FeatureLevel.SIMILAR_JOBS
+        if (ClusterFeature.SIMILAR_JOBS.isOn(featureLevel)
                 && image.left().equals(all)
                 && image.ended().equals(all)) {
             record.setAllEnded(all.size());

@@ -3,6 +3,7 @@ package io.stoker.protocol;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.DecommissionCommand;
 import io.stoker.model.FeatureLevel;
@@ -49,7 +50,7 @@ public final class CommandCodec {
         for (int next = 0; next < commands.size(); ) {
             Command command = commands.get(next++);
             CommandRecord record = record(command);
-            if (understood >= FeatureLevel.SIMILAR_JOBS
+            if (ClusterFeature.SIMILAR_JOBS.isOn(understood)
                     && command instanceof Command.SubmitJob first) {
                 SimilarJobsRecord similar = SimilarJobs.encode(first, commands, next);
                 if (similar.getChangesCount() > 0) {
@@ -58,7 +59,8 @@ public final class CommandCodec {
                                     .setSubmitJob(
                                             record.getSubmitJob().toBuilder().setSimilar(similar))
                                     .build();
-                    batch.setFormat(Math.max(batch.getFormat(), FeatureLevel.SIMILAR_JOBS));
+                    batch.setFormat(
+                            Math.max(batch.getFormat(), ClusterFeature.SIMILAR_JOBS.level()));
                     next += similar.getChangesCount();
                 }
             }

@@ -4,6 +4,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.stoker.model.AccessImage;
 import io.stoker.model.AccessToken;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Decommission;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FeatureLevel;
@@ -77,7 +78,7 @@ public final class SnapshotCodec {
         Writer writer = new Writer(out);
         writer.put(PieceRecord.newBuilder().setHeader(header(image)));
         TaskPrograms programs = new TaskPrograms();
-        boolean shortens = image.featureLevel() >= FeatureLevel.SIMILAR_JOBS;
+        boolean shortens = ClusterFeature.SIMILAR_JOBS.isOn(image.featureLevel());
         for (JobImage job : image.jobs()) {
             var record = ImageCodec.encode(job, image.featureLevel());
             writer.put(

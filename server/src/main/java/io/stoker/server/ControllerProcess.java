@@ -7,8 +7,8 @@ import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.stoker.control.Fleet;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Decommission;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
@@ -260,7 +260,7 @@ public final class ControllerProcess implements AutoCloseable {
                         .map(NodeSpec::name)
                         .filter(name -> !name.equals(self) && !others.containsKey(name))
                         .toList(),
-                shell.views().featureLevel() < FeatureLevel.RELEASE_0_3
+                !shell.views().has(ClusterFeature.ACCESS_UPDATES)
                         ? List.of("the controllers")
                         : nodes.stream()
                                 .filter(node -> node.labels().containsKey(Capability.RUNTIME))

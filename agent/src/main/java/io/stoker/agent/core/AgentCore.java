@@ -3,7 +3,7 @@ package io.stoker.agent.core;
 import io.stoker.agent.core.AgentAction.Level;
 import io.stoker.agent.core.AgentAction.Message;
 import io.stoker.agent.core.WitnessRequests.Need;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.NodeLease;
 import java.util.List;
 import java.util.Set;
@@ -346,7 +346,7 @@ public final class AgentCore {
                         ? registered.heartbeatMillis()
                         : settings.heartbeatMillis();
         lease.grant(registered.leaseMillis(), askedAt, now);
-        acknowledgesFaults = registered.featureLevel() >= FeatureLevel.WITNESSES;
+        acknowledgesFaults = ClusterFeature.ACKNOWLEDGED_FAULTS.isOn(registered.featureLevel());
         if (!stopping()) {
             lease.shorten(now);
         }

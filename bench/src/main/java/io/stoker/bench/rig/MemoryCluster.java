@@ -6,9 +6,9 @@ import io.stoker.control.Effect;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.control.state.ClusterState;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Order;
@@ -54,7 +54,7 @@ public final class MemoryCluster {
             int nodes, int gpusPerNode, PolicySpec policy, UnaryOperator<NodeSpec> kind) {
         brain.step(now, new Input.Lead(), this::carryOut);
         if (policy.backfillDepth() != 0) {
-            request(new Command.RaiseFeatureLevel(now, FeatureLevel.SEVENTH));
+            request(new Command.RaiseFeatureLevel(now, ClusterFeature.BACKFILL_DEPTHS.level()));
         }
         request(new Command.SetPolicy(now, policy, "bench"));
         for (int i = 0; i < nodes; i++) {

@@ -11,11 +11,11 @@ import io.stoker.control.Outcome;
 import io.stoker.control.state.Node;
 import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.CronRule;
 import io.stoker.model.DecommissionCommand;
 import io.stoker.model.FaultKind;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.IssuerUser;
@@ -208,7 +208,7 @@ final class OperatorSteps {
                                             8_000,
                                             0,
                                             0,
-                                            client.state().featureLevel() < FeatureLevel.PODS
+                                            !client.state().has(ClusterFeature.POD_RESOURCES)
                                                     ? NamedResources.NONE
                                                     : known.spec().named()),
                             at -> new Command.ReportForeignUse(at, node, 0, 0, 0));

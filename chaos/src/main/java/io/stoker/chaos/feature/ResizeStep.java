@@ -4,9 +4,9 @@ import io.stoker.chaos.Violation;
 import io.stoker.chaos.script.Step;
 import io.stoker.control.decide.Decider;
 import io.stoker.control.state.Node;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
@@ -42,7 +42,7 @@ record ResizeStep(Client client, NodeSpec whole) {
         if (node == null
                 || node.state() != NodeState.UP
                 || !KubeNodes.is(spec)
-                || client.state().featureLevel() < FeatureLevel.PODS) {
+                || !client.state().has(ClusterFeature.GROWING_NODES)) {
             return;
         }
         register(client, node, spec, "resize-ends-workers");

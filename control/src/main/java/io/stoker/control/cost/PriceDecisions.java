@@ -1,8 +1,8 @@
 package io.stoker.control.cost;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSpec;
@@ -46,7 +46,7 @@ public final class PriceDecisions {
     /// of the type is known, a price is stored as it was typed.
     public static List<Event> bind(ClusterState state, NodeSpec node) {
         Collection<Rate> rates = state.prices().rates();
-        if (rates.isEmpty() || state.featureLevel() < FeatureLevel.RELEASE_0_3) {
+        if (rates.isEmpty() || !state.has(ClusterFeature.LATE_PRICE_BINDING)) {
             return List.of();
         }
         var events = new ArrayList<Event>();

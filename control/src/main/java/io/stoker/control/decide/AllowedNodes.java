@@ -4,7 +4,7 @@ import io.stoker.control.kubernetes.ForeignUses;
 import io.stoker.control.node.NodeSizing;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
@@ -122,7 +122,7 @@ final class AllowedNodes {
         shortage(state, job).ifPresent(found::add);
         for (Role role : job.roles()) {
             String own = NodeSelector.of(job, role.name());
-            if (!own.isEmpty() && state.featureLevel() >= FeatureLevel.RULES) {
+            if (!own.isEmpty() && state.has(ClusterFeature.ROLE_SELECTORS)) {
                 JobSpec alone =
                         job.toBuilder()
                                 .roles(List.of())
@@ -139,7 +139,7 @@ final class AllowedNodes {
     private static Optional<Shortage> shortage(ClusterState state, JobSpec part) {
         var selections = state.scheduling().windows().selections();
         String selector = state.selectorOf(part);
-        boolean old = state.featureLevel() < FeatureLevel.RULES;
+        boolean old = !state.has(ClusterFeature.SCHEDULING_RULES);
         BitSet excluded = state.rules().lastingExclusions(part);
         // Other jobs lose `onePerNode` where nodes are too few.
         boolean apart =

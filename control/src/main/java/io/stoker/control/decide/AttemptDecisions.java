@@ -6,9 +6,9 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.JobState;
 import io.stoker.model.LaunchRules;
@@ -114,7 +114,7 @@ final class AttemptDecisions {
             }
             return;
         }
-        if (state.featureLevel() >= FeatureLevel.WITNESSES
+        if (state.has(ClusterFeature.NODE_TIME_LIMITS)
                 && (reported.cause() == Cause.TIMEOUT || reported.cause() == Cause.DEADLINE)) {
             stoppedByNode(state, worker, reported, events);
             return;
@@ -217,7 +217,7 @@ final class AttemptDecisions {
         boolean limit = exit.cause() == Cause.TIMEOUT;
         String message = limit ? overLimit(job) : "did not end before its deadline";
         events.add(new Event.WorkerExited(job.id(), epoch, worker.rank(), exit));
-        if (state.featureLevel() >= FeatureLevel.RELEASE_0_3
+        if (state.has(ClusterFeature.BACKDATED_EXITS)
                 && worker.waitsForScript()
                 && worker.attempt().startedAt() != 0) {
             return; // The script may have finished in time, which only its own node knows.

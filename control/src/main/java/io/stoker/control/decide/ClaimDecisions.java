@@ -9,9 +9,9 @@ import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
 import io.stoker.model.Eviction;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.ForeignUse;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.JobState;
@@ -94,7 +94,7 @@ public final class ClaimDecisions {
     /// move into room that a later group frees.
     static List<Event> admitTogether(ClusterState state, List<Group> groups) {
         if (groups.size() < 2
-                || state.featureLevel() < FeatureLevel.RULES
+                || !state.has(ClusterFeature.JOINT_CLAIMS)
                 || !groups.stream()
                         .allMatch(group ->
                                 group.claims().stream()
@@ -141,7 +141,7 @@ public final class ClaimDecisions {
                     || job.liveAttempt() != null && endsWhenStopped(state, job)) {
                 return stale(claim.jobId(), "it does not wait for a place");
             }
-            if (state.featureLevel() >= FeatureLevel.RELEASE_0_3
+            if (state.has(ClusterFeature.POD_PREEMPTIONS)
                     && PodJob.neverPreempts(job.spec())
                     && group.evictions().stream().anyMatch(one -> one.forJobId() == job.id())) {
                 return stale(job.id(), "its pods do not preempt any more");
@@ -229,7 +229,7 @@ public final class ClaimDecisions {
     }
 
     private static boolean endsWhenStopped(ClusterState state, Job job) {
-        return NoRequeue.of(job.spec()) && state.featureLevel() >= FeatureLevel.RELEASE_0_3;
+        return NoRequeue.of(job.spec()) && state.has(ClusterFeature.NO_REQUEUE);
     }
 
     private static boolean mayClaim(Job job, Set<Attempt> victims, boolean draining) {

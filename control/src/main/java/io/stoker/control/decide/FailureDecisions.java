@@ -7,12 +7,12 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.FailureRules;
 import io.stoker.model.FailureRules.Action;
 import io.stoker.model.FailureRules.Rule;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobState;
 import io.stoker.model.Rejection;
 import io.stoker.model.WorkerExit;
@@ -134,7 +134,7 @@ final class FailureDecisions {
         Optional<Rule> rule = rules.ruleFor(exit);
         Action action = rule.map(Rule::action).orElse(Action.RETRY);
         int avoided = rules.avoidsNodes() || action == Action.AVOID_NODE ? nodeId : -1;
-        if (state.featureLevel() >= FeatureLevel.ACCOUNTS
+        if (state.has(ClusterFeature.REFUSED_NODES)
                 && lacksAccount(exit)
                 && action != Action.FAIL
                 && action != Action.HOLD) {
@@ -177,12 +177,14 @@ final class FailureDecisions {
         }
     }
 
-    /// Below [FeatureLevel#ACCOUNTS], a job gives up when placement returns to a node that has
-    /// refused it twice, or when every attempt that the state keeps was refused.
+    /// Without `REFUSED_NODES`, a job gives up when placement returns to a node that has refused it
+    /// twice, or when every attempt that the state keeps was refused.
     private static boolean noNodeHasAccount(
             ClusterState state, Job job, WorkerExit exit, int nodeId) {
         int level = state.featureLevel();
-        if (level < FeatureLevel.SIXTH || level >= FeatureLevel.ACCOUNTS || !lacksAccount(exit)) {
+        if (!ClusterFeature.ACCOUNT_REFUSAL_LIMITS.isOn(level)
+                || ClusterFeature.REFUSED_NODES.isOn(level)
+                || !lacksAccount(exit)) {
             return false;
         }
         List<Integer> refusedBy =

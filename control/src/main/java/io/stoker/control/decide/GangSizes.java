@@ -1,7 +1,7 @@
 package io.stoker.control.decide;
 
 import io.stoker.control.state.ClusterState;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.GangRequest;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
@@ -69,7 +69,9 @@ public final class GangSizes {
                             spec.workers() + spares,
                             rules.required(),
                             spares == 0 ? "" : "%d of them spares, ".formatted(spares));
-            if (whole == null && level >= FeatureLevel.RELEASE_0_3 && NvlinkGang.is(spec)) {
+            if (whole == null
+                    && ClusterFeature.HARDWARE_PLACEMENT.isOn(level)
+                    && NvlinkGang.is(spec)) {
                 return checkByPlacing(empty.get(), jobId, spec);
             }
             if (whole != null || rules.segmentWorkers() == 0) {
@@ -84,7 +86,7 @@ public final class GangSizes {
                             rules.segmentWorkers(),
                             Optional.of(rules.segmentLevel()),
                             "of each segment ");
-            return segment != null || level < FeatureLevel.RELEASE_0_3
+            return segment != null || !ClusterFeature.SEGMENT_ADMISSION.isOn(level)
                     ? segment
                     : checkByPlacing(empty.get(), jobId, spec);
         }

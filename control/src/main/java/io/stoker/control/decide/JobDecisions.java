@@ -8,9 +8,9 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.Cause;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Rejection;
@@ -81,7 +81,7 @@ final class JobDecisions {
                 c.by().equals(CancelSource.KUBERNETES_ACTOR)
                         ? CancelSource.KUBERNETES
                         : CancelSource.OTHER;
-        if (state.featureLevel() < FeatureLevel.RELEASE_0_3) {
+        if (!state.has(ClusterFeature.REASON_CODES)) {
             source = LegacyCodes.cancel(true, message);
         }
         return end(state, job, JobState.CANCELLED, Cause.CANCELLED, source, message);

@@ -6,8 +6,8 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobState;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ final class JobEnds {
         var events = new ArrayList<Event>(surplus);
         for (Job oldest : state.finished()) {
             if (events.size() == surplus
-                    || !oldest.over() && state.featureLevel() < FeatureLevel.RULES) {
+                    || !oldest.over() && !state.has(ClusterFeature.UNORDERED_JOB_REMOVAL)) {
                 break;
             }
             if (oldest.over()) {

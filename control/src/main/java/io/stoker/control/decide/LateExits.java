@@ -4,9 +4,9 @@ import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import java.util.List;
 
 /// Backdates the events of an exit that was reported late, so that no job pays for an outage.
@@ -16,7 +16,7 @@ final class LateExits {
     /// @param events what follows from the command, not yet applied
     static List<Event> backdate(ClusterState state, Command command, List<Event> events) {
         if (!(command instanceof Command.ReportWorkerExited c)
-                || state.featureLevel() < FeatureLevel.RELEASE_0_3
+                || !state.has(ClusterFeature.BACKDATED_EXITS)
                 || !(state.jobs().get(c.jobId()) instanceof Job job)
                 || !(job.attemptOf(c.epoch()) instanceof Attempt attempt)) {
             return events;

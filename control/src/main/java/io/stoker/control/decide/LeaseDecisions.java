@@ -5,9 +5,9 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.NodeLease;
 import io.stoker.model.NodeState;
@@ -64,7 +64,7 @@ public final class LeaseDecisions {
             return outdated(c.nodeId());
         }
         List<Event> events = new ArrayList<>();
-        if (state.featureLevel() >= FeatureLevel.RELEASE_0_4 && c.expiredMillis() == 0) {
+        if (state.has(ClusterFeature.EXPIRED_LEASES) && c.expiredMillis() == 0) {
             if (node.state() == NodeState.UP) {
                 events.add(new Event.NodeSuspected(node.id()));
             }
@@ -89,7 +89,7 @@ public final class LeaseDecisions {
     ///
     /// @return the node that is to blame for a failure of a live attempt, instead of the job
     static Optional<Node> silentPeer(ClusterState state, Attempt attempt, Cause cause) {
-        if (state.featureLevel() < FeatureLevel.RELEASE_0_4
+        if (!state.has(ClusterFeature.SILENT_PEER_FAILURES)
                 || attempt.size() == 1
                 || attempt.lostAfterMillis() == 0
                 || cause != Cause.USER_ERROR && cause != Cause.HANG) {

@@ -1,7 +1,7 @@
 package io.stoker.control.decide;
 
 import io.stoker.control.state.ClusterState;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.GangRequest;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.PendingReason;
@@ -35,7 +35,7 @@ final class LegacyWording {
     }
 
     private static boolean applies(ClusterState state) {
-        return state.featureLevel() < FeatureLevel.RELEASE_0_3;
+        return !state.has(ClusterFeature.REASON_CODES);
     }
 
     private static String of(Rejection rejection) {

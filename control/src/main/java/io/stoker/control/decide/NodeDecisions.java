@@ -13,6 +13,7 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Decommission;
 import io.stoker.model.DecommissionCommand;
@@ -21,7 +22,6 @@ import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeLocations;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
@@ -100,14 +100,14 @@ final class NodeDecisions {
             NodeSpec offered,
             Command.RegisterNode c,
             boolean sameLife) {
-        if (state.featureLevel() >= FeatureLevel.PODS
+        if (state.has(ClusterFeature.GROWING_NODES)
                 && KubeNodes.is(node.spec())
                 && KubeNodes.is(offered)
                 && node.spec().islands().isEmpty()
                 && !node.holders().isEmpty()) {
             return node.grownTowards(offered, state.featureLevel());
         }
-        return sameLife && state.featureLevel() >= FeatureLevel.RELEASE_0_3
+        return sameLife && state.has(ClusterFeature.LIVE_HARDWARE_CHANGES)
                 ? HardwareChanges.accepted(offered, state, HardwareChanges.among(c.running()))
                 : offered;
     }
@@ -121,7 +121,7 @@ final class NodeDecisions {
     }
 
     private static boolean moves(ClusterState state, NodeSpec from, NodeSpec to) {
-        return state.featureLevel() >= FeatureLevel.RELEASE_0_3
+        return state.has(ClusterFeature.LIVE_TOPOLOGY_CHANGES)
                 && !(NodeLocations.Location.of(from).equals(NodeLocations.Location.of(to))
                         && from.islands().equals(to.islands()));
     }
@@ -294,7 +294,7 @@ final class NodeDecisions {
         if (node == null) {
             return Decision.refused(new Rejection.UnknownNode("number " + c.nodeId()));
         }
-        boolean repairs = state.featureLevel() >= FeatureLevel.SERVICES;
+        boolean repairs = state.has(ClusterFeature.AUTOMATIC_DRAINS);
         boolean automatic = repairs && c.by().equals(Quarantine.ACTOR);
         // Whoever needs more to end a drain takes it over from automation.
         boolean takesOver =
@@ -322,9 +322,7 @@ final class NodeDecisions {
                         ? c.by() + ": " + c.reason()
                         : c.reason();
         DrainSource source =
-                state.featureLevel() >= FeatureLevel.RELEASE_0_3
-                        ? c.source()
-                        : LegacyCodes.drain(reason);
+                state.has(ClusterFeature.REASON_CODES) ? c.source() : LegacyCodes.drain(reason);
         return Decision.done(
                 NodeTestDecisions.drained(
                         state, node, new Event.NodeDrained(node.id(), c.by(), reason, source)),
@@ -340,7 +338,7 @@ final class NodeDecisions {
                                 || c.source().equals(DrainSource.HEALTH_CHECK));
         return covered
                         || c.source().equals(DrainSource.FAILING_JOBS)
-                        || state.featureLevel() < FeatureLevel.RELEASE_0_3
+                        || !state.has(ClusterFeature.DEFERRED_DRAINS)
                 ? Decision.nothing("automation has drained its share of the nodes")
                 : Decision.done(
                         List.of(new Event.DrainDeferred(c.nodeId(), c.reason(), c.source())),
@@ -377,7 +375,7 @@ final class NodeDecisions {
     }
 
     private static Decision returnNode(ClusterState state, Node node, Command.UndrainNode c) {
-        if (state.featureLevel() >= FeatureLevel.SERVICES
+        if (state.has(ClusterFeature.AUTOMATIC_DRAINS)
                 && c.by().equals(Quarantine.ACTOR)
                 && (!Quarantine.automatic(node) || Repairs.needsPerson(node.drainSource()))) {
             return Decision.nothing(
@@ -489,7 +487,7 @@ final class NodeDecisions {
     /// Agents repeat a fault until it is acknowledged; a repetition opens no second one.
     private static Optional<FaultImage> repeated(
             ClusterState state, Node node, FaultReport report, boolean quarantined) {
-        if (state.featureLevel() < FeatureLevel.WITNESSES || report.injected()) {
+        if (!state.has(ClusterFeature.ACKNOWLEDGED_FAULTS) || report.injected()) {
             return Optional.empty();
         }
         return state.openFaults().values().stream()

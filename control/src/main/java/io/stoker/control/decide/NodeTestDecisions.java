@@ -4,8 +4,8 @@ import io.stoker.control.repair.NodeTestProgress;
 import io.stoker.control.repair.Quarantine;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.NodeTestCommand;
@@ -27,7 +27,7 @@ final class NodeTestDecisions {
 
     /// Nodes that differ only in their boot id must look alike to pools and to the scheduler.
     static NodeSpec withoutLabel(ClusterState state, NodeSpec node) {
-        if (state.featureLevel() < FeatureLevel.RELEASE_0_3 || boot(node).isEmpty()) {
+        if (!state.has(ClusterFeature.NODE_TESTS) || boot(node).isEmpty()) {
             return node;
         }
         var labels = new TreeMap<>(node.labels());
@@ -48,7 +48,7 @@ final class NodeTestDecisions {
     static List<Event> registered(ClusterState state, int id, NodeSpec offered) {
         NodeTestStatus test = state.nodeTests().get(id);
         if (test == null) {
-            return state.featureLevel() < FeatureLevel.RELEASE_0_3
+            return !state.has(ClusterFeature.NODE_TESTS)
                     ? List.of()
                     : firstTest(state, id, offered);
         }
@@ -78,7 +78,7 @@ final class NodeTestDecisions {
     /// {@return the new level, and the tests of nodes that joined before the cluster had tests}
     static List<Event> levelRaised(ClusterState state, int level) {
         var events = new ArrayList<Event>(List.of(new Event.FeatureLevelRaised(level)));
-        if (state.featureLevel() < FeatureLevel.RELEASE_0_3 && level >= FeatureLevel.RELEASE_0_3) {
+        if (!state.has(ClusterFeature.NODE_TESTS) && ClusterFeature.NODE_TESTS.isOn(level)) {
             state.nodes().forEach(node -> events.addAll(firstTest(state, node.id(), node.spec())));
         }
         return events;

@@ -1,7 +1,7 @@
 package io.stoker.control.decide;
 
 import io.stoker.control.state.ClusterState;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Plan;
@@ -26,7 +26,7 @@ final class PlanLimits {
     /// {@return the refused starts, claims and growths, by job}
     static Map<Long, Rejection> refusals(ClusterState state, Plan plan) {
         var refused = new TreeMap<Long, Rejection>();
-        if (state.featureLevel() < FeatureLevel.RULES) {
+        if (!state.has(ClusterFeature.SCHEDULING_RULES)) {
             return refused;
         }
         long at = state.lastAt();
@@ -69,7 +69,7 @@ final class PlanLimits {
                                             why -> refuse(gang.jobId(), why, refused),
                                             () -> rules.count(run)));
         }
-        if (!later.isEmpty() && state.featureLevel() >= FeatureLevel.RELEASE_0_3) {
+        if (!later.isEmpty() && state.has(ClusterFeature.LIMITS_AFTER_EVICTIONS)) {
             plan.evictions()
                     .forEach(one ->
                             running.find(one.epoch()).ifPresent(gang -> rules.release(gang, 1)));
@@ -106,7 +106,7 @@ final class PlanLimits {
 
     /// Older levels asked only for an array's throttle, gang by gang.
     static Optional<String> throttled(ClusterState state, Rules rules, Run run) {
-        return state.featureLevel() >= FeatureLevel.RULES
+        return state.has(ClusterFeature.SCHEDULING_RULES)
                 ? Optional.empty()
                 : rules.refusals(run).stream()
                         .filter(PendingReason.ArrayLimit.class::isInstance)

@@ -8,9 +8,9 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PodCommand;
 import io.stoker.model.PodEvent;
@@ -90,7 +90,7 @@ final class PodDecisions {
         // A worker's whole time is booked to the queue that its job has when it is released.
         if (job.holds()
                 && !spec.queue().equals(job.spec().queue())
-                && state.featureLevel() >= FeatureLevel.ACCOUNTS) {
+                && state.has(ClusterFeature.FIXED_POD_QUEUES)) {
             return wrongState(job, "its queue can change once its workers are gone");
         }
         Optional<Rejection> refusal = JobAdmission.refusesChange(state, job, spec);

@@ -4,8 +4,8 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.model.Admission;
 import io.stoker.model.Cause;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.Level;
@@ -138,7 +138,7 @@ final class PromiseDecisions {
             return "the search for a place gave up";
         }
         if (found.promise().isEmpty()
-                && state.featureLevel() >= FeatureLevel.RULES
+                && state.has(ClusterFeature.RULES_FOR_PROMISES)
                 && state.pools().anySuspended(spec.realm())) {
             return "the nodes that are up have no certain place for it, and suspended nodes guarantee none; raise the --min of their pool";
         }
@@ -345,13 +345,13 @@ final class PromiseDecisions {
 
     /// No place is kept for a job that only a person can let start.
     private static boolean isStopped(ClusterState state, Job job) {
-        return state.featureLevel() >= FeatureLevel.RULES
+        return state.has(ClusterFeature.RULES_FOR_PROMISES)
                 && (!job.heldBy().isEmpty()
                         || !job.spec().dependencies().isNone()
                         || state.queuePaused(job.spec().queue()));
     }
 
     private static long notBefore(ClusterState state, @Nullable Job job) {
-        return job == null || state.featureLevel() < FeatureLevel.RULES ? 0 : job.pausedUntil();
+        return job == null || !state.has(ClusterFeature.RULES_FOR_PROMISES) ? 0 : job.pausedUntil();
     }
 }

@@ -7,8 +7,8 @@ import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeLease;
 import io.stoker.model.NodeState;
 import io.stoker.model.PendingReason;
@@ -152,7 +152,7 @@ public final class ReplacementDecisions {
     /// {@return whether a successor takes a spare before the GPUs of the worker that it replaces} A
     /// group is only as fast as its slowest start.
     public static boolean prefersSpares(ClusterState state, Attempt attempt) {
-        return state.featureLevel() >= FeatureLevel.RELEASE_0_3
+        return state.has(ClusterFeature.WARM_SPARES)
                 && WarmStart.hasWarmSpares(attempt.job().spec())
                 && attempt.spares().stream().filter(Worker::holding).count()
                         >= attempt.workerRetries().orElseThrow().group();

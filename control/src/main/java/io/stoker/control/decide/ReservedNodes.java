@@ -2,7 +2,7 @@ package io.stoker.control.decide;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.NodeState;
 import io.stoker.model.Realm;
@@ -38,7 +38,7 @@ public final class ReservedNodes {
         ReservationSpec spec = one.spec();
         if (spec.place().gpus() == 0
                 || spec.maintenance()
-                || state.featureLevel() < FeatureLevel.RULES) {
+                || !state.has(ClusterFeature.RESERVATION_REPAIRS)) {
             return one.nodes();
         }
         List<Node> own =
@@ -72,7 +72,7 @@ public final class ReservedNodes {
     }
 
     private static int gpus(ClusterState state, ReservationSpec spec, Node node) {
-        boolean all = spec.maintenance() || state.featureLevel() < FeatureLevel.RULES;
+        boolean all = spec.maintenance() || !state.has(ClusterFeature.RESERVATION_REPAIRS);
         return node.spec().gpus().size() - (all ? 0 : Long.bitCount(node.faultyGpus()));
     }
 

@@ -1,8 +1,8 @@
 package io.stoker.control.decide;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.Rejection;
 import io.stoker.model.Service;
 import io.stoker.model.Service.Revision;
@@ -64,7 +64,7 @@ record RevisionDecisions(ClusterState state, Service service, long at, String by
     }
 
     private Service revised(ServiceSpec spec, int target, String owner) {
-        boolean shared = state.featureLevel() >= FeatureLevel.SHARED_SERVING;
+        boolean shared = state.has(ClusterFeature.REVISION_ROUTES);
         var revisions = new ArrayList<>(service.revisions());
         if (revisions.getLast().number() != target) {
             if (shared) {

@@ -5,8 +5,8 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.JobSpec;
 import io.stoker.model.RecoveryCommand.RecoverJob;
@@ -89,7 +89,7 @@ final class SpareDecisions {
         }
         var events = new ArrayList<Event>();
         events.add(new Event.RecoveryChosen(job.id(), c.epoch(), c.recovery()));
-        if (state.featureLevel() >= FeatureLevel.SIXTH && reorders(state, c)) {
+        if (state.has(ClusterFeature.SPARES_BY_RISK) && reorders(state, c)) {
             events.add(
                     new Event.ClaimDropped(
                             job.id(),
@@ -158,7 +158,7 @@ final class SpareDecisions {
         Rules rules = state.rules();
         Run run = Run.claim(job.pending(), state.lastAt(), 0);
         Exclusions excluded =
-                state.featureLevel() < FeatureLevel.RULES
+                !state.has(ClusterFeature.SCHEDULING_RULES)
                         ? new Exclusions()
                         : rules.exclusions(run);
         Predicate<Allocation> usable =

@@ -1,7 +1,7 @@
 package io.stoker.control.decide;
 
 import io.stoker.control.state.ClusterState;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Rejection;
 import io.stoker.model.User;
 import java.util.Collection;
@@ -26,7 +26,7 @@ final class UserShare {
             int maximum,
             String plural) {
         int share = TIMES_FREE * (maximum - all.size());
-        if (state.featureLevel() < FeatureLevel.TEAMS || all.size() < share) {
+        if (!state.has(ClusterFeature.USER_OBJECT_LIMITS) || all.size() < share) {
             return Optional.empty();
         }
         String host = User.hostOf(user);

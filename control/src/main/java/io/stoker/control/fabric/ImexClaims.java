@@ -5,7 +5,7 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerState;
@@ -53,7 +53,7 @@ public final class ImexClaims {
         var variables = new TreeMap<>(job.environment());
         if (claim.jobId() != worker.job().id() || claim.epoch() != worker.attempt().epoch()) {
             variables.put(ImexChannel.VARIABLE, ImexChannel.TAKEN);
-        } else if (claim.supported() && state.featureLevel() >= FeatureLevel.RELEASE_0_3) {
+        } else if (claim.supported() && state.has(ClusterFeature.IMEX_CHANNELS)) {
             variables.put(ImexChannel.VARIABLE, Integer.toString(ImexChannel.of(claim.epoch())));
         } else {
             variables.remove(ImexChannel.VARIABLE);

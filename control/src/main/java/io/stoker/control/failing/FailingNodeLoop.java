@@ -13,9 +13,9 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.Realm;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.reason.DrainSource;
@@ -222,7 +222,7 @@ public final class FailingNodeLoop implements Loop {
     /// {@return when to review this user's failures again}
     private long review(long now, String user, ClusterState state, Actions actions) {
         UserEvidence evidence = users.get(user);
-        if (evidence == null || state.featureLevel() < FeatureLevel.RELEASE_0_4) {
+        if (evidence == null || !state.has(ClusterFeature.FAILING_NODE_DRAINS)) {
             return Long.MAX_VALUE;
         }
         long againAt = evidence.review(now, state);

@@ -4,9 +4,9 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.ForeignUse;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
@@ -87,9 +87,9 @@ public final class ForeignUses {
     }
 
     /// {@return the job with a selector that keeps it off the Kubernetes nodes that cannot run it}
-    /// From [FeatureLevel#RULES] on, capabilities do that.
+    /// From [ClusterFeature#NODE_CAPABILITIES] on, capabilities do that.
     public static JobSpec confined(ClusterState state, JobSpec job) {
-        if (state.featureLevel() >= FeatureLevel.RULES
+        if (state.has(ClusterFeature.NODE_CAPABILITIES)
                 || state.foreign().isEmpty()
                 || job.realm() != Realm.REAL
                 || JobFeature.standsForPods(job)) {

@@ -5,8 +5,8 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.NodeSpec;
@@ -88,7 +88,7 @@ public final class PodMoves {
 
     /// {@return whether a place is another size for a worker on its node}
     public static boolean resizes(ClusterState state, Worker worker, Allocation to) {
-        return state.featureLevel() >= FeatureLevel.ACCOUNTS
+        return state.has(ClusterFeature.POD_RESIZES)
                 && (worker.state() == WorkerState.RUNNING || worker.state() == WorkerState.ORDERED)
                 && worker.job().spec().topology().exclusive().isEmpty()
                 && to.nodeId() == worker.allocation().nodeId()

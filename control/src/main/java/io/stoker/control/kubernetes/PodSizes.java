@@ -4,8 +4,8 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.ForeignUse;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
@@ -69,7 +69,7 @@ public final class PodSizes {
     /// not block itself.
     private static Allocation withheldGrowth(ClusterState state, Allocation from, Allocation to) {
         var none = new Allocation(0, to.nodeId(), 0, 0, 0, 0);
-        if (state.featureLevel() < FeatureLevel.RELEASE_0_3
+        if (!state.has(ClusterFeature.POD_RESIZE_LIMITS)
                 || !(state.foreign().get(to.nodeId()) instanceof ForeignUse use)
                 || fits(state.free(), from, to)) {
             return none;
@@ -105,7 +105,7 @@ public final class PodSizes {
     public static Optional<PendingReason> memoryLimit(
             ClusterState state, Worker worker, Allocation to) {
         long more = to.memoryMib() - worker.allocation().memoryMib();
-        return more <= 0 || state.featureLevel() < FeatureLevel.RELEASE_0_3
+        return more <= 0 || !state.has(ClusterFeature.POD_RESIZE_LIMITS)
                 ? Optional.empty()
                 : refusals(state, worker, new WorkerRequest(GpuRequest.NONE, 0, more))
                         .filter(LimitReached.Amount.class::isInstance)
@@ -130,7 +130,7 @@ public final class PodSizes {
     public static boolean isResize(ClusterState state, Event event) {
         return event instanceof PodEvent.WorkerMoved e
                 && e.fromNodeId() == e.to().nodeId()
-                && state.featureLevel() >= FeatureLevel.RELEASE_0_3
+                && state.has(ClusterFeature.POD_RESIZE_LIMITS)
                 && state.jobs().get(e.jobId()) instanceof Job job
                 && job.spec().workload().standsForPods();
     }

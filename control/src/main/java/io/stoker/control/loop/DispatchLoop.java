@@ -12,8 +12,8 @@ import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport.Outcome;
 import io.stoker.model.Checkpoints;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LostAfter;
 import io.stoker.model.Order;
@@ -328,7 +328,7 @@ public final class DispatchLoop implements Loop {
         if (node != null) {
 
             resend(now, node, state, actions);
-            if (state.featureLevel() >= FeatureLevel.TEAMS) {
+            if (state.has(ClusterFeature.JOB_UPDATES)) {
                 for (Worker worker : node.holders()) {
                     resendStopTime(now, worker, actions);
                 }

@@ -2,9 +2,9 @@ package io.stoker.control.loop;
 
 import io.stoker.control.decide.ReservedNodes;
 import io.stoker.control.state.ClusterState;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.ReservationImage;
 import io.stoker.scheduler.reservation.Occurrences;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ public final class ReservationLoop implements Loop {
     }
 
     private void nodesChanged(long now, ClusterState state, Actions actions) {
-        if (!state.reservations().isEmpty() && state.featureLevel() >= FeatureLevel.RULES) {
+        if (!state.reservations().isEmpty() && state.has(ClusterFeature.RESERVATION_REPAIRS)) {
             nodesChanged = true;
             actions.wakeAt(now);
         }
@@ -80,7 +80,7 @@ public final class ReservationLoop implements Loop {
     }
 
     private List<String> meets(Occurrences own, ClusterState state) {
-        if (state.featureLevel() < FeatureLevel.RULES) {
+        if (!state.has(ClusterFeature.RESERVATION_OVERLAPS)) {
             return List.of();
         }
         return Stream.concat(

@@ -4,8 +4,8 @@ import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
 import io.stoker.model.ReplacementEvent;
@@ -48,7 +48,7 @@ final class SpareOrders {
 
     static void send(Worker spare, ClusterState state, Actions actions) {
         JobSpec spec = spare.job().spec();
-        if (state.featureLevel() >= FeatureLevel.RELEASE_0_3 && WarmStart.hasWarmSpares(spec)) {
+        if (state.has(ClusterFeature.WARM_SPARES) && WarmStart.hasWarmSpares(spec)) {
             var start =
                     new Order.StartWorker(
                             spare.allocation().nodeId(),

@@ -2,8 +2,8 @@ package io.stoker.control.loop;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.NodeLease;
 import io.stoker.model.Order;
@@ -103,7 +103,7 @@ public final class WitnessLoop implements Loop {
         if (node == null
                 || !ready.get(nodeId)
                 || node.spec().leaseMillis() == 0
-                || state.featureLevel() < FeatureLevel.WITNESSES) {
+                || !state.has(ClusterFeature.WITNESSES)) {
             return;
         }
         if (pool == null) {

@@ -4,8 +4,8 @@ import io.stoker.control.decide.LeaseDecisions;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.LostAfter;
 import io.stoker.model.NodeLease;
 import io.stoker.model.Order;
@@ -102,7 +102,7 @@ final class WitnessQueries {
             if (inquiry.denials.values().stream().filter(d -> d.covers(denial.to())).count()
                     >= needed) {
                 inquiry.expiredAt = now;
-                lose(now, node, 0, state.featureLevel() >= FeatureLevel.RELEASE_0_4, actions);
+                lose(now, node, 0, state.has(ClusterFeature.EXPIRED_LEASES), actions);
                 return;
             }
         }

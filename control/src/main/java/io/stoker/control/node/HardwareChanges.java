@@ -3,7 +3,7 @@ package io.stoker.control.node;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Isolation;
 import io.stoker.model.NodeSpec;
@@ -44,13 +44,13 @@ public final class HardwareChanges {
                         .gpus(old.gpus())
                         .cpuMilli(old.cpuMilli())
                         .memoryMib(old.memoryMib());
-        if (level < FeatureLevel.RELEASE_0_3) {
+        if (!ClusterFeature.LIVE_TOPOLOGY_CHANGES.isOn(level)) {
             next.rack(old.rack()).block(old.block()).row(old.row()).islands(old.islands());
         } else if (old.gpus().size() != offered.gpus().size()) {
             next.islands(old.islands());
         }
         NodeSpec kept =
-                level < FeatureLevel.SIXTH
+                !ClusterFeature.LIVE_LABEL_CHANGES.isOn(level)
                         ? next.labels(old.labels()).build()
                         : NodeHardware.withNotReady(
                                 next.build(), NotReady.CHANGED, changed(old, offered));
@@ -76,7 +76,7 @@ public final class HardwareChanges {
 
     /// Leaves out what older controllers cannot read, or would judge plans by in another way.
     private static NodeSpec atLevel(NodeSpec spec, int level) {
-        if (level >= FeatureLevel.RELEASE_0_3) {
+        if (ClusterFeature.HARDWARE_PLACEMENT.isOn(level)) {
             return spec;
         }
         var labels = new TreeMap<>(spec.labels());
@@ -85,7 +85,10 @@ public final class HardwareChanges {
                 .labels(labels)
                 .gpus(
                         spec.gpus().stream()
-                                .map(gpu -> level < FeatureLevel.SIXTH ? gpu.withVariant("") : gpu)
+                                .map(gpu ->
+                                        !ClusterFeature.GPU_VARIANTS.isOn(level)
+                                                ? gpu.withVariant("")
+                                                : gpu)
                                 .toList())
                 .build();
     }

@@ -1,7 +1,7 @@
 package io.stoker.control.node;
 
 import io.stoker.control.state.ClusterState;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
@@ -39,8 +39,8 @@ public record NodeSizing(JobSpec job, String warning) {
     public static NodeSizing of(ClusterState state, JobSpec job) {
         // Pods that must not share a node never may.
         if (job.labels().isEmpty()
-                || state.featureLevel() < FeatureLevel.TOOLS
-                || state.featureLevel() >= FeatureLevel.PODS && JobFeature.standsForPods(job)) {
+                || !state.has(ClusterFeature.WHOLE_NODES)
+                || state.has(ClusterFeature.POD_SETTINGS) && JobFeature.standsForPods(job)) {
             return new NodeSizing(job, "");
         }
         return onNodes(
@@ -131,7 +131,7 @@ public record NodeSizing(JobSpec job, String warning) {
     /// {@return the refusal of a job that takes all GPUs of nodes of which none is known}
     public static Optional<Rejection> sizeUnknown(ClusterState state, JobSpec job) {
         boolean unknown =
-                state.featureLevel() >= FeatureLevel.TOOLS
+                state.has(ClusterFeature.WHOLE_NODES)
                         && WholeNodes.needsGpuCount(job)
                         && (!state.free().hasNodes(job.realm()) || !state.pools().isEmpty())
                         && groups(state, job).gpuCounts().isEmpty();

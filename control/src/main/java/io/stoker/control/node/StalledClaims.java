@@ -6,8 +6,8 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.GangPlacement;
 import io.stoker.model.NodeState;
 import io.stoker.model.Plan;
@@ -50,7 +50,7 @@ public final class StalledClaims {
 
     /// {@return why to drop a claim; empty also for a place that its job has not claimed}
     public static Optional<String> reason(long now, ClusterState state, GangPlacement gang) {
-        if (state.featureLevel() < FeatureLevel.RELEASE_0_4
+        if (!state.has(ClusterFeature.STUCK_WORKERS)
                 || !(state.jobs().get(gang.jobId()) instanceof Job job)
                 || !job.claimed()
                 || job.spec().realm() != Realm.REAL

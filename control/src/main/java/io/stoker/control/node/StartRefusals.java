@@ -5,10 +5,10 @@ import io.stoker.control.state.ArrayProgress;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.FailingNodesChanged;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.NodeFaultEvent;
@@ -130,7 +130,7 @@ public final class StartRefusals {
     /// {@return the events that let all waiting jobs try a repaired node again}
     public static List<Event> repaired(ClusterState state, int nodeId) {
         var events = new TreeMap<Long, Event>();
-        if (state.featureLevel() >= FeatureLevel.RELEASE_0_4
+        if (state.has(ClusterFeature.REFUSED_STARTS)
                 && state.scheduling().windows().selections().anyRefused()) {
             state.jobs()
                     .forEach(job -> {
@@ -231,7 +231,7 @@ public final class StartRefusals {
     /// now, or the nodes that it waited for are gone}
     public static boolean isRetryDue(ClusterState state, long at, Job job) {
         RefusedNodes refused = RefusedNodes.of(job.spec());
-        return state.featureLevel() >= FeatureLevel.ACCOUNTS
+        return state.has(ClusterFeature.REFUSED_NODES)
                 && !refused.isEmpty()
                 && job.listed()
                 && (at >= refused.retryAt()

@@ -1,7 +1,7 @@
 package io.stoker.control.node;
 
 import io.stoker.control.state.ClusterState;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.WorkerRequest;
@@ -15,7 +15,7 @@ public final class TaskCores {
 
     /// {@return the job sized for its nodes}
     public static NodeSizing sized(ClusterState state, JobSpec job, QueueAdmission rules) {
-        if (!hasDefault(job) || state.featureLevel() < FeatureLevel.RELEASE_0_3) {
+        if (!hasDefault(job) || !state.has(ClusterFeature.DEFAULT_TASK_CORES)) {
             return NodeSizing.of(state, job);
         }
         WorkerRequest worker = job.worker();

@@ -5,8 +5,8 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobKind;
 import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.health.NodeFaults;
@@ -38,7 +38,7 @@ public final class Interruptions {
 
     /// {@return whether failure risk chooses among the spares that gangs hold}
     public static boolean steers(ClusterState state) {
-        return state.featureLevel() >= FeatureLevel.SIXTH && !state.free().risky().isEmpty();
+        return state.has(ClusterFeature.SPARES_BY_RISK) && !state.free().risky().isEmpty();
     }
 
     /// {@return whether the event leaves a job that needs a choice} A claim that a further failure

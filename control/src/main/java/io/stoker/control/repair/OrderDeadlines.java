@@ -4,8 +4,8 @@ import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
 import io.stoker.control.state.Worker;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeState;
 import io.stoker.model.Realm;
 import io.stoker.model.RunningWorker;
@@ -88,7 +88,7 @@ public final class OrderDeadlines {
                         ? startMillis(worker)
                         : StopRules.stopMillis(worker.job().spec());
         if (ignoredMillis <= killMillis + RunningGang.OVERDUE_MILLIS
-                || state.featureLevel() < FeatureLevel.RELEASE_0_4
+                || !state.has(ClusterFeature.STUCK_WORKERS)
                 || !(state.node(worker.allocation().nodeId()) instanceof Node node)
                 || node.outOfService()
                 || !Quarantine.mayDrain(state)) {

@@ -3,8 +3,8 @@ package io.stoker.control.repair;
 import io.stoker.control.bounds.Limits;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.FaultImage;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.reason.DrainSource;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -19,7 +19,8 @@ public final class Quarantine {
 
     /// {@return on how many of so many nodes GPUs may be quarantined}
     public static long maxQuarantined(long nodes, int featureLevel) {
-        return Math.max(featureLevel >= FeatureLevel.SERVICES ? 2 : 1, maxDrained(nodes));
+        return Math.max(
+                ClusterFeature.AUTOMATIC_DRAINS.isOn(featureLevel) ? 2 : 1, maxDrained(nodes));
     }
 
     /// {@return how many of so many nodes automation may keep drained}
@@ -49,7 +50,7 @@ public final class Quarantine {
     /// disk or without a driver, so leaving such a node in service would only fail jobs.
     public static boolean exempt(ClusterState state, DrainSource source) {
         return source.equals(DrainSource.NOT_READY)
-                || state.featureLevel() >= FeatureLevel.RULES
+                || state.has(ClusterFeature.FULL_DISK_DRAINS)
                         && source.equals(DrainSource.DISK_FULL);
     }
 

@@ -2,11 +2,11 @@ package io.stoker.control.repair;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeImage;
 import io.stoker.model.health.DeferredDrain;
 import io.stoker.model.health.NodeCheck;
@@ -40,7 +40,7 @@ public final class Repairs {
         if (node == null) {
             return commands;
         }
-        boolean repairs = state.featureLevel() >= FeatureLevel.SERVICES;
+        boolean repairs = state.has(ClusterFeature.AUTOMATIC_DRAINS);
         boolean mayReturn = repairs && check.problem().isEmpty() && check.checked();
         retryDeferred(state, now, node, check).ifPresent(commands::add);
         if (!check.problem().isEmpty()) {
@@ -76,9 +76,9 @@ public final class Repairs {
         List<Command> commands = new ArrayList<>();
         DrainSource source =
                 check.source().equals(DrainSource.NOT_READY)
-                                        && state.featureLevel() < FeatureLevel.RELEASE_0_3
+                                        && !state.has(ClusterFeature.NOT_READY_DRAINS)
                                 || check.source().equals(DrainSource.STUCK_WORKER)
-                                        && state.featureLevel() < FeatureLevel.RELEASE_0_4
+                                        && !state.has(ClusterFeature.STUCK_WORKERS)
                         ? DrainSource.HEALTH_CHECK
                         : check.source();
         boolean full = Quarantine.exempt(state, source);

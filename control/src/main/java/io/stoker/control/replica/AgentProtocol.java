@@ -8,10 +8,10 @@ import io.stoker.control.node.Registration;
 import io.stoker.control.repair.Repairs;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeLease;
 import io.stoker.model.NodeSpec;
@@ -202,7 +202,7 @@ public final class AgentProtocol {
         controller.read(state -> {
             if (!controller.leading()) {
                 findLeader(hello);
-            } else if (state.featureLevel() >= FeatureLevel.RULES
+            } else if (state.has(ClusterFeature.TIMELINES)
                     && state.timelines().current().isEmpty()) {
                 startFirstTimeline(hello, () -> answer(hello, id, forks));
             } else {
@@ -306,12 +306,14 @@ public final class AgentProtocol {
 
     /// {@return the exit to journal for one that an agent reports}
     public static WorkerExit exit(WorkerExit reported, int featureLevel) {
-        return featureLevel >= FeatureLevel.RELEASE_0_4 ? reported : reported.withRefused(false);
+        return ClusterFeature.REFUSED_STARTS.isOn(featureLevel)
+                ? reported
+                : reported.withRefused(false);
     }
 
     /// {@return the age to journal for an exit that its agent reports with this age}
     public static long exitAgoMillis(long reported, int featureLevel) {
-        return reported >= LATE_EXIT_MILLIS && featureLevel >= FeatureLevel.RELEASE_0_3
+        return reported >= LATE_EXIT_MILLIS && ClusterFeature.BACKDATED_EXITS.isOn(featureLevel)
                 ? reported
                 : 0;
     }
@@ -328,7 +330,7 @@ public final class AgentProtocol {
         }
 
         controller.read(state -> {
-            boolean drains = state.featureLevel() >= FeatureLevel.SERVICES;
+            boolean drains = state.has(ClusterFeature.AUTOMATIC_DRAINS);
             report(
                     number,
                     at ->

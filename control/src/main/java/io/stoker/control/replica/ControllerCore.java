@@ -13,8 +13,8 @@ import io.stoker.control.loop.PlanningFailure;
 import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.StateRestorer;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.StateImage;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -122,7 +122,7 @@ public final class ControllerCore {
 
     /// {@return the time for the next input, epoch milliseconds}
     public long now() {
-        clock.holdSteps(state().featureLevel() >= FeatureLevel.RULES);
+        clock.holdSteps(state().has(ClusterFeature.CLOCK_STEPS));
         return clock.now();
     }
 
@@ -208,7 +208,7 @@ public final class ControllerCore {
         term = electedIn;
         tell(clock.now(), new Input.Lead(term, host.hasPeers()));
         // Agents learn the timeline when they register, so none may be registered now.
-        if (!led && !startedTimeline && state().featureLevel() >= FeatureLevel.RULES) {
+        if (!led && !startedTimeline && state().has(ClusterFeature.TIMELINES)) {
             long now = clock.now();
             request(
                     now,

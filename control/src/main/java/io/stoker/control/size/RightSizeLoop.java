@@ -9,8 +9,8 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
@@ -90,7 +90,7 @@ public final class RightSizeLoop implements Loop {
             reason = "attempt %d ran out of memory".formatted(last.number());
         }
         size = fitting(state, job.spec(), size);
-        if (!size.equals(current) && state.featureLevel() >= FeatureLevel.SERVICES) {
+        if (!size.equals(current) && state.has(ClusterFeature.RIGHT_SIZING)) {
             actions.propose(
                     new RightSizeCommand.RightSizeJob(now, job.id(), last.epoch(), size, reason));
         }

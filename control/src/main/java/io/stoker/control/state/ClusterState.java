@@ -6,6 +6,7 @@ import io.stoker.control.bounds.SharedParts;
 import io.stoker.control.digest.StateDigest;
 import io.stoker.model.AccessImage;
 import io.stoker.model.AccessToken;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.ForeignUse;
@@ -260,6 +261,10 @@ public final class ClusterState {
     /// {@return what all controllers understand, see [FeatureLevel]}
     public int featureLevel() {
         return featureLevel;
+    }
+
+    public boolean has(ClusterFeature feature) {
+        return feature.isOn(featureLevel);
     }
 
     /// {@return who may use the cluster}
@@ -541,10 +546,10 @@ public final class ClusterState {
     }
 
     private void configure(FreeIndex index) {
-        if (featureLevel >= FeatureLevel.RULES) {
+        if (ClusterFeature.MIG_PROFILE_MATCHING.isOn(featureLevel)) {
             index.matchMigProfiles();
         }
-        if (featureLevel >= FeatureLevel.RELEASE_0_3) {
+        if (ClusterFeature.HARDWARE_PLACEMENT.isOn(featureLevel)) {
             index.hardware().enable();
         }
     }

@@ -4,8 +4,8 @@ import io.stoker.model.Allocation;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
 import io.stoker.model.Checkpoints;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
@@ -276,7 +276,8 @@ public final class Job {
     /// {@return whether it can be asked to save while it runs; a simulated job can from feature
     /// level 6}
     public boolean savesOnRequest(int featureLevel) {
-        return maySave() || spec.stop().savesOnNotice() && featureLevel >= FeatureLevel.SIXTH;
+        return maySave()
+                || spec.stop().savesOnNotice() && ClusterFeature.SIMULATED_SAVES.isOn(featureLevel);
     }
 
     public @Nullable ArrayProgress tasks() {
@@ -373,7 +374,7 @@ public final class Job {
 
     /// Notes the end of a hold or a dependency, which a replay of the job needs.
     void released(ClusterState cluster) {
-        if (firstStartedAt == 0 && cluster.featureLevel() >= FeatureLevel.RELEASE_0_3) {
+        if (firstStartedAt == 0 && cluster.has(ClusterFeature.JOB_RELEASE_TIMES)) {
             releasedAt = cluster.lastAt();
         }
     }

@@ -4,7 +4,7 @@ import io.stoker.control.account.Booking;
 import io.stoker.control.bounds.Invariant;
 import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.GpuPower;
 import io.stoker.model.GpuTime;
 import io.stoker.model.JobKind;
@@ -58,7 +58,7 @@ final class Ledger {
         book(state, worker, at, held.held() - held.useful());
         if (at < state.lastAt
                 && !worker.attempt.live()
-                && state.featureLevel >= FeatureLevel.RELEASE_0_3) {
+                && state.has(ClusterFeature.BACKDATED_EXITS)) {
             worker.bookedAt = state.lastAt;
         }
         reportIfOver(state, job);
@@ -97,7 +97,7 @@ final class Ledger {
     }
 
     private static void book(ClusterState state, Worker worker, long at, long wasted) {
-        boolean costs = state.featureLevel >= FeatureLevel.SIXTH;
+        boolean costs = state.has(ClusterFeature.PRICES);
         if (!costs && state.accountant == null) {
             return;
         }
@@ -148,7 +148,7 @@ final class Ledger {
                 Cause cause =
                         job.spec.workload().standsForPods()
                                         && worker.exit != null
-                                        && state.featureLevel >= FeatureLevel.PODS
+                                        && state.has(ClusterFeature.POD_CHANGES)
                                 ? worker.exit.cause()
                                 : attempt.cause;
                 long kept =
@@ -240,8 +240,8 @@ final class Ledger {
         return cause == Cause.SUCCESS
                 || (cause == Cause.CANCELLED
                         && (job.spec.kind() == JobKind.SERVICE
-                                || state.featureLevel >= FeatureLevel.RELEASE_0_3))
-                || (state.featureLevel >= FeatureLevel.TEAMS && Interactive.isSession(job.spec));
+                                || state.has(ClusterFeature.USEFUL_CANCELLED_WORK)))
+                || (state.has(ClusterFeature.USEFUL_SESSIONS) && Interactive.isSession(job.spec));
     }
 
     private static Node nodeOf(ClusterState state, Worker worker) {

@@ -1,6 +1,6 @@
 package io.stoker.control.state;
 
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NamedResources;
@@ -93,14 +93,16 @@ public final class Node {
     /// {@return whether its workers outlive a registration with this description: labels and its
     /// place in the topology may change, and a Kubernetes node may grow}
     public boolean keepsWorkersAs(NodeSpec next, int featureLevel) {
-        if (featureLevel >= FeatureLevel.RELEASE_0_3 && changesOnlyFreeResources(next)) {
+        if (ClusterFeature.LIVE_HARDWARE_CHANGES.isOn(featureLevel)
+                && changesOnlyFreeResources(next)) {
             return keepsWorkersAs(next.toBuilder().named(spec.named()).build(), featureLevel);
         }
         return spec.equals(next)
-                || featureLevel >= FeatureLevel.RELEASE_0_3
+                || ClusterFeature.LIVE_HARDWARE_CHANGES.isOn(featureLevel)
                         && (movedTo(next).equals(next) || changesOnlyFreeGpus(next))
-                || featureLevel >= FeatureLevel.SIXTH && spec.differsInLabelsOnly(next)
-                || featureLevel >= FeatureLevel.PODS
+                || ClusterFeature.LIVE_LABEL_CHANGES.isOn(featureLevel)
+                        && spec.differsInLabelsOnly(next)
+                || ClusterFeature.GROWING_NODES.isOn(featureLevel)
                         && KubeNodes.is(spec)
                         && spec.islands().isEmpty()
                         && grownTowards(next, featureLevel).equals(next);
@@ -171,7 +173,10 @@ public final class Node {
                 .labels(next.labels())
                 .block(place.block())
                 .rack(place.rack())
-                .row(featureLevel >= FeatureLevel.RELEASE_0_3 ? next.row() : spec.row())
+                .row(
+                        ClusterFeature.LIVE_TOPOLOGY_CHANGES.isOn(featureLevel)
+                                ? next.row()
+                                : spec.row())
                 .gpus(gpus)
                 .cpuMilli(Math.max(spec.cpuMilli(), next.cpuMilli()))
                 .memoryMib(Math.max(spec.memoryMib(), next.memoryMib()))
@@ -185,7 +190,7 @@ public final class Node {
 
     /// Clouds may label a node's place after its first pods have started.
     private static boolean allowsRackChange(int featureLevel) {
-        return featureLevel >= FeatureLevel.ACCOUNTS;
+        return ClusterFeature.KUBERNETES_RACK_CHANGES.isOn(featureLevel);
     }
 
     public NodeState state() {

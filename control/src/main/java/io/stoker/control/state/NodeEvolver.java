@@ -1,8 +1,8 @@
 package io.stoker.control.state;
 
 import io.stoker.control.bounds.Invariant;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeState;
 import io.stoker.model.SuspendedNode;
 import io.stoker.model.health.DeferredDrain;
@@ -125,7 +125,8 @@ final class NodeEvolver {
 
     private static void returned(ClusterState state, long at, Event.NodeReturned e) {
         Node node = node(state, e.nodeId());
-        if (state.featureLevel >= FeatureLevel.SIXTH && node.spec.differsInLabelsOnly(e.spec())) {
+        if (state.has(ClusterFeature.LIVE_LABEL_CHANGES)
+                && node.spec.differsInLabelsOnly(e.spec())) {
             state.free.addNode(node.id, e.spec());
             node.spec = e.spec();
         } else if (!node.spec.equals(e.spec())) {

@@ -1,10 +1,10 @@
 package io.stoker.control.state;
 
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.NodeState;
 import io.stoker.model.Realm;
@@ -93,7 +93,7 @@ public final class NodeTally {
         void opened(ClusterState state, long at, Node node, Event.FaultOpened event) {
             FaultReport fault = event.fault();
             boolean planned = node.drained && fault.gpu() < 0;
-            if (state.featureLevel >= FeatureLevel.SERVICES
+            if (state.has(ClusterFeature.HEALTH_MODES)
                     && state.policy.recordsHealth()
                     && !fault.injected()
                     && fault.kind() != FaultKind.GPU_SLOW

@@ -1,7 +1,7 @@
 package io.stoker.control.state;
 
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.PendingNotification;
 import io.stoker.model.interactive.Notification;
 
@@ -22,7 +22,7 @@ final class NotificationTable extends ResourceTable<String, PendingNotification>
 
     void observe(ClusterState state, long at, Event.JobEvent event) {
         if (PendingNotification.covers(event)
-                && state.featureLevel >= FeatureLevel.RELEASE_0_3
+                && state.has(ClusterFeature.STORED_NOTIFICATIONS)
                 && size() < MAX_STORED
                 && state.jobs.get(event.jobId()) instanceof Job job
                 && !job.spec.environment().isEmpty()) {

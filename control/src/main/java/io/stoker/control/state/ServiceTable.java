@@ -1,7 +1,7 @@
 package io.stoker.control.state;
 
 import io.stoker.control.bounds.Invariant;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.LoadHistory;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
@@ -25,7 +25,7 @@ public final class ServiceTable extends ResourceTable<String, Service> {
     }
 
     void evolve(ClusterState state, ServiceEvent event) {
-        if (state.featureLevel >= FeatureLevel.SHARED_SERVING) {
+        if (state.has(ClusterFeature.HELD_MODEL_NAMES)) {
             heldNames.changed(
                     state.lastAt,
                     get(event.service().name()),

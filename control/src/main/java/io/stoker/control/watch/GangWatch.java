@@ -9,9 +9,9 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.RecoveryCommand.ReplaceHungWorkers;
 import io.stoker.model.Replacement;
 import io.stoker.model.RunningWorker;
@@ -149,7 +149,7 @@ public final class GangWatch implements Loop {
                                 .toList());
         if (culprits.members().isEmpty()
                 || attempt.workerRetries().isEmpty()
-                || state.featureLevel() < FeatureLevel.RELEASE_0_3) {
+                || !state.has(ClusterFeature.HUNG_WORKER_REPLACEMENTS)) {
             return new Command.EndHungAttempt(now, jobId, attempt.epoch(), message);
         }
         String ranks =

@@ -7,9 +7,9 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.model.Allocation;
 import io.stoker.model.Cause;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
@@ -120,7 +120,7 @@ public final class OverrunLoop implements Loop {
         Map<String, Double> leftByQueue = new TreeMap<>();
         while (!due.isEmpty() && due.getFirst().at() <= now) {
             watched(due.removeFirst().epoch(), state)
-                    .filter(_ -> state.featureLevel() >= FeatureLevel.RELEASE_0_3)
+                    .filter(_ -> state.has(ClusterFeature.RUN_TIME_OVERRUNS))
                     .ifPresent(gang -> {
                         if (hasEstimate(gang)) {
                             judgeReservations(now, gang, state, actions);

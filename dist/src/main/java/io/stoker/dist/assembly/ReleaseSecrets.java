@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.stoker.kubernetes.edge.ApiServer;
 import io.stoker.model.AccessRole;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.edge.Periodic;
 import io.stoker.model.key.TokenScope;
 import io.stoker.server.shell.LiveShell;
@@ -109,7 +109,7 @@ final class ReleaseSecrets implements AutoCloseable {
             // An agent joins in an init container. The selector keeps a large fleet's list short.
             publishJoinTokens(Holder.Kind.NODE, "agent", "status.phase=Pending");
             publishApiToken("prometheus", TokenScope.API);
-            if (shell.views().featureLevel() >= FeatureLevel.SHARED_SERVING) {
+            if (shell.views().has(ClusterFeature.GATEWAY_TOKENS)) {
                 publishApiToken("gateway", TokenScope.GATEWAY);
             }
             if (extender) {

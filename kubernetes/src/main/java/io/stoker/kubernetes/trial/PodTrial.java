@@ -14,6 +14,7 @@ import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Related;
 import io.stoker.kubernetes.object.Traits;
 import io.stoker.model.Cause;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Draws;
 import io.stoker.model.Event;
@@ -280,7 +281,7 @@ public final class PodTrial {
         // A node that was deleted may be back before the leader's command is committed.
         if (ended.cause() == Cause.REQUEUED
                 && now > disturbedAt + 1_000
-                && state.featureLevel() >= FeatureLevel.RELEASE_0_3
+                && state.has(ClusterFeature.POD_PREEMPTIONS)
                 && state.jobs().get(ended.jobId()) instanceof Job job
                 && running == job.spec().workers()) {
             violate("the preemption of job %d is recorded as a requeue".formatted(job.id()));

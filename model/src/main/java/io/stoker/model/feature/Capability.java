@@ -1,5 +1,6 @@
 package io.stoker.model.feature;
 
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
@@ -13,31 +14,31 @@ import java.util.stream.Stream;
 /// Something that not every node can do. A job may use a node when `neededBy(job) & lackedBy(node)`
 /// is 0. Masks have one bit for each ordinal, and are never stored.
 public enum Capability {
-    HOST_PROGRAMS("jobs without an image", FeatureLevel.FIRST, false),
-    UNTAINTED("jobs that do not tolerate its taints", FeatureLevel.FIRST, true),
-    GPU_SHARES("GPU shares and MIG slices", FeatureLevel.FIRST, false),
-    RANKS("several ranks in a worker", FeatureLevel.FIRST, false),
-    RESIZING("elastic gangs", FeatureLevel.FIRST, false),
-    SECRETS("secrets", FeatureLevel.FIRST, false),
-    RESULTS("inputs and outputs", FeatureLevel.FIRST, false),
-    MAP("map", FeatureLevel.FIRST, false),
-    LOST_AFTER("retries.lostAfter", FeatureLevel.WITNESSES, true),
-    REPLICAS("replicas of services", FeatureLevel.SERVICES, true),
-    UPLOADS("uploads", FeatureLevel.SEVENTH, false),
-    PORTS("ports", FeatureLevel.SEVENTH, false),
-    IDLE_TIMEOUT("idleTimeout", FeatureLevel.SEVENTH, false),
-    WORKER_RETRIES("retries.scope: worker", FeatureLevel.REPLACEMENT, false),
-    MPI("launcher: mpi", FeatureLevel.TOOLS, false),
-    JAX("launcher: jax", FeatureLevel.TOOLS, false),
-    SCRIPT_CONTAINERS("batch scripts in containers", FeatureLevel.TOOLS, false),
-    ENGINE_KEY("route.engineKey", FeatureLevel.SHARED_SERVING, false),
-    MOUNTS("mounts", FeatureLevel.RELEASE_0_3, false),
-    IMEX("IMEX channels", FeatureLevel.RELEASE_0_3, false),
-    SETUP("setup", FeatureLevel.RELEASE_0_3, false),
-    BATCH("stoker batch", FeatureLevel.RELEASE_0_3, false);
+    HOST_PROGRAMS("jobs without an image", ClusterFeature.BASE, false),
+    UNTAINTED("jobs that do not tolerate its taints", ClusterFeature.BASE, true),
+    GPU_SHARES("GPU shares and MIG slices", ClusterFeature.BASE, false),
+    RANKS("several ranks in a worker", ClusterFeature.BASE, false),
+    RESIZING("elastic gangs", ClusterFeature.BASE, false),
+    SECRETS("secrets", ClusterFeature.BASE, false),
+    RESULTS("inputs and outputs", ClusterFeature.BASE, false),
+    MAP("map", ClusterFeature.BASE, false),
+    LOST_AFTER("retries.lostAfter", ClusterFeature.WITNESSES, true),
+    REPLICAS("replicas of services", ClusterFeature.SERVICES, true),
+    UPLOADS("uploads", ClusterFeature.UPLOADS, false),
+    PORTS("ports", ClusterFeature.INTERACTIVE_JOBS, false),
+    IDLE_TIMEOUT("idleTimeout", ClusterFeature.INTERACTIVE_JOBS, false),
+    WORKER_RETRIES("retries.scope: worker", ClusterFeature.WORKER_REPLACEMENTS, false),
+    MPI("launcher: mpi", ClusterFeature.LAUNCHERS, false),
+    JAX("launcher: jax", ClusterFeature.LAUNCHERS, false),
+    SCRIPT_CONTAINERS("batch scripts in containers", ClusterFeature.SCRIPT_CONTAINERS, false),
+    ENGINE_KEY("route.engineKey", ClusterFeature.ENGINE_KEYS, false),
+    MOUNTS("mounts", ClusterFeature.MOUNTS, false),
+    IMEX("IMEX channels", ClusterFeature.IMEX_CHANNELS, false),
+    SETUP("setup", ClusterFeature.SETUP_COMMANDS, false),
+    BATCH("stoker batch", ClusterFeature.BATCH_INFERENCE, false);
 
     /// The label of a node that lacks something: `pod`, or `agent-` and the agent's feature level.
-    /// Controllers set it from [FeatureLevel#RULES] on.
+    /// Controllers set it from [ClusterFeature#NODE_CAPABILITIES] on.
     public static final String RUNTIME = "stoker/runtime";
 
     private static final String POD = "pod";
@@ -48,9 +49,9 @@ public enum Capability {
     private final int agentLevel;
     private final boolean inPods;
 
-    Capability(String description, int agentLevel, boolean inPods) {
+    Capability(String description, ClusterFeature ofAgent, boolean inPods) {
         this.description = description;
-        this.agentLevel = agentLevel;
+        this.agentLevel = ofAgent.level();
         this.inPods = inPods;
     }
 
@@ -123,7 +124,7 @@ public enum Capability {
     ///
     /// @param level as reported; agents of 0.1.0 report 0
     public static NodeSpec withAgent(NodeSpec node, int level) {
-        return withRuntime(node, AGENT + Math.max(level, FeatureLevel.SIMILAR_JOBS));
+        return withRuntime(node, AGENT + Math.max(level, ClusterFeature.SIMILAR_JOBS.level()));
     }
 
     /// {@return whether two descriptions differ at most in what runs the node's workers}

@@ -1,6 +1,6 @@
 package io.stoker.model.feature;
 
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.JobSpec;
 import java.util.List;
 import java.util.Locale;
@@ -19,7 +19,9 @@ public enum OperatorSetting {
     /// {@return whether a change counts as an operator's} Beside its owner, only operators may
     /// change a job, schedule or service. `by` is empty for the cluster's own changes.
     public static boolean isOperator(String by, String owner, int featureLevel) {
-        return featureLevel >= FeatureLevel.RELEASE_0_3 && !by.isEmpty() && !by.equals(owner);
+        return ClusterFeature.OPERATOR_SETTINGS.isOn(featureLevel)
+                && !by.isEmpty()
+                && !by.equals(owner);
     }
 
     public boolean isOn(JobSpec job) {

@@ -55,11 +55,6 @@ public record DrainSource(Kind kind, String pool) {
         };
     }
 
-    /// {@return whether releases before 0.4.0 cannot read it}
-    public boolean needsRelease04() {
-        return kind == Kind.STUCK_WORKER || kind == Kind.FAILING_JOBS;
-    }
-
     /// {@return the stored form, such as `DISK_FULL` or `POOL:spot`}
     public String code() {
         return pool.isEmpty() ? kind.name() : kind + ":" + pool;

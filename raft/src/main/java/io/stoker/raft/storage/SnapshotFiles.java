@@ -1,6 +1,6 @@
 package io.stoker.raft.storage;
 
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.StateImage;
 import io.stoker.model.edge.AtomicFile;
 import io.stoker.model.edge.FileTree;
@@ -131,7 +131,7 @@ public final class SnapshotFiles extends SimpleStateMachineStorage {
         MessageDigest digest = Sha256.newDigest();
         try {
             SnapshotCodec.write(
-                    image.featureLevel() < FeatureLevel.RELEASE_0_3
+                    !ClusterFeature.REASON_CODES.isOn(image.featureLevel())
                             ? image
                             : StoredMessages.without(image),
                     new DigestOutputStream(OutputStream.nullOutputStream(), digest));

@@ -1,7 +1,7 @@
 package io.stoker.scheduler.deadline;
 
 import io.stoker.model.Allocation;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PendingReason;
 import io.stoker.model.PolicySpec;
@@ -79,7 +79,7 @@ public final class PromiseSearch {
     /// @param inLine whether a queue's jobs may start, and follow the cluster's order
     /// @return the job whose place that is
     public Optional<Long> leaveOverduePlace(long jobId, JobSpec spec, Predicate<String> inLine) {
-        if (featureLevel >= FeatureLevel.RELEASE_0_3) {
+        if (ClusterFeature.OVERDUE_PLACES.isOn(featureLevel)) {
             var ahead =
                     OverduePlace.ahead(
                             state,
@@ -178,7 +178,9 @@ public final class PromiseSearch {
     }
 
     private int mostLooks() {
-        return featureLevel >= FeatureLevel.RELEASE_0_3 ? 2 * MOST_LOOKS : MOST_LOOKS;
+        return ClusterFeature.LONGER_PROMISE_SEARCHES.isOn(featureLevel)
+                ? 2 * MOST_LOOKS
+                : MOST_LOOKS;
     }
 
     /// A gang of whole nodes may need thousands of ends after enough GPUs are free. Each further
@@ -207,7 +209,8 @@ public final class PromiseSearch {
 
     private boolean hasLimits() {
         Tenants tenants = state.running().tenants();
-        return featureLevel >= FeatureLevel.RULES && (tenants.anyLimit() || tenants.anyQuota());
+        return ClusterFeature.RULES_FOR_PROMISES.isOn(featureLevel)
+                && (tenants.anyLimit() || tenants.anyQuota());
     }
 
     /// {@return whether limits, budgets and quotas admit the job beside the other promises}
@@ -234,7 +237,11 @@ public final class PromiseSearch {
 
     private PromiseRules rules(long jobId, JobSpec spec) {
         return new PromiseRules(
-                newRules(), featureLevel >= FeatureLevel.RULES, jobId, spec, workers(spec));
+                newRules(),
+                ClusterFeature.RULES_FOR_PROMISES.isOn(featureLevel),
+                jobId,
+                spec,
+                workers(spec));
     }
 
     /// {@return whether a slot's place will be free when it begins}

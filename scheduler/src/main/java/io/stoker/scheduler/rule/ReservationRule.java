@@ -1,6 +1,6 @@
 package io.stoker.scheduler.rule;
 
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Level;
 import io.stoker.model.PendingReason;
@@ -84,7 +84,8 @@ record ReservationRule(RuleContext context) implements Rule {
 
     /// An exclusive job would close the reserved GPUs from anywhere in their domain.
     private void excludeDomains(Level level, WindowIndex.Overlap overlap, Exclusions out) {
-        if (overlap.parts().isEmpty() || context.featureLevel() < FeatureLevel.RELEASE_0_3) {
+        if (overlap.parts().isEmpty()
+                || !ClusterFeature.RESERVED_DOMAINS.isOn(context.featureLevel())) {
             return;
         }
         var reserved = (BitSet) overlap.nodes().clone();

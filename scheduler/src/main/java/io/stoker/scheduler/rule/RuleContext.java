@@ -1,7 +1,7 @@
 package io.stoker.scheduler.rule;
 
 import io.stoker.model.Allocation;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationImage;
@@ -40,7 +40,7 @@ public record RuleContext(
 
     /// Before level 15, reservations and budgets trusted a job's expected run time.
     private boolean usesLimits() {
-        return featureLevel >= FeatureLevel.RELEASE_0_3;
+        return ClusterFeature.RUN_TIME_OVERRUNS.isOn(featureLevel);
     }
 
     /// {@return when the run is gone at the latest; `Long.MAX_VALUE` when that is unknown} A job
@@ -101,7 +101,7 @@ public record RuleContext(
     }
 
     boolean isCurrentLevel() {
-        return featureLevel >= FeatureLevel.RULES;
+        return ClusterFeature.SCHEDULING_RULES.isOn(featureLevel);
     }
 
     /// What a cluster must use for a rule to matter, so that an unused rule costs nothing.
@@ -128,12 +128,13 @@ public record RuleContext(
             case RESERVATIONS -> windows.anyReserved();
             case MISSING_CAPABILITIES -> isCurrentLevel() && !free.lacking().isEmpty();
             case REFUSED_NODES ->
-                    featureLevel >= FeatureLevel.ACCOUNTS && windows.selections().anyRefused();
+                    ClusterFeature.REFUSED_NODES.isOn(featureLevel)
+                            && windows.selections().anyRefused();
             case PROMISES -> !promised.isEmpty();
             case POWER_BUDGETS -> free.power().active();
             case LIMITS -> isCurrentLevel() && tenants().anyLimit();
             case QUOTAS -> isCurrentLevel() && tenants().anyQuota();
-            case SHARES -> featureLevel >= FeatureLevel.RELEASE_0_3 && uses(When.QUOTAS);
+            case SHARES -> ClusterFeature.QUOTA_SHARES.isOn(featureLevel) && uses(When.QUOTAS);
             case RECLAIM -> preempts && uses(When.QUOTAS);
         };
     }

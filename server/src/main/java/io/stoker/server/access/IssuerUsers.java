@@ -1,6 +1,6 @@
 package io.stoker.server.access;
 
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.IssuerUser;
 import io.stoker.model.IssuerUserCommand;
 import io.stoker.model.edge.Sha256;
@@ -51,7 +51,7 @@ record IssuerUsers(Controller controller) {
             // A follower links nobody: every change goes to the leader, which identifies the caller
             // again.
             if (!controller.views().ready()
-                    || controller.views().featureLevel() < FeatureLevel.ISSUER_USERS) {
+                    || !controller.views().has(ClusterFeature.ISSUER_USERS)) {
                 return name;
             }
             link(new IssuerUser(name, issuer, subject));

@@ -2,8 +2,8 @@ package io.stoker.server.access;
 
 import io.stoker.control.Outcome;
 import io.stoker.model.CarriedJobs;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.User;
 import io.stoker.model.UserCommand;
@@ -141,8 +141,7 @@ public final class UserGroups {
 
     /// A follower passes every change to the leader, which identifies the caller again.
     private boolean mayWrite() {
-        return controller.views().ready()
-                && controller.views().featureLevel() >= FeatureLevel.TEAMS;
+        return controller.views().ready() && controller.views().has(ClusterFeature.USER_GROUPS);
     }
 
     private Stream<String> groupsOfQueues() {

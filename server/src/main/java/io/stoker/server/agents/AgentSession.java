@@ -7,6 +7,7 @@ import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.control.replica.AgentProtocol;
 import io.stoker.control.replica.Lineage;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.FaultReport;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeImage;
@@ -175,14 +176,14 @@ final class AgentSession implements StreamObserver<FromAgent> {
         List<RunningWorker> running =
                 message.getRunningList().stream().map(WordsCodec::decode).toList();
         // Older agents do not say which of their workers have ended.
-        boolean current = message.getFeatureLevel() >= FeatureLevel.WITNESSES;
+        boolean current = ClusterFeature.ENDED_WORKER_LISTS.isOn(message.getFeatureLevel());
         List<RunningWorker> live = new ArrayList<>(current ? running : List.of());
         live.removeAll(
                 message.getEndedList().stream()
                         .map(WordsCodec::decode)
                         .collect(Collectors.toSet()));
         pullsImages = message.getPullsImages();
-        unpacks = message.getFeatureLevel() >= FeatureLevel.RELEASE_0_3;
+        unpacks = ClusterFeature.COMPRESSED_MESSAGES.isOn(message.getFeatureLevel());
         protocol.register(
                 new AgentProtocol.Hello(
                         spec,
@@ -218,7 +219,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
     }
 
     private boolean knowsCapabilities() {
-        return shell.views().featureLevel() >= FeatureLevel.RULES;
+        return shell.views().has(ClusterFeature.NODE_CAPABILITIES);
     }
 
     /// A node that has workers is let in with any clock: leases do not depend on it, and it may be
@@ -515,7 +516,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
                         NodeLimits.brief(m.getMessage()));
         DrainSource source = NodeCheckCodec.source(m.getSource(), m.getMessage());
         if (AgentProtocol.drainsNode(report)
-                && shell.views().featureLevel() < FeatureLevel.RELEASE_0_3) {
+                && !shell.views().has(ClusterFeature.DEFERRED_DRAINS)) {
             shell.viewStore().drains().reported(protocol.nodeId(), source, report.message());
         }
         protocol.fault(m.getReport(), report, source);

@@ -1,6 +1,7 @@
 package io.stoker.server.http;
 
 import io.stoker.model.CarriedJobs;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
@@ -180,7 +181,7 @@ public final class AdmittedCommand {
     private JobSpec nodesDuringUpgrade(JobSpec job) {
         if (!OnePerNode.of(job)
                 || job.launch().launcher() != LaunchRules.Launcher.BATCH
-                || awaitLevel(FeatureLevel.TOOLS)) {
+                || awaitLevel(ClusterFeature.WHOLE_NODES.level())) {
             return job;
         }
         warnings.add(
@@ -190,7 +191,7 @@ public final class AdmittedCommand {
 
     /// Until then, a preempted job would start again.
     private JobSpec noRequeueDuringUpgrade(JobSpec job) {
-        return NoRequeue.of(job) && controller.views().featureLevel() < FeatureLevel.RELEASE_0_3
+        return NoRequeue.of(job) && !controller.views().has(ClusterFeature.NO_REQUEUE)
                 ? job.withPreemption(new PreemptionRules(false, 0))
                 : job;
     }

@@ -1,7 +1,9 @@
 package io.stoker.server.http;
 
 import io.stoker.control.Outcome;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
+import io.stoker.model.RequiredFeature;
 import io.stoker.raft.api.JournalException;
 import io.stoker.server.port.Controller;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +31,13 @@ public final class Asking {
     ///
     /// @throws ProblemException when the answer is no, or none comes
     public Done ask(LongFunction<Command> commandAt) {
+        require(RequiredFeature.of(commandAt.apply(controller.now())));
         return done(await(controller.propose(commandAt)));
+    }
+
+    /// For a route that must refuse a feature before it has a command; [#ask] checks the command.
+    public void require(ClusterFeature feature) {
+        requireFeatureLevel(feature.level(), feature.description());
     }
 
     /// Refuses a feature until every controller understands its commands.

@@ -1,7 +1,7 @@
 package io.stoker.server.http;
 
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.QueueSpec;
@@ -33,7 +33,7 @@ public record QueueChoice(Views views, Consumer<String> warn) {
         boolean script = job.environment().containsKey(OptionVariables.SUBMIT_DIR);
         String named = script ? partitionOf(job) : job.queue();
         if (!script && !isShared(named)
-                || views.featureLevel() < FeatureLevel.RELEASE_0_3
+                || !views.has(ClusterFeature.PARTITIONS)
                 || find(named).isEmpty()) {
             return job;
         }

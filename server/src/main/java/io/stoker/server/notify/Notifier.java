@@ -1,9 +1,9 @@
 package io.stoker.server.notify;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobImage;
 import io.stoker.model.PendingNotification;
 import io.stoker.model.interactive.Notification;
@@ -79,7 +79,7 @@ public final class Notifier implements AutoCloseable {
         }
         resumedTerm = shell.term();
         resumedIndex = state.appliedIndex();
-        if (state.featureLevel() >= FeatureLevel.RELEASE_0_3) {
+        if (state.has(ClusterFeature.STORED_NOTIFICATIONS)) {
             tasks.add(this::cancelDeliveries);
             if (resumedTerm != 0) {
                 state.notifications().values().forEach(one -> tasks.add(() -> enqueue(one, true)));
@@ -165,7 +165,7 @@ public final class Notifier implements AutoCloseable {
     }
 
     private void finish(PendingNotification pending) {
-        if (views.featureLevel() >= FeatureLevel.RELEASE_0_3) {
+        if (views.has(ClusterFeature.STORED_NOTIFICATIONS)) {
             finished.add(pending.id());
             tasks.add(this::removeFinished);
         }

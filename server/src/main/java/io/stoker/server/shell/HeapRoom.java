@@ -1,8 +1,8 @@
 package io.stoker.server.shell;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobSpec;
 import io.stoker.server.port.Controller.OverloadedException;
 import io.stoker.server.view.HeapUse;
@@ -95,7 +95,7 @@ final class HeapRoom {
     }
 
     private static boolean hasSurplus(ClusterState state) {
-        return state.featureLevel() >= FeatureLevel.RELEASE_0_3
+        return state.has(ClusterFeature.MEMORY_RELEASES)
                 && (state.largeJobs().surplus(state).isPresent() || state.surplusKey().isPresent());
     }
 

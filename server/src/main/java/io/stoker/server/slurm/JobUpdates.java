@@ -1,7 +1,7 @@
 package io.stoker.server.slurm;
 
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.TimeRules;
@@ -91,9 +91,10 @@ final class JobUpdates {
             return;
         }
         new Asking(actions.controller())
-                .requireFeatureLevel(
-                        changes.isEmpty() ? FeatureLevel.TEAMS : FeatureLevel.RELEASE_0_3,
-                        "updates of jobs");
+                .require(
+                        changes.isEmpty()
+                                ? ClusterFeature.JOB_UPDATES
+                                : ClusterFeature.JOB_AMENDMENTS);
         OptionalLong millis =
                 limit.stream()
                         .mapToLong(change -> change.applyAsLong(job.spec().time().limitMillis()))

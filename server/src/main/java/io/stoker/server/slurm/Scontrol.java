@@ -1,8 +1,8 @@
 package io.stoker.server.slurm;
 
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.DependencyRules;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.HostList;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
@@ -113,9 +113,8 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
             actions.act(job, at -> new Command.RequeueJob(at, job.id(), by, "scontrol"));
         }
         if (job.state().terminal()
-                || job.tasks().isPresent() && views.featureLevel() >= FeatureLevel.RELEASE_0_3) {
-            new Asking(actions.controller())
-                    .requireFeatureLevel(FeatureLevel.RELEASE_0_3, "requeues of ended jobs");
+                || job.tasks().isPresent() && views.has(ClusterFeature.ENDED_JOB_REQUEUES)) {
+            new Asking(actions.controller()).require(ClusterFeature.ENDED_JOB_REQUEUES);
             actions.act(job, at -> new Command.ReopenJob(at, job.id(), held, by));
         }
     }
@@ -143,7 +142,7 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
         StringBuilder notes = new StringBuilder();
         pairs.forEach((key, value) -> {
             if (ANNOTATIONS.contains(key)
-                    || views.featureLevel() < FeatureLevel.RELEASE_0_3
+                    || !views.has(ClusterFeature.JOB_AMENDMENTS)
                             && key.matches("comment|name|jobname|wckey")) {
                 notes.append(
                         "scontrol: warning: %s is not changed: a job keeps the one it was submitted with\n"

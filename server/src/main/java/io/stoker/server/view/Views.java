@@ -8,6 +8,7 @@ import io.stoker.control.size.Recommendation;
 import io.stoker.model.AccessToken;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
 import io.stoker.model.GeneratorSpec;
@@ -280,6 +281,10 @@ public interface Views {
 
     /// {@return what all controllers understand; a command of a higher level must not be proposed}
     int featureLevel();
+
+    default boolean has(ClusterFeature feature) {
+        return feature.isOn(featureLevel());
+    }
 
     /// {@return the scheduler's policies}
     PolicySpec policy();

@@ -2,9 +2,9 @@ package io.stoker.control.pool.decide;
 
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Pool;
@@ -22,7 +22,7 @@ public final class NodeIdentity {
 
     /// {@return whether suspended nodes are remembered}
     public static boolean kept(ClusterState state) {
-        return state.featureLevel() >= FeatureLevel.RULES;
+        return state.has(ClusterFeature.POOL_NODE_NUMBERS);
     }
 
     /// {@return the number under which a node joins}

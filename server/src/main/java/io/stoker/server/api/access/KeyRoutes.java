@@ -8,7 +8,6 @@ import io.stoker.api.access.ModelKeyRequest;
 import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.key.TokenScope;
 import io.stoker.server.access.Identity;
 import io.stoker.server.access.Sessions;
@@ -122,7 +121,6 @@ public final class KeyRoutes implements ResourceApi {
     private Reply update(Request request) {
         UnaryOperator<TokenScope> change = Bodies.fields(request, KeyFields::limits);
         AccessToken key = stored(request);
-        asking.requireFeatureLevel(FeatureLevel.RELEASE_0_3, "changes of keys");
         asking.ask(at ->
                 new Command.ChangeKey(
                         at, key.id(), change.apply(key.scope()), Callers.by(request)));
@@ -141,7 +139,6 @@ public final class KeyRoutes implements ResourceApi {
         Identity who = request.caller();
         long now = asking.controller().now();
         Wanted wanted = Bodies.fields(request, fields -> read(fields, who, now));
-        asking.requireFeatureLevel(FeatureLevel.SHARED_SERVING, "keys");
         TokenText text = TokenText.made(random);
         AccessToken key;
         try {

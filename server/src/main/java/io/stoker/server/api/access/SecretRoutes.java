@@ -5,7 +5,7 @@ import static io.stoker.api.ApiVersion.V1;
 import io.stoker.api.access.Secret;
 import io.stoker.api.access.SecretRequest;
 import io.stoker.model.AccessRole;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.SecretCommand;
 import io.stoker.model.SecretEvent;
 import io.stoker.model.User;
@@ -124,7 +124,7 @@ public record SecretRoutes(Asking asking, Optional<EncryptionKeys> keys) impleme
                     "name", "expected 1 to 100 letters, digits and ._@-, not beginning with a dot");
         }
         String value = Bodies.fields(request, SecretRoutes::value);
-        asking.requireFeatureLevel(FeatureLevel.TEAMS, "users' secrets");
+        asking.require(ClusterFeature.USER_SECRETS);
         var secret =
                 new UserSecret(
                         owner,

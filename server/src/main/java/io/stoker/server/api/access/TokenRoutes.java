@@ -10,7 +10,6 @@ import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.key.TokenScope;
 import io.stoker.server.access.Identity;
 import io.stoker.server.access.Sessions;
@@ -165,9 +164,6 @@ public final class TokenRoutes implements ResourceApi {
 
     private Reply create(Request request) {
         Wish wish = Bodies.fields(request, TokenRoutes::read);
-        if (!wish.scope().isApi()) {
-            asking.requireFeatureLevel(FeatureLevel.SHARED_SERVING, "tokens for gateways");
-        }
         TokenText text = TokenText.made(random);
         AccessToken token = token(wish, text, asking.controller().now());
         asking.ask(at -> new Command.CreateToken(at, token, Callers.by(request)));

@@ -2,7 +2,6 @@ package io.stoker.server.api.access;
 
 import io.stoker.api.access.ClusterUser;
 import io.stoker.model.AccessRole;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.User;
 import io.stoker.model.UserCommand;
 import io.stoker.model.UserEvent;
@@ -112,7 +111,6 @@ public record UserRoutes(Asking asking, UserGroups groups) implements ResourceAp
 
     private Reply setDisabled(Request request, boolean disabled) {
         String name = knownName(request);
-        asking.requireFeatureLevel(FeatureLevel.TEAMS, "disabled users");
         asking.ask(at -> new UserCommand.SetUserDisabled(at, name, disabled, Callers.by(request)));
         return Reply.json(new UserList(asking.controller()).shown(name));
     }
@@ -123,7 +121,6 @@ public record UserRoutes(Asking asking, UserGroups groups) implements ResourceAp
             throw new NotAllowedException(
                     "%s is your own name; ask another administrator to delete it".formatted(name));
         }
-        asking.requireFeatureLevel(FeatureLevel.RELEASE_0_3, "deleted users");
         asking.ask(at -> new UserCommand.DeleteUser(at, name, Callers.by(request)));
         return Reply.empty(204);
     }

@@ -3,7 +3,7 @@ package io.stoker.server.api.cluster;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.stoker.api.cluster.ClusterSeries;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.edge.AtomicFile;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
@@ -185,7 +185,7 @@ final class CurveFile {
         Optional<JournalMember> leader =
                 members.leader()
                         .filter(one -> !one.name().equals(members.self()) && !one.http().isEmpty());
-        if (leader.isEmpty() || controller.views().featureLevel() < FeatureLevel.RELEASE_0_3) {
+        if (leader.isEmpty() || !controller.views().has(ClusterFeature.CURVE_COPIES)) {
             return;
         }
         String token = LocalTokens.ofController(controller.views().access(), controller.now());

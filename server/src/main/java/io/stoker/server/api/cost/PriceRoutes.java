@@ -5,7 +5,6 @@ import static io.stoker.api.ApiVersion.V1;
 import io.stoker.api.cost.Price;
 import io.stoker.api.cost.PriceChange;
 import io.stoker.model.AccessRole;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.PriceCommand;
 import io.stoker.model.PriceEvent;
 import io.stoker.model.cost.Curve;
@@ -151,7 +150,6 @@ public final class PriceRoutes implements ResourceApi {
     }
 
     private Reply set(Request request, String name, Rate.Period period) {
-        asking.requireFeatureLevel(FeatureLevel.SIXTH, "prices");
         asking.ask(at -> new PriceCommand.SetRate(at, name, period, Callers.by(request)));
         return reply(name);
     }

@@ -3,7 +3,6 @@ package io.stoker.server.api.gateway;
 import io.stoker.api.service.GatewayUsage;
 import io.stoker.api.service.KeyBudgets;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.key.TokenCount;
 import io.stoker.model.key.UsageLabels;
 import io.stoker.model.key.UsageRow;
@@ -21,7 +20,6 @@ final class UsageBatches {
     static KeyBudgets store(Controller controller, String gateway, GatewayUsage batch) {
         if (!batch.rows().isEmpty()) {
             Asking asking = new Asking(controller);
-            asking.requireFeatureLevel(FeatureLevel.SHARED_SERVING, "token counts");
             List<UsageRow> rows = batch.rows().stream().map(UsageBatches::row).toList();
             asking.ask(at -> new Command.RecordUsage(at, gateway, batch.sequence(), rows));
         }

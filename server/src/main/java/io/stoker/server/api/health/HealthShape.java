@@ -9,9 +9,9 @@ import io.stoker.api.health.RackHealth;
 import io.stoker.control.health.HealthStatus;
 import io.stoker.control.health.NodeRisk;
 import io.stoker.control.health.RiskModel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.FaultImage;
 import io.stoker.model.FaultKind;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.SuspendedNode;
@@ -118,7 +118,7 @@ final class HealthShape {
     private List<NodeHealth.HealthFinding> findings(Row row) {
         String limit = "automation is at its limit; run `stoker drain " + row.name() + "`. ";
         String undrained =
-                views.featureLevel() < FeatureLevel.SERVICES
+                !views.has(ClusterFeature.AUTOMATIC_DRAINS)
                         ? "automatic drains need feature level 5. "
                         : limit;
         List<NodeHealth.HealthFinding> all = new ArrayList<>();

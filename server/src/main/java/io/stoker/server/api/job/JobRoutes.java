@@ -25,10 +25,10 @@ import io.stoker.api.stream.JobChanges;
 import io.stoker.api.stream.RemovedJob;
 import io.stoker.model.AccessRole;
 import io.stoker.model.ArrayRules;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Rejection;
@@ -414,7 +414,6 @@ public final class JobRoutes implements ResourceApi {
                                         fields.truth("force").orElse(null)));
         String reason = Objects.requireNonNullElse(body.reason(), "");
         if (Boolean.TRUE.equals(body.force())) {
-            asking.requireFeatureLevel(FeatureLevel.RELEASE_0_3, "forced cancellations");
             return act(id, at -> new Command.ForceCancelJob(at, id, Callers.by(request), reason));
         }
         return act(id, at -> new Command.CancelJob(at, id, Callers.by(request), reason));
@@ -476,7 +475,6 @@ public final class JobRoutes implements ResourceApi {
                 Bodies.fields(
                         request,
                         fields -> UpdateBody.read(fields, job, Callers.by(request), views));
-        asking.requireFeatureLevel(FeatureLevel.TEAMS, "updates of jobs");
         return act(job.id(), command);
     }
 
@@ -492,7 +490,7 @@ public final class JobRoutes implements ResourceApi {
                                     new Command.SetNodeSelector(
                                             at, id, role, selector, Callers.by(request));
                         });
-        asking.requireFeatureLevel(FeatureLevel.RULES, "changes of node selectors");
+        asking.require(ClusterFeature.SELECTOR_CHANGES);
         if (JobFeature.standsForPods(job(id).spec())) {
             throw new ProblemException(
                     Problem.of(

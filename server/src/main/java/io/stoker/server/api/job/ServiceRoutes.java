@@ -8,8 +8,8 @@ import io.stoker.api.service.ServiceRollback;
 import io.stoker.api.service.ServiceScale;
 import io.stoker.api.service.ServiceSubmission;
 import io.stoker.model.AccessRole;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.Rejection;
 import io.stoker.model.ScalingRules;
 import io.stoker.model.Service;
@@ -263,12 +263,11 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
 
     private Reply submit(Request request, ServiceSpec spec) {
         if (spec.rollout().canaryPercent() > 0) {
-            asking.requireFeatureLevel(FeatureLevel.SHARED_SERVING, "canaries");
+            asking.require(ClusterFeature.CANARIES);
         }
         boolean takesHeldNames =
-                request.caller().unlimited()
-                        && views().featureLevel() >= FeatureLevel.SHARED_SERVING;
-        asking.requireFeatureLevel(FeatureLevel.SERVICES, "services");
+                request.caller().unlimited() && views().has(ClusterFeature.HELD_MODEL_NAMES);
+        asking.require(ClusterFeature.SERVICES);
         LongFunction<Command> put =
                 at ->
                         new ServiceCommand.PutService(
@@ -341,7 +340,6 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
 
     private Reply restart(Request request) {
         String name = known(request).name();
-        asking.requireFeatureLevel(FeatureLevel.SHARED_SERVING, "restarts of services");
         asking.ask(at -> new ServiceCommand.RestartService(at, name, Callers.by(request)));
         return Reply.json(shape().of(known(request)));
     }
@@ -349,7 +347,6 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
     private Reply canary(Request request, Function<Fields, Integer> reader) {
         String name = known(request).name();
         int percent = Bodies.fields(request, reader);
-        asking.requireFeatureLevel(FeatureLevel.SHARED_SERVING, "canaries");
         asking.ask(at -> new ServiceCommand.SetCanary(at, name, percent, Callers.by(request)));
         return Reply.json(shape().of(known(request)));
     }

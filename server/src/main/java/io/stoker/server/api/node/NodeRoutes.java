@@ -11,12 +11,12 @@ import io.stoker.api.node.Node;
 import io.stoker.api.node.Topology;
 import io.stoker.api.stream.NodeChanges;
 import io.stoker.model.AccessRole;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Decommission;
 import io.stoker.model.DecommissionCommand;
 import io.stoker.model.DecommissionEvent;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.NodeImage;
@@ -397,7 +397,7 @@ public final class NodeRoutes implements ResourceApi {
 
     private Reply decommission(Request request) {
         PoolNodes.assignNumbers(asking, List.of(request.pathValue("id")));
-        asking.requireFeatureLevel(FeatureLevel.SERVICES, "decommissions");
+        asking.require(ClusterFeature.DECOMMISSIONS);
         NodeImage node = node(request);
         DecommissionRequest body =
                 Bodies.fields(
@@ -423,7 +423,6 @@ public final class NodeRoutes implements ResourceApi {
                 views.resources(Decommission.KIND, Decommission.class).stream()
                         .anyMatch(one -> one.node().equals(text));
         String name = named ? text : node(request).spec().name();
-        asking.requireFeatureLevel(FeatureLevel.SERVICES, "decommissions");
         asking.ask(at -> new DecommissionCommand.CancelDecommission(at, name, Callers.by(request)));
         return Reply.empty(204);
     }

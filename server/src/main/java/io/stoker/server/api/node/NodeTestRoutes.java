@@ -6,7 +6,7 @@ import io.stoker.api.node.NodeTestReport;
 import io.stoker.api.node.NodeTestRequest;
 import io.stoker.api.node.StartedNodeTests;
 import io.stoker.model.AccessRole;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
 import io.stoker.model.NodeTestCommand;
@@ -63,7 +63,7 @@ public record NodeTestRoutes(Asking asking) implements ResourceApi {
     }
 
     private Reply start(Request request) {
-        asking.requireFeatureLevel(FeatureLevel.RELEASE_0_3, "node tests");
+        asking.require(ClusterFeature.NODE_TESTS);
         NodeTestRequest body =
                 Bodies.fields(
                         request,

@@ -1,6 +1,6 @@
 package io.stoker.server.api.node;
 
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Pool;
 import io.stoker.model.PoolCommand;
 import io.stoker.server.http.Asking;
@@ -15,7 +15,7 @@ public final class PoolNodes {
     /// Gives a number to each of these names that belongs to a pool and has none.
     public static void assignNumbers(Asking asking, List<String> names) {
         Views views = asking.controller().views();
-        if (views.featureLevel() < FeatureLevel.RULES) {
+        if (!views.has(ClusterFeature.POOL_NODE_NUMBERS)) {
             return;
         }
         var unknown = new TreeSet<>(names);

@@ -4,7 +4,7 @@ import io.stoker.api.pool.AutoscalerStatus;
 import io.stoker.api.pool.NodePool;
 import io.stoker.api.pool.PoolChange;
 import io.stoker.model.AccessRole;
-import io.stoker.model.FeatureLevel;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.HostList;
 import io.stoker.model.Pool;
@@ -129,7 +129,7 @@ public record PoolRoutes(Asking asking, Caller caller) implements ResourceApi {
     }
 
     private Reply create(Request request) {
-        asking.requireFeatureLevel(FeatureLevel.SERVICES, "node pools");
+        asking.require(ClusterFeature.NODE_POOLS);
         PoolSpec spec =
                 Bodies.fields(
                         request,

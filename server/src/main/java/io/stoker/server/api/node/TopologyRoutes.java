@@ -6,7 +6,6 @@ import io.stoker.api.node.TopologyFile;
 import io.stoker.api.node.TopologyRequest;
 import io.stoker.model.AccessRole;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeLocations;
 import io.stoker.model.TopologyEvent;
 import io.stoker.model.reason.Plural;
@@ -104,7 +103,6 @@ public record TopologyRoutes(Asking asking) implements ResourceApi {
     }
 
     private Reply set(Request request, NodeLocations locations) {
-        asking.requireFeatureLevel(FeatureLevel.RELEASE_0_3, "topology files");
         asking.ask(at -> new Command.SetTopology(at, locations, Callers.by(request)));
         return stored();
     }
