@@ -32,6 +32,11 @@ public final class Asking {
     /// @throws ProblemException when the answer is no, or none comes
     public Done ask(LongFunction<Command> commandAt) {
         require(RequiredFeature.of(commandAt.apply(controller.now())));
+        return askAtAnyLevel(commandAt);
+    }
+
+    /// For a command whose subject cannot exist below the command's feature level.
+    public Done askAtAnyLevel(LongFunction<Command> commandAt) {
         return done(await(controller.propose(commandAt)));
     }
 
