@@ -48,6 +48,7 @@
     <test.jit.level>1</test.jit.level>
     <!-- Test classes of a module that run with the integration tests, so that `mvn test` stays quick. -->
     <slow.tests>NoSuchTest</slow.tests>
+    <excluded.tags>system,large</excluded.tags>
     <test.flags>"@${maven.multiModuleProjectDirectory}/tests/testing/jvm.args" -XX:TieredStopAtLevel=${test.jit.level}</test.flags>
 
     <vertx.version>5.2.5</vertx.version>
@@ -262,7 +263,7 @@
           <useModulePath>false</useModulePath>
           <trimStackTrace>true</trimStackTrace>
           <excludes><exclude>**/*$*</exclude><exclude>${slow.tests}</exclude></excludes>
-          <excludedGroups>system,large</excludedGroups>
+          <excludedGroups>${excluded.tags}</excludedGroups>
         </configuration>
       </plugin>
       <plugin>
@@ -272,7 +273,7 @@
           <useModulePath>false</useModulePath>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <includes><include>*IT</include><include>${slow.tests}</include></includes>
-          <excludedGroups>system,large</excludedGroups>
+          <excludedGroups>${excluded.tags}</excludedGroups>
         </configuration>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
       </plugin>
@@ -290,6 +291,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The tests of ./verify: few seeds, and none that is @Slow. -->
+      <id>quick</id>
+      <activation><property><name>stoker.quick</name><value>true</value></property></activation>
+      <properties><excluded.tags>system,large,slow</excluded.tags></properties>
+    </profile>
     <profile>
       <!-- Only the tests with the tag `system`, one class at a time: gangs of different clusters use the same ports. -->
       <id>system</id>
@@ -333,6 +340,7 @@
             <configuration>
               <projectType>application</projectType>
               <includeTestScope>false</includeTestScope>
+              <includeProvidedScope>false</includeProvidedScope>
               <excludeArtifactId><id>stoker-testing</id></excludeArtifactId>
               <outputFormat>json</outputFormat>
             </configuration>
