@@ -1,6 +1,8 @@
 package io.stoker.agent;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.agent.core.AgentCore;
+import io.stoker.agent.core.AgentCoreSettingsBuilder;
 import io.stoker.agent.gpu.GpuProbe;
 import io.stoker.agent.gpu.Gpus;
 import io.stoker.agent.health.HealthConfig;
@@ -48,6 +50,7 @@ import java.util.TreeMap;
 /// @param health how this node checks itself
 /// @param host registries, pinning and variables of this node
 /// @param credentials opens this node's port to other nodes; absent in a cluster of one machine
+@RecordBuilder
 public record AgentConfig(
         String nodeName,
         String address,
@@ -129,13 +132,10 @@ public record AgentConfig(
     /// {@return the times that its decisions follow}
     AgentCore.Settings core() {
         AgentCore.Settings usual = AgentCore.Settings.DEFAULT;
-        return new AgentCore.Settings(
-                heartbeatMillis,
-                leaseMillis,
-                usual.firstReconnectMillis(),
-                usual.mostReconnectMillis(),
-                usual.resendMillis(),
-                usual.answerMillis());
+        return AgentCoreSettingsBuilder.builder(usual)
+                .heartbeatMillis(heartbeatMillis)
+                .leaseMillis(leaseMillis)
+                .build();
     }
 
     Gpus openGpus() {
@@ -147,8 +147,8 @@ public record AgentConfig(
     }
 
     /// {@return a builder that starts from this one}
-    public Builder toBuilder() {
-        return new Builder(this);
+    public AgentConfigBuilder toBuilder() {
+        return AgentConfigBuilder.builder(this);
     }
 
     public AgentConfig withAddress(String value) {
@@ -217,234 +217,6 @@ public record AgentConfig(
 
     public AgentConfig withLogs(LogSpace value) {
         return toBuilder().logs(value).build();
-    }
-
-    /// Collects the parts of a [AgentConfig]. Mutable, for one thread.
-    public static final class Builder {
-        private String nodeName;
-        private String address;
-        private Path dataDirectory;
-        private int virtualGpus;
-        private long heartbeatMillis;
-        private long leaseMillis;
-        private String block;
-        private String rack;
-        private String row;
-        private String islands;
-        private SortedMap<String, String> labels;
-        private List<Executor> executors;
-        private String nvmlLibrary;
-        private Path controlGroups;
-        private String apiUrl;
-        private String version;
-        private int networkMbps;
-        private long scratchMib;
-        private NamedResources named;
-        private HardwareConfig hardware;
-        private Isolation gpuSharing;
-        private long checkpointBytes;
-        private OutputSpace outputs;
-        private LogSpace logs;
-        private Confinement confinement;
-        private HealthConfig health;
-        private HostSetup host;
-        private Optional<Credentials> credentials;
-
-        private Builder(AgentConfig from) {
-            nodeName = from.nodeName;
-            address = from.address;
-            dataDirectory = from.dataDirectory;
-            virtualGpus = from.virtualGpus;
-            heartbeatMillis = from.heartbeatMillis;
-            leaseMillis = from.leaseMillis;
-            block = from.block;
-            rack = from.rack;
-            row = from.row;
-            islands = from.islands;
-            labels = from.labels;
-            executors = from.executors;
-            nvmlLibrary = from.nvmlLibrary;
-            controlGroups = from.controlGroups;
-            apiUrl = from.apiUrl;
-            version = from.version;
-            networkMbps = from.networkMbps;
-            scratchMib = from.scratchMib;
-            named = from.named;
-            hardware = from.hardware;
-            gpuSharing = from.gpuSharing;
-            checkpointBytes = from.checkpointBytes;
-            outputs = from.outputs;
-            logs = from.logs;
-            confinement = from.confinement;
-            health = from.health;
-            host = from.host;
-            credentials = from.credentials;
-        }
-
-        public Builder address(String value) {
-            address = value;
-            return this;
-        }
-
-        public Builder virtualGpus(int value) {
-            virtualGpus = value;
-            return this;
-        }
-
-        public Builder heartbeatMillis(long value) {
-            heartbeatMillis = value;
-            return this;
-        }
-
-        public Builder leaseMillis(long value) {
-            leaseMillis = value;
-            return this;
-        }
-
-        public Builder block(String value) {
-            block = value;
-            return this;
-        }
-
-        public Builder rack(String value) {
-            rack = value;
-            return this;
-        }
-
-        public Builder row(String value) {
-            row = value;
-            return this;
-        }
-
-        public Builder islands(String value) {
-            islands = value;
-            return this;
-        }
-
-        public Builder labels(SortedMap<String, String> value) {
-            labels = value;
-            return this;
-        }
-
-        public Builder executors(List<Executor> value) {
-            executors = value;
-            return this;
-        }
-
-        public Builder nvmlLibrary(String value) {
-            nvmlLibrary = value;
-            return this;
-        }
-
-        public Builder controlGroups(Path value) {
-            controlGroups = value;
-            return this;
-        }
-
-        public Builder apiUrl(String value) {
-            apiUrl = value;
-            return this;
-        }
-
-        public Builder version(String value) {
-            version = value;
-            return this;
-        }
-
-        public Builder networkMbps(int value) {
-            networkMbps = value;
-            return this;
-        }
-
-        public Builder named(NamedResources value) {
-            named = value;
-            return this;
-        }
-
-        public Builder hardware(HardwareConfig value) {
-            hardware = value;
-            return this;
-        }
-
-        public Builder scratchMib(long value) {
-            scratchMib = value;
-            return this;
-        }
-
-        public Builder gpuSharing(Isolation value) {
-            gpuSharing = value;
-            return this;
-        }
-
-        public Builder outputs(OutputSpace value) {
-            outputs = value;
-            return this;
-        }
-
-        public Builder confinement(Confinement value) {
-            confinement = value;
-            return this;
-        }
-
-        public Builder health(HealthConfig value) {
-            health = value;
-            return this;
-        }
-
-        public Builder host(HostSetup value) {
-            host = value;
-            return this;
-        }
-
-        public Builder credentials(Optional<Credentials> value) {
-            credentials = value;
-            return this;
-        }
-
-        public Builder checkpointBytes(long value) {
-            checkpointBytes = value;
-            return this;
-        }
-
-        public Builder logs(LogSpace value) {
-            logs = value;
-            return this;
-        }
-
-        /// {@return the finished value}
-        ///
-        /// @throws IllegalArgumentException when a part is out of range or two contradict
-        public AgentConfig build() {
-            return new AgentConfig(
-                    nodeName,
-                    address,
-                    dataDirectory,
-                    virtualGpus,
-                    heartbeatMillis,
-                    leaseMillis,
-                    block,
-                    rack,
-                    row,
-                    islands,
-                    labels,
-                    executors,
-                    nvmlLibrary,
-                    controlGroups,
-                    apiUrl,
-                    version,
-                    networkMbps,
-                    scratchMib,
-                    gpuSharing,
-                    checkpointBytes,
-                    outputs,
-                    logs,
-                    confinement,
-                    health,
-                    host,
-                    credentials,
-                    named,
-                    hardware);
-        }
     }
 
     public AgentConfig withControlGroups(Path value) {

@@ -1,5 +1,6 @@
 package io.stoker.agent;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.agent.container.Registries;
 import io.stoker.agent.mpi.MpiServer;
 import io.stoker.model.feature.BindMount;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
 /// @param pinCores whether whole cores are pinned; empty for only on a node with real GPUs
 /// @param variables given to every worker, below its job's own
 /// @param mounts given to every container
+@RecordBuilder
 public record HostSetup(
         Registries registries,
         Optional<Boolean> pinCores,
@@ -59,11 +61,11 @@ public record HostSetup(
     ///
     /// @param cacheMib the limit of unpacked images
     public HostSetup withImageLimits(long millis, long cacheMib) {
-        return new HostSetup(
-                new Registries(registries.allowed(), registries.timeoutMillis(), millis, cacheMib),
-                pinCores,
-                variables,
-                mounts);
+        return HostSetupBuilder.builder(this)
+                .registries(
+                        new Registries(
+                                registries.allowed(), registries.timeoutMillis(), millis, cacheMib))
+                .build();
     }
 
     /// {@return the same with the settings of these names, which reach steps as variables}
@@ -84,16 +86,14 @@ public record HostSetup(
         } catch (Misuse unknown) {
             throw new IllegalArgumentException(unknown.getMessage(), unknown);
         }
-        return new HostSetup(registries, pinCores, all, mounts);
+        return HostSetupBuilder.builder(this).variables(all).build();
     }
 
     /// {@return the same with the setting `nodeMounts`}
     public HostSetup withMounts(String text) {
-        return new HostSetup(
-                registries,
-                pinCores,
-                variables,
-                BindMount.parse("nodeMounts", words(text.strip(), "\\s*,\\s*")));
+        return HostSetupBuilder.builder(this)
+                .mounts(BindMount.parse("nodeMounts", words(text.strip(), "\\s*,\\s*")))
+                .build();
     }
 
     private static List<String> words(String text, String separator) {

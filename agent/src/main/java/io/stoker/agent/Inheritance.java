@@ -12,6 +12,7 @@ import io.stoker.agent.workdir.ExitTime;
 import io.stoker.model.Cause;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.WorkerExitBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -125,7 +126,7 @@ record Inheritance(
     private static WorkerExit explained(
             Path data, WorkerKey key, WorkerExit exit, WorkerLimits limits) {
         if (LeaseGuard.timedOut(data, key)) {
-            return new WorkerExit(exit.code(), limits.cause(), exit.message());
+            return WorkerExitBuilder.builder(exit).cause(limits.cause()).refused(false).build();
         }
         return exit.code() != 0 && LeaseGuard.expired(data, key)
                 ? new WorkerExit(

@@ -20,6 +20,7 @@ import io.stoker.model.edge.Periodic;
 import io.stoker.model.feature.NodeHardware;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.NodeCheck;
+import io.stoker.model.health.NodeCheckBuilder;
 import io.stoker.model.health.WorkerWait;
 import io.stoker.model.reason.DrainSource;
 import io.stoker.model.reason.NotReady;
@@ -231,12 +232,10 @@ final class Vitals implements AutoCloseable {
         NodeCheck check = health.check();
         if (stalls.diskStalled()) {
             check =
-                    new NodeCheck(
-                            stalls.diskProblem(),
-                            check.checked(),
-                            check.hooksCleared(),
-                            check.gpus(),
-                            DrainSource.NOT_READY);
+                    NodeCheckBuilder.builder(check)
+                            .problem(stalls.diskProblem())
+                            .source(DrainSource.NOT_READY)
+                            .build();
             health = new Health(health.findings(), check);
             repeat();
         }

@@ -1,5 +1,6 @@
 package io.stoker.control;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.control.loop.Timings;
 
 /// How the brain paces itself. Nothing here changes what a replay does.
@@ -15,6 +16,7 @@ import io.stoker.control.loop.Timings;
 ///   Simulations do without, and come to the same state
 /// @param mostPlacementsPerPlan most gangs in one plan: bounds the journal entry
 /// @param repeatOrderMillis how long an order may stay unanswered
+@RecordBuilder
 public record BrainConfig(
         long suspectAfterMillis,
         long reconnectGraceMillis,
@@ -32,25 +34,11 @@ public record BrainConfig(
 
     /// {@return the same with another time until suspicion}
     public BrainConfig withSuspectAfterMillis(long value) {
-        return new BrainConfig(
-                value,
-                reconnectGraceMillis,
-                leaseCheckMillis,
-                planTickMillis,
-                plansUnasked,
-                mostPlacementsPerPlan,
-                repeatOrderMillis);
+        return BrainConfigBuilder.builder(this).suspectAfterMillis(value).build();
     }
 
     /// {@return the same without the safety net}
     public BrainConfig planningWhenAsked() {
-        return new BrainConfig(
-                suspectAfterMillis,
-                reconnectGraceMillis,
-                leaseCheckMillis,
-                planTickMillis,
-                false,
-                mostPlacementsPerPlan,
-                repeatOrderMillis);
+        return BrainConfigBuilder.builder(this).plansUnasked(false).build();
     }
 }

@@ -7,6 +7,7 @@ import io.stoker.kubernetes.object.DeviceClaim;
 import io.stoker.kubernetes.object.DeviceClass;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Needs;
+import io.stoker.kubernetes.object.NeedsFiltersBuilder;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.Taint;
 import io.stoker.model.NodeSelector;
@@ -172,12 +173,9 @@ final class ExtendedResources {
         }
         Needs.Filters old = needs.filters();
         var filters =
-                new Needs.Filters(
-                        resource + " from a DeviceClass" + Needs.Filters.UNSUPPORTED,
-                        old.declaresNodes(),
-                        old.seeks(),
-                        old.spreads(),
-                        old.unschedulable());
+                NeedsFiltersBuilder.builder(old)
+                        .unsupported(resource + " from a DeviceClass" + Needs.Filters.UNSUPPORTED)
+                        .build();
         return claiming.with(needs.with(filters), claiming.traits());
     }
 }

@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
 import io.stoker.model.key.TokenScope;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +19,7 @@ import java.util.Locale;
 /// @param createdAt epoch ms
 /// @param expiresAt epoch ms from which on it opens nothing; 0 for never
 /// @param scope where it counts
+@RecordBuilder
 public record AccessToken(
         String id,
         String hash,
@@ -72,20 +75,11 @@ public record AccessToken(
         return scope.isApi() ? role.word() : scope.kind().name().toLowerCase(Locale.ROOT);
     }
 
-    /// The state's digest holds this text, so a token for the API keeps the one that it had.
     @Override
     public String toString() {
-        return "AccessToken[id=%s, hash=%s, user=%s, role=%s, queues=%s, note=%s, createdAt=%s, expiresAt=%s%s]"
-                .formatted(
-                        id,
-                        hash,
-                        user,
-                        role,
-                        queues,
-                        note,
-                        createdAt,
-                        expiresAt,
-                        scope.isApi() ? "" : ", scope=" + scope);
+        return new DigestText(this, AccessTokenBuilder.stream(this), "scope")
+                .hideIf("scope", scope.isApi())
+                .toString();
     }
 
     static void requireHex(String field, String text, int digits) {

@@ -1,5 +1,8 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
+
 /// What one worker holds on one node in one attempt. The attempt's epoch fences it.
 ///
 /// @param rank the worker's rank in its gang
@@ -13,6 +16,7 @@ package io.stoker.model;
 /// @param migSlices memory slices of its GPU, bit `i` for slice `i`, where it holds a MIG slice; 0
 ///   otherwise
 /// @param powerWatts what the job says each of its GPUs draws, 0 where it says nothing
+@RecordBuilder
 public record Allocation(
         int rank,
         int nodeId,
@@ -138,21 +142,8 @@ public record Allocation(
                 || !named.isEmpty();
     }
 
-    /// Goes into the state's digest, which earlier versions must agree with.
     @Override
     public String toString() {
-        return "Allocation[rank=%s, nodeId=%s, gpuMask=%s, milliEach=%s, cpuMilli=%s, memoryMib=%s, networkMbps=%s, scratchMib=%s, migSlices=%s, powerWatts=%s%s]"
-                .formatted(
-                        rank,
-                        nodeId,
-                        gpuMask,
-                        milliEach,
-                        cpuMilli,
-                        memoryMib,
-                        networkMbps,
-                        scratchMib,
-                        migSlices,
-                        powerWatts,
-                        named.isEmpty() ? "" : ", named=" + named);
+        return new DigestText(this, AllocationBuilder.stream(this), "named").toString();
     }
 }

@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 /// What tells one task of an array from the others.
 ///
 /// @param arrayId number of the array
@@ -8,6 +10,7 @@ package io.stoker.model;
 /// @param least the least index of the array
 /// @param most the greatest index of the array
 /// @param throttle most tasks of the array that run at once, 0 for no limit
+@RecordBuilder
 public record ArrayTask(long arrayId, int index, int count, int least, int most, int throttle) {
 
     /// {@return what one task of an array runs: the array's job with the task's own identity}

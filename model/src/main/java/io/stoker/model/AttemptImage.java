@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,6 +19,7 @@ import java.util.Optional;
 ///   job's rules imply
 /// @param keptMillis run time that earlier attempts left it, known once it ended
 /// @param inheritedLostAfterMillis the [LostAfter] that it took from the policy at its placement
+@RecordBuilder
 public record AttemptImage(
         int number,
         long epoch,
@@ -88,25 +91,11 @@ public record AttemptImage(
                 Roster.NONE);
     }
 
-    /// Goes into the state's digest, which earlier versions must agree with.
     @Override
     public String toString() {
-        return "AttemptImage[number=%s, epoch=%s, workers=%s, placedAt=%s, startedAt=%s, endedAt=%s, cause=%s, message=%s, savedMillis=%s, keptMillis=%s%s%s]"
-                .formatted(
-                        number,
-                        epoch,
-                        workers,
-                        placedAt,
-                        startedAt,
-                        endedAt,
-                        cause,
-                        message,
-                        savedMillis,
-                        keptMillis,
-                        roster.equals(Roster.NONE) ? "" : ", roster=" + roster,
-                        inheritedLostAfterMillis == 0
-                                ? ""
-                                : ", inheritedLostAfterMillis=" + inheritedLostAfterMillis);
+        return new DigestText(this, AttemptImageBuilder.stream(this), "roster")
+                .hideIf("roster", roster.equals(Roster.NONE))
+                .toString();
     }
 
     /// {@return how many workers its gang has; at its end, how many it had then}

@@ -34,24 +34,15 @@ public final class CarriedJobs {
             }
             case Command.PutSchedule c -> {
                 ScheduleSpec old = c.schedule();
-                var schedule =
-                        new ScheduleSpec(
-                                old.name(),
-                                old.cron(),
-                                old.overlap(),
-                                old.paused(),
-                                jobs.getFirst());
+                var schedule = ScheduleSpecBuilder.builder(old).job(jobs.getFirst()).build();
                 yield new Command.PutSchedule(
                         c.at(), schedule, c.nextAt(), c.by(), c.idempotencyKey());
             }
             case ServiceCommand.PutService c -> {
                 ReplicaTemplate template = c.spec().template().withJob(jobs.getFirst());
-                yield new ServiceCommand.PutService(
-                        c.at(),
-                        c.spec().withTemplate(template),
-                        c.by(),
-                        c.idempotencyKey(),
-                        c.takesHeldNames());
+                yield ServiceCommandPutServiceBuilder.builder(c)
+                        .spec(c.spec().withTemplate(template))
+                        .build();
             }
             default -> command;
         };

@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 /// What became of one checkpoint, as the node of a worker saw it.
 ///
 /// @param outcome what became of it
@@ -12,6 +14,7 @@ package io.stoker.model;
 /// @param message why there is none, empty for a saved one
 /// @param agoMillis how long before its node heard of it the worker told it, at least; 0 when
 ///   nobody could tell
+@RecordBuilder
 public record CheckpointReport(
         Outcome outcome,
         long step,
@@ -87,14 +90,12 @@ public record CheckpointReport(
 
     /// {@return the same, which took this long to save}
     public CheckpointReport withTookMillis(long value) {
-        return new CheckpointReport(
-                outcome, step, path, bytes, value, part, parts, message, agoMillis);
+        return CheckpointReportBuilder.builder(this).tookMillis(value).build();
     }
 
     /// {@return the same, which was told so long before it was heard}
     public CheckpointReport withAgoMillis(long value) {
-        return new CheckpointReport(
-                outcome, step, path, bytes, tookMillis, part, parts, message, value);
+        return CheckpointReportBuilder.builder(this).agoMillis(value).build();
     }
 
     /// {@return whether it, or its part, is there}

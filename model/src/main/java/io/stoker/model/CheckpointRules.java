@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 /// What a stop costs a job.
 ///
 /// @param resumes whether a next attempt goes on from the last checkpoint; without it all work of
@@ -9,6 +11,7 @@ package io.stoker.model;
 /// @param restartMillis what a restart costs: loading, rendezvous, warm-up
 /// @param path directory on a file system that all nodes share, where the job saves; empty when the
 ///   nodes keep its checkpoints
+@RecordBuilder
 public record CheckpointRules(
         boolean resumes, boolean onNotice, long everyMillis, long restartMillis, String path) {
 
@@ -42,7 +45,7 @@ public record CheckpointRules(
 
     /// {@return the same with another path}
     public CheckpointRules withPath(String value) {
-        return new CheckpointRules(resumes, onNotice, everyMillis, restartMillis, value);
+        return CheckpointRulesBuilder.builder(this).path(value).build();
     }
 
     /// {@return what an attempt spends on its restart before it gets on, ms: it pays for one only

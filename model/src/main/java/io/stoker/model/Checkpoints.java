@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Optional;
 /// @param heard the newest reports, oldest first, whatever they said; a part that leaves a
 ///   checkpoint partial is not among them
 /// @param asked what it was asked for and has not answered yet
+@RecordBuilder
 public record Checkpoints(
         Optional<Saved> newest,
         Optional<Partial> partial,
@@ -113,13 +115,16 @@ public record Checkpoints(
     public Checkpoints with(Heard one, int nodeId) {
         CheckpointReport report = one.report();
         if (!report.saved()) {
-            return new Checkpoints(newest, partial, andOneMore(one), stillAsked(one));
+            return CheckpointsBuilder.builder(this)
+                    .heard(andOneMore(one))
+                    .asked(stillAsked(one))
+                    .build();
         }
         Partial merged = merged(one.epoch(), report);
         if (merged.there().size() < report.parts()) {
             return isBehind(merged)
                     ? this
-                    : new Checkpoints(newest, Optional.of(merged), heard, asked);
+                    : CheckpointsBuilder.builder(this).partial(Optional.of(merged)).build();
         }
         Saved whole =
                 new Saved(
@@ -148,7 +153,7 @@ public record Checkpoints(
 
     /// {@return the same with another request, or none}
     public Checkpoints withAsked(Optional<Asked> value) {
-        return value.equals(asked) ? this : new Checkpoints(newest, partial, heard, value);
+        return value.equals(asked) ? this : CheckpointsBuilder.builder(this).asked(value).build();
     }
 
     /// {@return how long saving takes, ms: the median of what the newest reports say; 0 when none

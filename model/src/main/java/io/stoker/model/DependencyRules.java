@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 
 /// The jobs that a job waits for.
@@ -37,6 +38,7 @@ public record DependencyRules(boolean any, List<Condition> conditions) {
     /// @param delayMillis time after the start, for [Kind#AFTER]
     /// @param dueAt when that time is over, epoch milliseconds: noted once the other job has
     ///   started, since it may be forgotten before; 0 until then and for other kinds
+    @RecordBuilder
     public record Condition(Kind kind, long jobId, long delayMillis, long dueAt) {
 
         /// A condition as a submitter gives it.
@@ -46,7 +48,7 @@ public record DependencyRules(boolean any, List<Condition> conditions) {
 
         /// {@return this condition with the end of its delay}
         public Condition withDueAt(long value) {
-            return new Condition(kind, jobId, delayMillis, value);
+            return DependencyRulesConditionBuilder.builder(this).dueAt(value).build();
         }
 
         /// {@return it in Slurm's notation, such as `afterok:12` or `after:9+90s`}

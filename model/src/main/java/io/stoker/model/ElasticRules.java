@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 /// Between which sizes a gang may start, grow and shrink.
 ///
 /// @param minWorkers least workers; 0 for a gang of fixed size
@@ -8,6 +10,7 @@ package io.stoker.model;
 /// @param pauseMillis least time between two resizes of the gang, against flapping; a size that a
 ///   person asks for does not wait for it
 /// @param wantedWorkers the size a person asked for, which it does not grow beyond; 0 for none
+@RecordBuilder
 public record ElasticRules(
         int minWorkers, int maxWorkers, int step, long pauseMillis, int wantedWorkers) {
 
@@ -65,7 +68,7 @@ public record ElasticRules(
 
     /// {@return the same rules with the size that a person wants; 0 for none}
     public ElasticRules withWanted(int workers) {
-        return new ElasticRules(minWorkers, maxWorkers, step, pauseMillis, workers);
+        return ElasticRulesBuilder.builder(this).wantedWorkers(workers).build();
     }
 
     /// {@return the most workers that the gang grows to}

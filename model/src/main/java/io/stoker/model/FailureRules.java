@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,6 +20,7 @@ import java.util.Optional;
 /// @param hangMillis a gang that shows no sign of life for this long has ended; 0 for never
 /// @param noProgressRestarts restarts in a row without a new checkpoint after which it is given up;
 ///   0 for any number
+@RecordBuilder
 public record FailureRules(
         List<Rule> rules,
         long windowMillis,
@@ -121,14 +123,7 @@ public record FailureRules(
 
     /// {@return the same for a gang that goes on without workers that failed}
     public FailureRules goingOn() {
-        return new FailureRules(
-                rules,
-                windowMillis,
-                settledMillis,
-                avoidsNodes,
-                false,
-                hangMillis,
-                noProgressRestarts);
+        return FailureRulesBuilder.builder(this).killsOnBadExit(false).build();
     }
 
     /// {@return the first rule that fits an end}

@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 /// One fault, as it stood when the image was taken.
 ///
 /// @param id its number
@@ -8,6 +10,7 @@ package io.stoker.model;
 /// @param openedAt when it was reported
 /// @param quarantined whether the GPU it names takes no new work while it is open
 /// @param closedAt when it was cleared, 0 while it is open
+@RecordBuilder
 public record FaultImage(
         long id,
         int nodeId,

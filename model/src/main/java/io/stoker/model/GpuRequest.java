@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 
 /// The GPUs one worker asks for.
@@ -12,6 +13,7 @@ import java.util.List;
 ///   their order
 /// @param isolation least level between the workers that share its GPU
 /// @param mig the MIG slice it wants, such as `2g.20gb`; empty for none
+@RecordBuilder
 public record GpuRequest(
         int count,
         int milliEach,
@@ -166,26 +168,26 @@ public record GpuRequest(
 
     /// {@return the same request for another number of GPUs}
     public GpuRequest withCount(int value) {
-        return new GpuRequest(value, milliEach, memoryMib, types, anyOrder, isolation, mig);
+        return GpuRequestBuilder.builder(this).count(value).build();
     }
 
     /// {@return the same request with another least memory}
     public GpuRequest withMemoryMib(long value) {
-        return new GpuRequest(count, milliEach, value, types, anyOrder, isolation, mig);
+        return GpuRequestBuilder.builder(this).memoryMib(value).build();
     }
 
     /// {@return the same request for other types, in order of preference}
     public GpuRequest withTypes(List<String> value) {
-        return new GpuRequest(count, milliEach, memoryMib, value, false, isolation, mig);
+        return GpuRequestBuilder.builder(this).types(value).anyOrder(false).build();
     }
 
     /// {@return the same request with its types as alternatives of equal rank}
     public GpuRequest withAnyOrder() {
-        return new GpuRequest(count, milliEach, memoryMib, types, true, isolation, mig);
+        return GpuRequestBuilder.builder(this).anyOrder(true).build();
     }
 
     /// {@return the same request with another least isolation}
     public GpuRequest withIsolation(Isolation level) {
-        return new GpuRequest(count, milliEach, memoryMib, types, anyOrder, level, mig);
+        return GpuRequestBuilder.builder(this).isolation(level).build();
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,6 +16,7 @@ import java.util.TreeMap;
 /// @param slices the MIG slices it is cut into. A virtual GPU in MIG mode that lists none may be
 ///   cut at will; a real one that lists none offers nothing
 /// @param variant the board, such as `PCIe`, `SXM` or `NVL`; empty when unknown
+@RecordBuilder
 public record GpuSpec(
         String uuid,
         String type,
@@ -74,18 +76,18 @@ public record GpuSpec(
 
     /// {@return the same GPU with another level between its shares, cut into nothing}
     public GpuSpec withSharing(Isolation level) {
-        return new GpuSpec(uuid, type, memoryMib, virtual, level, List.of(), variant);
+        return GpuSpecBuilder.builder(this).sharing(level).slices(List.of()).build();
     }
 
     /// {@return the same GPU as another variant}
     public GpuSpec withVariant(String value) {
-        return new GpuSpec(uuid, type, memoryMib, virtual, sharing, slices, value);
+        return GpuSpecBuilder.builder(this).variant(value).build();
     }
 
     /// {@return the same GPU as one that Kubernetes offers under another name than
     /// `nvidia.com/gpu`} Kubernetes shows no ids of GPUs, so the id holds the name.
     public GpuSpec withResource(String name) {
-        return new GpuSpec(RESOURCE + name, type, memoryMib, virtual, sharing, slices, variant);
+        return GpuSpecBuilder.builder(this).uuid(RESOURCE + name).build();
     }
 
     /// {@return the name of [#withResource]; empty for other GPUs}

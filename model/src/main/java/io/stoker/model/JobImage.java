@@ -1,6 +1,8 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.cost.Cost;
+import io.stoker.model.digest.DigestText;
 import io.stoker.model.reason.CancelSource;
 import io.stoker.model.reason.LegacyCodes;
 import java.util.List;
@@ -35,6 +37,7 @@ import java.util.Optional;
 ///   level 6 on
 /// @param releasedAt when its last hold or dependency ended before its first start; 0 for never,
 ///   and below feature level 15
+@RecordBuilder
 public record JobImage(
         long id,
         JobSpec spec,
@@ -215,90 +218,16 @@ public record JobImage(
 
     /// {@return the same job with another specification}
     public JobImage withSpec(JobSpec other) {
-        return new JobImage(
-                id,
-                other,
-                state,
-                heldBy,
-                submittedAt,
-                queuedAt,
-                pausedUntil,
-                retries,
-                requeues,
-                attempts,
-                avoidNodes,
-                firstStartedAt,
-                finishedAt,
-                cause,
-                exitCode,
-                message,
-                account,
-                keptMillis,
-                claim,
-                tasks,
-                promise,
-                checkpoints,
-                retriesSince,
-                cost,
-                cancelSource,
-                releasedAt);
+        return JobImageBuilder.builder(this).spec(other).build();
     }
 
-    /// The state's digest is made of this text, so a job without a cost keeps the text that it had
-    /// before feature level 6.
     @Override
     public String toString() {
-        return "JobImage[id="
-                + id
-                + ", spec="
-                + spec
-                + ", state="
-                + state
-                + ", heldBy="
-                + heldBy
-                + ", submittedAt="
-                + submittedAt
-                + ", queuedAt="
-                + queuedAt
-                + ", pausedUntil="
-                + pausedUntil
-                + ", retries="
-                + retries
-                + ", requeues="
-                + requeues
-                + ", attempts="
-                + attempts
-                + ", avoidNodes="
-                + avoidNodes
-                + ", firstStartedAt="
-                + firstStartedAt
-                + ", finishedAt="
-                + finishedAt
-                + ", cause="
-                + cause
-                + ", exitCode="
-                + exitCode
-                + ", message="
-                + message
-                + ", account="
-                + account
-                + ", keptMillis="
-                + keptMillis
-                + ", claim="
-                + claim
-                + ", tasks="
-                + tasks
-                + ", promise="
-                + promise
-                + ", checkpoints="
-                + checkpoints
-                + ", retriesSince="
-                + retriesSince
-                + (cost.equals(Cost.ZERO) ? "" : ", cost=" + cost)
-                + (cancelSource == LegacyCodes.cancel(state == JobState.CANCELLED, message)
-                        ? ""
-                        : ", cancelSource=" + cancelSource)
-                + (releasedAt == 0 ? "" : ", releasedAt=" + releasedAt)
-                + "]";
+        return new DigestText(this, JobImageBuilder.stream(this), "cost")
+                .hideIf("cost", cost.equals(Cost.ZERO))
+                .hideIf(
+                        "cancelSource",
+                        cancelSource == LegacyCodes.cancel(state == JobState.CANCELLED, message))
+                .toString();
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,7 @@ import java.util.SortedMap;
 /// @param output where else its output goes
 /// @param logs what becomes of what its workers print
 /// @param results what it leaves for others
+@RecordBuilder
 public record JobSpec(
         String name,
         JobKind kind,
@@ -189,7 +191,7 @@ public record JobSpec(
 
     /// {@return a builder that starts from [#named]}
     public static JobSpecBuilder builder(String name) {
-        return new JobSpecBuilder(PLAIN).name(name);
+        return JobSpecBuilder.builder(PLAIN).name(name);
     }
 
     /// {@return places it takes: its workers and the spares that are kept beside them}
@@ -265,7 +267,7 @@ public record JobSpec(
 
     /// {@return a builder that starts from this job}
     public JobSpecBuilder toBuilder() {
-        return new JobSpecBuilder(this);
+        return JobSpecBuilder.builder(this);
     }
 
     public JobSpec withKind(JobKind value) {

@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Locale;
 
@@ -13,6 +14,7 @@ import java.util.Locale;
 ///   [Launcher#BATCH], as Slurm has it)
 /// @param image the root file system that its programs see: a path on the nodes or the name of an
 ///   image there; empty for the nodes' own
+@RecordBuilder
 public record LaunchRules(Launcher launcher, int ranksPerWorker, String image) {
 
     /// Who starts the ranks.
@@ -68,7 +70,7 @@ public record LaunchRules(Launcher launcher, int ranksPerWorker, String image) {
 
     /// {@return the same in this image}
     public LaunchRules withImage(String value) {
-        return new LaunchRules(launcher, ranksPerWorker, value);
+        return LaunchRulesBuilder.builder(this).image(value).build();
     }
 
     /// {@return ranks of one worker}

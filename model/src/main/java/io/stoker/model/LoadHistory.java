@@ -1,9 +1,12 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 /// The past load of one service, from which it is forecast.
 ///
 /// @param firstBin the start of the oldest bin in epoch milliseconds, divided by `binMillis`
 /// @param bins two characters for each bin: a logarithmic code, exact to 0.3 %
+@RecordBuilder
 public record LoadHistory(
         String service, ScalingRules.Metric metric, long binMillis, long firstBin, String bins)
         implements Resource {
@@ -60,8 +63,10 @@ public record LoadHistory(
         String all =
                 bins + text(GAP).repeat((int) (bin.number() - endBin())) + text(code(bin.load()));
         int dropped = Math.max(0, all.length() / 2 - MAX_BINS);
-        return new LoadHistory(
-                service, metric, binMillis, firstBin + dropped, all.substring(2 * dropped));
+        return LoadHistoryBuilder.builder(this)
+                .firstBin(firstBin + dropped)
+                .bins(all.substring(2 * dropped))
+                .build();
     }
 
     private static int code(double load) {

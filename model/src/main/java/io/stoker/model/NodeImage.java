@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
 import io.stoker.model.reason.DrainSource;
 import io.stoker.model.reason.LegacyCodes;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.List;
 /// @param heldScratchMib scratch space held
 /// @param leaseExpiredAt when witnesses confirmed the end of the lease of a suspected node whose
 ///   workers wait for their [LostAfter]; otherwise 0
+@RecordBuilder
 public record NodeImage(
         int id,
         NodeSpec spec,
@@ -118,47 +121,13 @@ public record NodeImage(
     NodeImage readableAt(int featureLevel) {
         return RequiredFeature.of(drainSource).isOn(featureLevel)
                 ? this
-                : new NodeImage(
-                        id,
-                        spec,
-                        state,
-                        stateSince,
-                        stateReason,
-                        drained,
-                        drainReason,
-                        incarnation,
-                        faultyGpus,
-                        heldMilli,
-                        heldCpuMilli,
-                        heldMemoryMib,
-                        heldNetworkMbps,
-                        heldScratchMib,
-                        DrainSource.HEALTH_CHECK,
-                        leaseExpiredAt);
+                : NodeImageBuilder.builder(this).drainSource(DrainSource.HEALTH_CHECK).build();
     }
 
-    /// Part of the state's digest, so a code that the message implies is left out.
     @Override
     public String toString() {
-        return "NodeImage[id=%s, spec=%s, state=%s, stateSince=%s, stateReason=%s, drained=%s, drainReason=%s, incarnation=%s, faultyGpus=%s, heldMilli=%s, heldCpuMilli=%s, heldMemoryMib=%s, heldNetworkMbps=%s, heldScratchMib=%s%s%s]"
-                .formatted(
-                        id,
-                        spec,
-                        state,
-                        stateSince,
-                        stateReason,
-                        drained,
-                        drainReason,
-                        incarnation,
-                        faultyGpus,
-                        heldMilli,
-                        heldCpuMilli,
-                        heldMemoryMib,
-                        heldNetworkMbps,
-                        heldScratchMib,
-                        drainSource.equals(LegacyCodes.drain(drainReason))
-                                ? ""
-                                : ", drainSource=" + drainSource,
-                        leaseExpiredAt == 0 ? "" : ", leaseExpiredAt=" + leaseExpiredAt);
+        return new DigestText(this, NodeImageBuilder.stream(this), "drainSource")
+                .hideIf("drainSource", drainSource.equals(LegacyCodes.drain(drainReason)))
+                .toString();
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 
 /// What can extend a node's lease while it has no contact with a leader.
@@ -14,6 +15,7 @@ import java.util.List;
 /// @param witnesses other nodes; with none, the node keeps its workers without a time limit
 /// @param stopMillis lease for a planned stop of its agent, 0 when none is announced
 /// @param stoppedIn the registration in which that stop was announced
+@RecordBuilder
 public record NodeLease(
         int nodeId,
         long version,
@@ -49,7 +51,7 @@ public record NodeLease(
 
     /// {@return this lease with another planned stop}
     public NodeLease withStop(long millis, String registration) {
-        return new NodeLease(nodeId, version, contact, witnesses, millis, registration);
+        return NodeLeaseBuilder.builder(this).stopMillis(millis).stoppedIn(registration).build();
     }
 
     @Override

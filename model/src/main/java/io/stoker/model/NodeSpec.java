@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -21,6 +23,7 @@ import java.util.SortedMap;
 ///   in none of several islands is joined to no other
 /// @param networkMbps network bandwidth in Mbit/s that workers may ask for; 0 when it offers none
 /// @param scratchMib local scratch space in MiB that workers may ask for; 0 when it offers none
+@RecordBuilder
 public record NodeSpec(
         String name,
         Realm realm,
@@ -263,114 +266,86 @@ public record NodeSpec(
         return toBuilder().networkMbps(newNetworkMbps).scratchMib(newScratchMib).build();
     }
 
-    /// Collects the parts of a [NodeSpec]. Mutable, for one thread.
+    /// The released builder. Newer components are set with [NodeSpecBuilder].
     public static final class Builder {
-        private String name;
-        private Realm realm;
-        private String address;
-        private List<GpuSpec> gpus;
-        private int cpuMilli;
-        private long memoryMib;
-        private String block;
-        private String rack;
-        private long leaseMillis;
-        private SortedMap<String, String> labels;
-        private String row;
-        private List<Long> islands;
-        private int networkMbps;
-        private long scratchMib;
-        private NamedResources named;
+        private final NodeSpecBuilder all;
 
         private Builder(NodeSpec from) {
-            name = from.name;
-            realm = from.realm;
-            address = from.address;
-            gpus = from.gpus;
-            cpuMilli = from.cpuMilli;
-            memoryMib = from.memoryMib;
-            block = from.block;
-            rack = from.rack;
-            leaseMillis = from.leaseMillis;
-            labels = from.labels;
-            row = from.row;
-            islands = from.islands;
-            networkMbps = from.networkMbps;
-            scratchMib = from.scratchMib;
-            named = from.named;
+            all = NodeSpecBuilder.builder(from);
         }
 
         public Builder name(String value) {
-            name = value;
+            all.name(value);
             return this;
         }
 
         public Builder realm(Realm value) {
-            realm = value;
+            all.realm(value);
             return this;
         }
 
         public Builder address(String value) {
-            address = value;
+            all.address(value);
             return this;
         }
 
         public Builder gpus(List<GpuSpec> value) {
-            gpus = value;
+            all.gpus(value);
             return this;
         }
 
         public Builder cpuMilli(int value) {
-            cpuMilli = value;
+            all.cpuMilli(value);
             return this;
         }
 
         public Builder memoryMib(long value) {
-            memoryMib = value;
+            all.memoryMib(value);
             return this;
         }
 
         public Builder block(String value) {
-            block = value;
+            all.block(value);
             return this;
         }
 
         public Builder rack(String value) {
-            rack = value;
+            all.rack(value);
             return this;
         }
 
         public Builder leaseMillis(long value) {
-            leaseMillis = value;
+            all.leaseMillis(value);
             return this;
         }
 
         public Builder labels(SortedMap<String, String> value) {
-            labels = value;
+            all.labels(value);
             return this;
         }
 
         public Builder row(String value) {
-            row = value;
+            all.row(value);
             return this;
         }
 
         public Builder islands(List<Long> value) {
-            islands = value;
+            all.islands(value);
             return this;
         }
 
         public Builder networkMbps(int value) {
-            networkMbps = value;
+            all.networkMbps(value);
             return this;
         }
 
         public Builder named(NamedResources value) {
-            named = value;
+            all.named(value);
             return this;
         }
 
         public Builder scratchMib(long value) {
-            scratchMib = value;
+            all.scratchMib(value);
             return this;
         }
 
@@ -378,44 +353,12 @@ public record NodeSpec(
         ///
         /// @throws IllegalArgumentException when a part is out of range or two contradict
         public NodeSpec build() {
-            return new NodeSpec(
-                    name,
-                    realm,
-                    address,
-                    gpus,
-                    cpuMilli,
-                    memoryMib,
-                    block,
-                    rack,
-                    leaseMillis,
-                    labels,
-                    row,
-                    islands,
-                    networkMbps,
-                    scratchMib,
-                    named);
+            return all.build();
         }
     }
 
-    /// Goes into the state's digest, which earlier versions must agree with.
     @Override
     public String toString() {
-        return "NodeSpec[name=%s, realm=%s, address=%s, gpus=%s, cpuMilli=%s, memoryMib=%s, block=%s, rack=%s, leaseMillis=%s, labels=%s, row=%s, islands=%s, networkMbps=%s, scratchMib=%s%s]"
-                .formatted(
-                        name,
-                        realm,
-                        address,
-                        gpus,
-                        cpuMilli,
-                        memoryMib,
-                        block,
-                        rack,
-                        leaseMillis,
-                        labels,
-                        row,
-                        islands,
-                        networkMbps,
-                        scratchMib,
-                        named.isEmpty() ? "" : ", named=" + named);
+        return new DigestText(this, NodeSpecBuilder.stream(this), "named").toString();
     }
 }

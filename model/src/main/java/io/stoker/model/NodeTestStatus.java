@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.OptionalDouble;
 /// @param group shared by the nodes of one pair test; 0 for a single-node test
 /// @param run present while the state is `RUNNING`
 /// @param results one for each run that has ended
+@RecordBuilder
 public record NodeTestStatus(
         int nodeId,
         String boot,
@@ -51,6 +53,7 @@ public record NodeTestStatus(
     ///
     /// @param peer the other node's number, or -1
     /// @param reported this node's half of a pair's result
+    @RecordBuilder
     public record Run(long number, int peer, int rank, Optional<Result> reported) {}
 
     /// @param peer the other node's name, or empty
@@ -97,43 +100,35 @@ public record NodeTestStatus(
 
     /// {@return this test without a run}
     public NodeTestStatus withState(State next, String text) {
-        return new NodeTestStatus(
-                nodeId,
-                boot,
-                trigger,
-                since,
-                next,
-                text,
-                due && next != State.SKIPPED,
-                group,
-                Optional.empty(),
-                results);
+        return NodeTestStatusBuilder.builder(this)
+                .state(next)
+                .message(text)
+                .due(due && next != State.SKIPPED)
+                .run(Optional.empty())
+                .build();
     }
 
     public NodeTestStatus withRun(Run next) {
-        return new NodeTestStatus(
-                nodeId,
-                boot,
-                trigger,
-                since,
-                State.RUNNING,
-                "",
-                due,
-                group,
-                Optional.of(next),
-                results);
+        return NodeTestStatusBuilder.builder(this)
+                .state(State.RUNNING)
+                .message("")
+                .run(Optional.of(next))
+                .build();
     }
 
     /// {@return this test after a run, waiting for its verdict}
     public NodeTestStatus withResult(Result result) {
         var all = new ArrayList<>(results);
         all.add(result);
-        return new NodeTestStatus(
-                nodeId, boot, trigger, since, State.WAITING, "", due, group, Optional.empty(), all);
+        return NodeTestStatusBuilder.builder(this)
+                .state(State.WAITING)
+                .message("")
+                .run(Optional.empty())
+                .results(all)
+                .build();
     }
 
     public NodeTestStatus withDueTest(String newBoot) {
-        return new NodeTestStatus(
-                nodeId, newBoot, trigger, since, state, message, true, group, run, results);
+        return NodeTestStatusBuilder.builder(this).boot(newBoot).due(true).build();
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 
 /// What the leader tells a node to do. Orders may arrive twice; the epoch makes them safe to
@@ -19,6 +20,7 @@ public sealed interface Order {
     /// @param spec the job
     /// @param gang where the gang's ranks are
     /// @param recovery what it goes on from, and how often it should save
+    @RecordBuilder
     record StartWorker(
             int nodeId,
             long jobId,
@@ -50,14 +52,12 @@ public sealed interface Order {
 
         /// {@return the same order with another gang}
         public StartWorker withGang(Gang value) {
-            return new StartWorker(
-                    nodeId, jobId, attempt, epoch, allocation, spec, value, recovery);
+            return OrderStartWorkerBuilder.builder(this).gang(value).build();
         }
 
         /// {@return the same order with another description of the job}
         public StartWorker withSpec(JobSpec value) {
-            return new StartWorker(
-                    nodeId, jobId, attempt, epoch, allocation, value, gang, recovery);
+            return OrderStartWorkerBuilder.builder(this).spec(value).build();
         }
     }
 
@@ -151,6 +151,7 @@ public sealed interface Order {
     /// @param masterAddress address of the first member's node
     /// @param masterPort port that the first member may listen on
     /// @param ranks the member numbers, in the same order; empty when they are 0 to n - 1
+    @RecordBuilder
     record Gang(
             List<String> nodes,
             String masterAddress,

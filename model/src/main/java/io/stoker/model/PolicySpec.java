@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
 import java.util.List;
 
 /// Which policies the scheduler runs with. Journalled, so that a replay plans as production did.
@@ -29,6 +31,7 @@ import java.util.List;
 ///   the built-in weights
 /// @param lostAfterMillis the [LostAfter] of programs and batch scripts that set none
 /// @param privateShm whether a job has its own `/dev/shm` on each node
+@RecordBuilder
 public record PolicySpec(
         String order,
         String place,
@@ -217,27 +220,14 @@ public record PolicySpec(
         return !recovery.equals("off");
     }
 
-    /// State digests are made from this text, so a mode that nobody asked for stays out of it.
     @Override
     public String toString() {
-        return ("PolicySpec[order=" + order + ", place=" + place + ", backfill=" + backfill)
-                + (", preemption="
-                        + preemption
-                        + ", defragment="
-                        + defragment
-                        + ", elastic="
-                        + elastic)
-                + (", strict=" + strict + ", ageingPerHour=" + ageingPerHour)
-                + (", reserveAfterMillis="
-                        + reserveAfterMillis
-                        + ", usageHalfLifeMillis="
-                        + usageHalfLifeMillis)
-                + (recovers() ? ", recovery=" + recovery : "")
-                + (backfillDepth == 0 ? "" : ", backfillDepth=" + backfillDepth)
-                + (lostAfterMillis == 0 ? "" : ", lostAfterMillis=" + lostAfterMillis)
-                + (privateShm ? ", privateShm=true" : "")
-                + (weights.isEmpty() ? "" : ", weights=" + Integer.toHexString(weights.hashCode()))
-                + (health.isEmpty() || !recordsHealth() ? "]" : ", health=" + health + "]");
+        return new DigestText(this, PolicySpecBuilder.stream(this), "health")
+                .hideIf("health", !recordsHealth())
+                .hideIf("recovery", !recovers())
+                .last("weights", Integer.toHexString(weights.hashCode()))
+                .last("health", health)
+                .toString();
     }
 
     /// {@return a builder that starts from this one}
@@ -302,128 +292,88 @@ public record PolicySpec(
     }
 
     public PolicySpec withPrivateShm(boolean value) {
-        return toBuilder().privateShm(value).build();
+        return PolicySpecBuilder.builder(this).privateShm(value).build();
     }
 
     public PolicySpec withLostAfterMillis(long value) {
-        return toBuilder().lostAfterMillis(value).build();
+        return PolicySpecBuilder.builder(this).lostAfterMillis(value).build();
     }
 
-    /// Collects the parts of a [PolicySpec]. Mutable, for one thread.
+    /// The released builder. Newer components are set with [PolicySpecBuilder].
     public static final class Builder {
-        private String order;
-        private String place;
-        private String backfill;
-        private String preemption;
-        private String defragment;
-        private boolean elastic;
-        private boolean strict;
-        private int ageingPerHour;
-        private long reserveAfterMillis;
-        private long usageHalfLifeMillis;
-        private String health;
-        private String recovery;
-        private int backfillDepth;
-        private String weights;
-        private long lostAfterMillis;
-        private boolean privateShm;
+        private final PolicySpecBuilder all;
 
         private Builder(PolicySpec from) {
-            order = from.order;
-            place = from.place;
-            backfill = from.backfill;
-            preemption = from.preemption;
-            defragment = from.defragment;
-            elastic = from.elastic;
-            strict = from.strict;
-            ageingPerHour = from.ageingPerHour;
-            reserveAfterMillis = from.reserveAfterMillis;
-            usageHalfLifeMillis = from.usageHalfLifeMillis;
-            health = from.health;
-            recovery = from.recovery;
-            backfillDepth = from.backfillDepth;
-            weights = from.weights;
-            lostAfterMillis = from.lostAfterMillis;
-            privateShm = from.privateShm;
+            all = PolicySpecBuilder.builder(from);
         }
 
         public Builder order(String value) {
-            order = value;
+            all.order(value);
             return this;
         }
 
         public Builder place(String value) {
-            place = value;
+            all.place(value);
             return this;
         }
 
         public Builder backfill(String value) {
-            backfill = value;
+            all.backfill(value);
             return this;
         }
 
         public Builder preemption(String value) {
-            preemption = value;
+            all.preemption(value);
             return this;
         }
 
         public Builder defragment(String value) {
-            defragment = value;
+            all.defragment(value);
             return this;
         }
 
         public Builder elastic(boolean value) {
-            elastic = value;
+            all.elastic(value);
             return this;
         }
 
         public Builder strict(boolean value) {
-            strict = value;
+            all.strict(value);
             return this;
         }
 
         public Builder ageingPerHour(int value) {
-            ageingPerHour = value;
+            all.ageingPerHour(value);
             return this;
         }
 
         public Builder reserveAfterMillis(long value) {
-            reserveAfterMillis = value;
+            all.reserveAfterMillis(value);
             return this;
         }
 
         public Builder usageHalfLifeMillis(long value) {
-            usageHalfLifeMillis = value;
+            all.usageHalfLifeMillis(value);
             return this;
         }
 
         public Builder health(String value) {
-            health = value;
+            all.health(value);
             return this;
         }
 
         public Builder recovery(String value) {
-            recovery = value;
+            all.recovery(value);
             return this;
         }
 
         public Builder backfillDepth(int value) {
-            backfillDepth = value;
+            all.backfillDepth(value);
             return this;
         }
 
         public Builder weights(String value) {
-            weights = value;
-            return this;
-        }
-
-        public Builder privateShm(boolean value) {
-            privateShm = value;
-            return this;
-        }
-
-        public Builder lostAfterMillis(long value) {
-            lostAfterMillis = value;
+            all.weights(value);
             return this;
         }
 
@@ -431,23 +381,7 @@ public record PolicySpec(
         ///
         /// @throws IllegalArgumentException when a part is out of range or two contradict
         public PolicySpec build() {
-            return new PolicySpec(
-                    order,
-                    place,
-                    backfill,
-                    preemption,
-                    defragment,
-                    elastic,
-                    strict,
-                    ageingPerHour,
-                    reserveAfterMillis,
-                    usageHalfLifeMillis,
-                    health,
-                    recovery,
-                    backfillDepth,
-                    weights,
-                    lostAfterMillis,
-                    privateShm);
+            return all.build();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 
@@ -7,6 +8,7 @@ import java.util.Optional;
 /// node is a [SuspendedNode].
 ///
 /// @param version grows with each change
+@RecordBuilder
 public record Pool(PoolSpec spec, long version, PoolStatus status) implements Resource {
     public static final String KIND = "pool";
     public static final int MAX_POOLS = 32;
@@ -43,7 +45,7 @@ public record Pool(PoolSpec spec, long version, PoolStatus status) implements Re
 
     /// {@return the next version}
     public Pool with(PoolStatus next) {
-        return new Pool(spec, version + 1, next);
+        return PoolBuilder.builder(this).version(version + 1).status(next).build();
     }
 
     /// {@return what a sleeping node is assumed to offer; empty until one has joined, unless the

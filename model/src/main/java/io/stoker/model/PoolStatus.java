@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import java.util.Optional;
 /// @param learned the node that joined last; sleeping nodes are assumed to be like it
 /// @param jobs waiting jobs for which nodes were resumed
 /// @param decisions the newest last
+@RecordBuilder
 public record PoolStatus(
         List<Member> members,
         Optional<NodeSpec> learned,
@@ -104,6 +106,10 @@ public record PoolStatus(
     }
 
     public PoolStatus withCalls(List<Member> newMembers, Backoff newResume, Backoff newSuspend) {
-        return new PoolStatus(newMembers, learned, newResume, newSuspend, jobs, skipped, decisions);
+        return PoolStatusBuilder.builder(this)
+                .members(newMembers)
+                .resume(newResume)
+                .suspend(newSuspend)
+                .build();
     }
 }

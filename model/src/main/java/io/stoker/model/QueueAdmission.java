@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Function;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param maxGraceMillis a longer grace period, and a replica's longer drain time, are cut to it
 /// @param nodes a [NodeSelector] for all its jobs, also those that wait already
 /// @param priority of jobs that name none
+@RecordBuilder
 public record QueueAdmission(
         List<String> members,
         OptionalInt maxPriority,
@@ -130,17 +133,9 @@ public record QueueAdmission(
     private QueueAdmission withBoundedGrace() {
         return maxGraceMillis > 0
                 ? this
-                : new QueueAdmission(
-                        members,
-                        maxPriority,
-                        defaultTimeMillis,
-                        maxTimeMillis,
-                        memoryMibPerGpu,
-                        cpuMilliPerGpu,
-                        maxWaitingPerUser,
-                        DEFAULT_MAX_GRACE_MILLIS,
-                        nodes,
-                        priority);
+                : QueueAdmissionBuilder.builder(this)
+                        .maxGraceMillis(DEFAULT_MAX_GRACE_MILLIS)
+                        .build();
     }
 
     /// {@return the rules for a job of this queue that also names a partition and a QOS} Members
@@ -290,34 +285,13 @@ public record QueueAdmission(
                         Math.ceilDiv(memoryMibPerGpu * gpuMilli, GpuRequest.WHOLE_MILLI)));
     }
 
-    /// Part of the state's digest, so unset fields of release 0.3.0 are left out.
     @Override
     public String toString() {
-        return "QueueAdmission[members=%s, maxPriority=%s, defaultTimeMillis=%s, maxTimeMillis=%s, memoryMibPerGpu=%s, cpuMilliPerGpu=%s, maxWaitingPerUser=%s%s]"
-                .formatted(
-                        members,
-                        maxPriority,
-                        defaultTimeMillis,
-                        maxTimeMillis,
-                        memoryMibPerGpu,
-                        cpuMilliPerGpu,
-                        maxWaitingPerUser,
-                        (maxGraceMillis == 0 ? "" : ", maxGraceMillis=" + maxGraceMillis)
-                                + (nodes.isEmpty() ? "" : ", nodes=" + nodes)
-                                + (priority.isEmpty() ? "" : ", priority=" + priority));
+        return new DigestText(this, QueueAdmissionBuilder.stream(this), "maxGraceMillis")
+                .toString();
     }
 
     public QueueAdmission withMembers(List<String> names) {
-        return new QueueAdmission(
-                names,
-                maxPriority,
-                defaultTimeMillis,
-                maxTimeMillis,
-                memoryMibPerGpu,
-                cpuMilliPerGpu,
-                maxWaitingPerUser,
-                maxGraceMillis,
-                nodes,
-                priority);
+        return QueueAdmissionBuilder.builder(this).members(names).build();
     }
 }

@@ -1,6 +1,8 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.cost.QueueLimits;
+import io.stoker.model.digest.DigestText;
 
 /// A tenant's place: its share of the cluster and its limits.
 ///
@@ -27,6 +29,7 @@ import io.stoker.model.cost.QueueLimits;
 /// @param place the placement of its jobs, empty for the cluster's
 /// @param limits its budget in dollars and its limits on memory, network and storage
 /// @param admission which jobs it accepts
+@RecordBuilder
 public record QueueSpec(
         String name,
         boolean paused,
@@ -224,147 +227,99 @@ public record QueueSpec(
         return maxGpuMilliPerUser > 0 || maxJobsPerUser > 0;
     }
 
-    /// The state's digest is made of this text, so what feature level 6 added shows only where it
-    /// is set.
     @Override
     public String toString() {
-        return ("QueueSpec[name=%s, paused=%s, weight=%s, quotaGpuMilli=%s, borrowGpuMilli=%s, lendGpuMilli=%s, "
-                        + "maxGpuMilli=%s, maxJobsRunning=%s, maxGpuMilliPerUser=%s, maxJobsPerUser=%s, "
-                        + "budgetGpuMillis=%s, budgetWindowMillis=%s, order=%s, place=%s%s]")
-                .formatted(
-                        name,
-                        paused,
-                        weight,
-                        quotaGpuMilli,
-                        borrowGpuMilli,
-                        lendGpuMilli,
-                        maxGpuMilli,
-                        maxJobsRunning,
-                        maxGpuMilliPerUser,
-                        maxJobsPerUser,
-                        budgetGpuMillis,
-                        budgetWindowMillis,
-                        order,
-                        place,
-                        (limits.any() || limits.hardBudget() ? ", limits=" + limits : "")
-                                + (admission.isOpen() ? "" : ", admission=" + admission));
+        return new DigestText(this, QueueSpecBuilder.stream(this), "limits")
+                .hideIf("limits", limits.equals(QueueLimits.NONE))
+                .hideIf("admission", admission.isOpen())
+                .toString();
     }
 
-    /// Collects the parts of a [QueueSpec]. Mutable, for one thread.
+    /// The released builder. Newer components are set with [QueueSpecBuilder].
     public static final class Builder {
-        private String name;
-        private boolean paused;
-        private int weight;
-        private long quotaGpuMilli;
-        private long borrowGpuMilli;
-        private long lendGpuMilli;
-        private long maxGpuMilli;
-        private int maxJobsRunning;
-        private long maxGpuMilliPerUser;
-        private int maxJobsPerUser;
-        private long budgetGpuMillis;
-        private long budgetWindowMillis;
-        private String order;
-        private String place;
-        private QueueLimits limits;
-        private QueueAdmission admission;
+        private final QueueSpecBuilder all;
 
         private Builder(QueueSpec from) {
-            name = from.name;
-            paused = from.paused;
-            weight = from.weight;
-            quotaGpuMilli = from.quotaGpuMilli;
-            borrowGpuMilli = from.borrowGpuMilli;
-            lendGpuMilli = from.lendGpuMilli;
-            maxGpuMilli = from.maxGpuMilli;
-            maxJobsRunning = from.maxJobsRunning;
-            maxGpuMilliPerUser = from.maxGpuMilliPerUser;
-            maxJobsPerUser = from.maxJobsPerUser;
-            budgetGpuMillis = from.budgetGpuMillis;
-            budgetWindowMillis = from.budgetWindowMillis;
-            order = from.order;
-            place = from.place;
-            limits = from.limits;
-            admission = from.admission;
+            all = QueueSpecBuilder.builder(from);
         }
 
         public Builder name(String value) {
-            name = value;
+            all.name(value);
             return this;
         }
 
         public Builder paused(boolean value) {
-            paused = value;
+            all.paused(value);
             return this;
         }
 
         public Builder weight(int value) {
-            weight = value;
+            all.weight(value);
             return this;
         }
 
         public Builder quotaGpuMilli(long value) {
-            quotaGpuMilli = value;
+            all.quotaGpuMilli(value);
             return this;
         }
 
         public Builder borrowGpuMilli(long value) {
-            borrowGpuMilli = value;
+            all.borrowGpuMilli(value);
             return this;
         }
 
         public Builder lendGpuMilli(long value) {
-            lendGpuMilli = value;
+            all.lendGpuMilli(value);
             return this;
         }
 
         public Builder maxGpuMilli(long value) {
-            maxGpuMilli = value;
+            all.maxGpuMilli(value);
             return this;
         }
 
         public Builder maxJobsRunning(int value) {
-            maxJobsRunning = value;
+            all.maxJobsRunning(value);
             return this;
         }
 
         public Builder maxGpuMilliPerUser(long value) {
-            maxGpuMilliPerUser = value;
+            all.maxGpuMilliPerUser(value);
             return this;
         }
 
         public Builder maxJobsPerUser(int value) {
-            maxJobsPerUser = value;
+            all.maxJobsPerUser(value);
             return this;
         }
 
         public Builder budgetGpuMillis(long value) {
-            budgetGpuMillis = value;
+            all.budgetGpuMillis(value);
             return this;
         }
 
         public Builder budgetWindowMillis(long value) {
-            budgetWindowMillis = value;
+            all.budgetWindowMillis(value);
             return this;
         }
 
         public Builder order(String value) {
-            order = value;
+            all.order(value);
             return this;
         }
 
         public Builder place(String value) {
-            place = value;
+            all.place(value);
             return this;
         }
 
         public Builder admission(QueueAdmission value) {
-            admission = value;
+            all.admission(value);
             return this;
         }
 
         public Builder limits(QueueLimits value) {
-            limits = value;
+            all.limits(value);
             return this;
         }
 
@@ -372,23 +327,7 @@ public record QueueSpec(
         ///
         /// @throws IllegalArgumentException when a part is out of range or two contradict
         public QueueSpec build() {
-            return new QueueSpec(
-                    name,
-                    paused,
-                    weight,
-                    quotaGpuMilli,
-                    borrowGpuMilli,
-                    lendGpuMilli,
-                    maxGpuMilli,
-                    maxJobsRunning,
-                    maxGpuMilliPerUser,
-                    maxJobsPerUser,
-                    budgetGpuMillis,
-                    budgetWindowMillis,
-                    order,
-                    place,
-                    limits,
-                    admission);
+            return all.build();
         }
     }
 }

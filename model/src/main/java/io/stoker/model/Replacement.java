@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
 import io.stoker.model.reason.LegacyCodes;
 import io.stoker.model.reason.MoveCause;
 
@@ -13,6 +15,7 @@ import io.stoker.model.reason.MoveCause;
 /// @param successor the new worker's member number; -1 until it is placed
 /// @param closedAt when the successor joined or the replacement was cancelled; 0 while it is open
 /// @param lostGpuMillis what it cost, in milliseconds of whole GPUs; known once it is closed
+@RecordBuilder
 public record Replacement(
         int member,
         int rank,
@@ -58,7 +61,7 @@ public record Replacement(
         return new Replacement(
                 member,
                 rank,
-                new WorkerExit(exit.code(), exit.cause(), reason, exit.refused()),
+                WorkerExitBuilder.builder(exit).message(reason).build(),
                 failures,
                 at,
                 -1,
@@ -67,16 +70,7 @@ public record Replacement(
     }
 
     public Replacement withMoveCause(MoveCause value) {
-        return new Replacement(
-                member,
-                rank,
-                exit,
-                failures,
-                requestedAt,
-                successor,
-                closedAt,
-                lostGpuMillis,
-                value);
+        return ReplacementBuilder.builder(this).moveCause(value).build();
     }
 
     /// {@return whether the old worker is healthy, and stays until its successor has joined}
@@ -96,7 +90,7 @@ public record Replacement(
         return new Replacement(
                 member,
                 rank,
-                new WorkerExit(exit.code(), exit.cause(), text, exit.refused()),
+                WorkerExitBuilder.builder(exit).message(text).build(),
                 failures,
                 requestedAt,
                 successor,
@@ -106,25 +100,22 @@ public record Replacement(
     }
 
     public Replacement withSuccessor(int value) {
-        return new Replacement(member, rank, exit, failures, requestedAt, value, 0, 0, moveCause);
+        return ReplacementBuilder.builder(this)
+                .successor(value)
+                .closedAt(0)
+                .lostGpuMillis(0)
+                .build();
     }
 
     public Replacement closed(long at, long cost) {
-        return new Replacement(
-                member, rank, exit, failures, requestedAt, successor, at, cost, moveCause);
+        return ReplacementBuilder.builder(this).closedAt(at).lostGpuMillis(cost).build();
     }
 
     Replacement shifted(long millis) {
-        return new Replacement(
-                member,
-                rank,
-                exit,
-                failures,
-                requestedAt + millis,
-                successor,
-                closedAt == 0 ? 0 : closedAt + millis,
-                lostGpuMillis,
-                moveCause);
+        return ReplacementBuilder.builder(this)
+                .requestedAt(requestedAt + millis)
+                .closedAt(closedAt == 0 ? 0 : closedAt + millis)
+                .build();
     }
 
     /// {@return the cause that releases before 0.3.0 meant by this exit}
@@ -132,19 +123,10 @@ public record Replacement(
         return exit.cause() == Cause.MIGRATED ? LegacyCodes.move(exit.message()) : MoveCause.NONE;
     }
 
-    /// Part of the state's digest, so a code that the message implies is left out.
     @Override
     public String toString() {
-        return "Replacement[member=%s, rank=%s, exit=%s, failures=%s, requestedAt=%s, successor=%s, closedAt=%s, lostGpuMillis=%s%s]"
-                .formatted(
-                        member,
-                        rank,
-                        exit,
-                        failures,
-                        requestedAt,
-                        successor,
-                        closedAt,
-                        lostGpuMillis,
-                        moveCause == legacyCause(exit) ? "" : ", moveCause=" + moveCause);
+        return new DigestText(this, ReplacementBuilder.stream(this), "moveCause")
+                .hideIf("moveCause", moveCause == legacyCause(exit))
+                .toString();
     }
 }

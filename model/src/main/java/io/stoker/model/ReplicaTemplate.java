@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -11,6 +12,7 @@ import java.util.regex.Pattern;
 ///
 /// @param liveness restarts a replica that was ready once
 /// @param drainMillis maximum time that a stop waits for open requests
+@RecordBuilder
 public record ReplicaTemplate(
         JobSpec job, Probe readiness, Optional<Probe> liveness, long drainMillis) {
     /// The label with the service's name.
@@ -97,7 +99,7 @@ public record ReplicaTemplate(
     }
 
     public ReplicaTemplate withJob(JobSpec value) {
-        return new ReplicaTemplate(value, readiness, liveness, drainMillis);
+        return ReplicaTemplateBuilder.builder(this).job(value).build();
     }
 
     /// {@return the job of one replica}

@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -18,6 +19,7 @@ import java.util.regex.Pattern;
 /// @param queues queues whose jobs may use it
 /// @param users users who may use it; with neither queues nor users anybody who names it may
 /// @param note one line for people, may be empty
+@RecordBuilder
 public record ReservationSpec(
         String name,
         boolean maintenance,

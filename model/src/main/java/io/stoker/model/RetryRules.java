@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 /// How often a job is tried again after failures of its own. Lost nodes, failed GPUs and
 /// preemptions never count.
 ///
@@ -7,6 +9,7 @@ package io.stoker.model;
 /// @param firstBackoffMillis pause before the first retry; doubles with each further one
 /// @param maxBackoffMillis longest pause
 /// @param exitCodes codes that are no plain failures
+@RecordBuilder
 public record RetryRules(
         int maxRetries, long firstBackoffMillis, long maxBackoffMillis, ExitCodes exitCodes) {
 
@@ -33,7 +36,7 @@ public record RetryRules(
 
     /// {@return the same with other exit codes}
     public RetryRules withExitCodes(ExitCodes value) {
-        return new RetryRules(maxRetries, firstBackoffMillis, maxBackoffMillis, value);
+        return RetryRulesBuilder.builder(this).exitCodes(value).build();
     }
 
     /// {@return the pause before retry number `retry`, which counts from 1}

@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.ReplacementEvent.GangResumed;
 import io.stoker.model.ReplacementEvent.GangWaiting;
 import io.stoker.model.ReplacementEvent.JoinReportsBegan;
@@ -21,6 +22,7 @@ import java.util.Optional;
 /// @param closed the others, in the order in which they ended
 /// @param waits the periods in which the gang had too few workers, in order
 /// @param reportsJoins whether the program reports when a worker has joined
+@RecordBuilder
 public record Roster(
         List<Joiner> joiners,
         List<Replacement> open,
@@ -129,12 +131,12 @@ public record Roster(
             case GangWaiting _ -> withWaits(put(waits, -1, new Wait(at, NEVER)));
             case GangResumed _ ->
                     withWaits(put(waits, waits.size() - 1, new Wait(waits.getLast().fromAt(), at)));
-            case JoinReportsBegan _ -> new Roster(joiners, open, closed, waits, true);
+            case JoinReportsBegan _ -> RosterBuilder.builder(this).reportsJoins(true).build();
         };
     }
 
     public Roster withJoiner(Joiner joiner) {
-        return new Roster(put(joiners, indexOf(joiner), joiner), open, closed, waits, reportsJoins);
+        return RosterBuilder.builder(this).joiners(put(joiners, indexOf(joiner), joiner)).build();
     }
 
     private Roster withSuccessor(Replacement one, long readyAt) {
@@ -143,14 +145,14 @@ public record Roster(
     }
 
     private Roster withWaits(List<Wait> value) {
-        return new Roster(joiners, open, closed, value, reportsJoins);
+        return RosterBuilder.builder(this).waits(value).build();
     }
 
     private Roster withReplacement(Replacement changed) {
         List<Replacement> others =
                 open.stream().filter(one -> one.rank() != changed.rank()).toList();
         return changed.closedAt() == 0
-                ? new Roster(joiners, put(others, -1, changed), closed, waits, reportsJoins)
+                ? RosterBuilder.builder(this).open(put(others, -1, changed)).build()
                 : new Roster(joiners, others, put(closed, -1, changed), waits, reportsJoins);
     }
 

@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
 import io.stoker.model.route.RouteOptions;
 import java.util.List;
 
@@ -15,6 +17,7 @@ import java.util.List;
 /// @param idleTimeoutMillis how long a replica may be silent within an answer
 /// @param maxBodyBytes maximum size of a request's body
 /// @param models further values of a request's `model` that reach the service, beside its name
+@RecordBuilder
 public record RouteRules(
         Balance balance,
         int retries,
@@ -93,53 +96,17 @@ public record RouteRules(
     }
 
     public RouteRules withOptions(RouteOptions value) {
-        return new RouteRules(
-                balance,
-                retries,
-                rateLimit,
-                tokenRateLimit,
-                maxConcurrency,
-                queueSize,
-                queueTimeoutMillis,
-                firstByteTimeoutMillis,
-                idleTimeoutMillis,
-                maxBodyBytes,
-                models,
-                value);
+        return RouteRulesBuilder.builder(this).options(value).build();
     }
 
     public RouteRules withModels(List<String> value) {
-        return new RouteRules(
-                balance,
-                retries,
-                rateLimit,
-                tokenRateLimit,
-                maxConcurrency,
-                queueSize,
-                queueTimeoutMillis,
-                firstByteTimeoutMillis,
-                idleTimeoutMillis,
-                maxBodyBytes,
-                value,
-                options);
+        return RouteRulesBuilder.builder(this).models(value).build();
     }
 
-    /// Part of the state's digest, so default options leave no trace.
     @Override
     public String toString() {
-        return "RouteRules[balance=%s, retries=%s, rateLimit=%s, tokenRateLimit=%s, maxConcurrency=%s, queueSize=%s, queueTimeoutMillis=%s, firstByteTimeoutMillis=%s, idleTimeoutMillis=%s, maxBodyBytes=%s, models=%s%s]"
-                .formatted(
-                        balance,
-                        retries,
-                        rateLimit,
-                        tokenRateLimit,
-                        maxConcurrency,
-                        queueSize,
-                        queueTimeoutMillis,
-                        firstByteTimeoutMillis,
-                        idleTimeoutMillis,
-                        maxBodyBytes,
-                        models,
-                        options.equals(RouteOptions.DEFAULT) ? "" : ", options=" + options);
+        return new DigestText(this, RouteRulesBuilder.stream(this), "options")
+                .hideIf("options", options.equals(RouteOptions.DEFAULT))
+                .toString();
     }
 }

@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -13,6 +15,7 @@ import java.util.regex.Pattern;
 /// @param forecast whether a forecast may raise the number
 /// @param seasonMillis the period with which load is expected to repeat
 /// @param engine present exactly for [Metric#ENGINE]
+@RecordBuilder
 public record ScalingRules(
         int min,
         int max,
@@ -130,36 +133,12 @@ public record ScalingRules(
     }
 
     public ScalingRules withBounds(int newMin, int newMax) {
-        return new ScalingRules(
-                newMin,
-                newMax,
-                metric,
-                target,
-                tolerance,
-                windowMillis,
-                cooldownMillis,
-                idleMillis,
-                forecast,
-                seasonMillis,
-                engine);
+        return ScalingRulesBuilder.builder(this).min(newMin).max(newMax).build();
     }
 
-    /// Part of the state's digest, so it names `engine` only when that is set.
     @Override
     public String toString() {
-        return "ScalingRules[min=%s, max=%s, metric=%s, target=%s, tolerance=%s, windowMillis=%s, cooldownMillis=%s, idleMillis=%s, forecast=%s, seasonMillis=%s%s]"
-                .formatted(
-                        min,
-                        max,
-                        metric,
-                        target,
-                        tolerance,
-                        windowMillis,
-                        cooldownMillis,
-                        idleMillis,
-                        forecast,
-                        seasonMillis,
-                        engine.map(one -> ", engine=" + one).orElse(""));
+        return new DigestText(this, ScalingRulesBuilder.stream(this), "engine").toString();
     }
 
     /// {@return the nearest number that the bounds allow}

@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,6 +12,7 @@ import java.util.Optional;
 /// @param waitingDueAt due time of the run that waits until the last one has ended, 0 for none
 /// @param runs the newest runs, oldest first, at most [#RUNS_KEPT]
 /// @param pausedBy the operator who paused it; empty while it runs, or only its owner has paused it
+@RecordBuilder
 public record ScheduleImage(
         ScheduleSpec spec, long nextAt, long waitingDueAt, List<Run> runs, String pausedBy)
         implements Resource {
@@ -41,15 +44,8 @@ public record ScheduleImage(
         return Subject.of(Subject.SCHEDULE, spec.name()).in(spec.job().queue());
     }
 
-    /// Part of the state's digest, so an empty `pausedBy` is left out.
     @Override
     public String toString() {
-        return "ScheduleImage[spec=%s, nextAt=%s, waitingDueAt=%s, runs=%s%s]"
-                .formatted(
-                        spec,
-                        nextAt,
-                        waitingDueAt,
-                        runs,
-                        pausedBy.isEmpty() ? "" : ", pausedBy=" + pausedBy);
+        return new DigestText(this, ScheduleImageBuilder.stream(this), "pausedBy").toString();
     }
 }

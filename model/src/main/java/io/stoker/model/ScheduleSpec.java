@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.TreeMap;
 
 /// A job that recurs.
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 /// @param overlap what happens when it is due while its last run has not ended
 /// @param paused whether due times pass without a run
 /// @param job what each run submits; it carries the label [#LABEL]
+@RecordBuilder
 public record ScheduleSpec(
         String name, CronRule cron, Overlap overlap, boolean paused, JobSpec job) {
 
@@ -43,6 +45,6 @@ public record ScheduleSpec(
 
     /// {@return the same schedule, paused or not}
     public ScheduleSpec withPaused(boolean value) {
-        return new ScheduleSpec(name, cron, overlap, value, job);
+        return ScheduleSpecBuilder.builder(this).paused(value).build();
     }
 }

@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +16,7 @@ import java.util.stream.Stream;
 /// @param decisions the newest changes of `desired`, oldest first
 /// @param keptOwner the owner while the replicas run as another user, otherwise empty
 /// @param scaledDownBy the operator who lowered its bounds of replicas, otherwise empty
+@RecordBuilder
 public record Service(
         ServiceSpec spec,
         long version,
@@ -35,21 +38,16 @@ public record Service(
     /// One template, numbered from 1.
     ///
     /// @param settings empty while those of the service's `spec` apply
+    @RecordBuilder
     public record Revision(
             int number, long createdAt, ReplicaTemplate template, Optional<Settings> settings) {
         public Revision(int number, long createdAt, ReplicaTemplate template) {
             this(number, createdAt, template, Optional.empty());
         }
 
-        /// Part of the state's digest, so absent settings are left out.
         @Override
         public String toString() {
-            return "Revision[number=%s, createdAt=%s, template=%s%s]"
-                    .formatted(
-                            number,
-                            createdAt,
-                            template,
-                            settings.map(one -> ", settings=" + one).orElse(""));
+            return new DigestText(this, ServiceRevisionBuilder.stream(this), "settings").toString();
         }
     }
 
@@ -99,7 +97,7 @@ public record Service(
     }
 
     public Service withScaledDownBy(String by) {
-        return new Service(spec, version, revisions, desired, decisions, status, keptOwner, by);
+        return ServiceBuilder.builder(this).scaledDownBy(by).build();
     }
 
     /// {@return the user who may change it, beside operators}
@@ -127,8 +125,7 @@ public record Service(
 
     /// {@return the next version, with this status}
     public Service withStatus(ServiceStatus value) {
-        return new Service(
-                spec, version + 1, revisions, desired, decisions, value, keptOwner, scaledDownBy);
+        return ServiceBuilder.builder(this).version(version + 1).status(value).build();
     }
 
     /// {@return the next version, with the nearest allowed number of replicas}
@@ -205,18 +202,8 @@ public record Service(
                 : Math.ceilDiv(desired * (100 - percent), 100);
     }
 
-    /// Part of the state's digest, so empty names are left out.
     @Override
     public String toString() {
-        return "Service[spec=%s, version=%s, revisions=%s, desired=%s, decisions=%s, status=%s%s%s]"
-                .formatted(
-                        spec,
-                        version,
-                        revisions,
-                        desired,
-                        decisions,
-                        status,
-                        keptOwner.isEmpty() ? "" : ", keptOwner=" + keptOwner,
-                        scaledDownBy.isEmpty() ? "" : ", scaledDownBy=" + scaledDownBy);
+        return new DigestText(this, ServiceBuilder.stream(this), "keptOwner").toString();
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,6 +11,7 @@ public sealed interface ServiceCommand extends Command {
     /// Creates or changes a service; another template starts a rollout.
     ///
     /// @param takesHeldNames whether it may take another user's [HeldName]
+    @RecordBuilder
     record PutService(
             long at,
             ServiceSpec spec,

@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -9,6 +11,7 @@ import java.util.stream.Stream;
 ///
 /// @param name a DNS label, because it is part of URLs
 /// @param spread whether replicas prefer racks and nodes that hold the fewest of them
+@RecordBuilder
 public record ServiceSpec(
         String name,
         ReplicaTemplate template,
@@ -26,6 +29,7 @@ public record ServiceSpec(
     /// @param timeoutMillis how long a new replica may run without being ready; 0 for no limit
     /// @param canaryPercent the share of requests that a new revision gets until it is promoted; 0
     ///   for no canary
+    @RecordBuilder
     public record Rollout(
             int surge,
             int unavailable,
@@ -55,23 +59,17 @@ public record ServiceSpec(
         }
 
         public Rollout withTimeoutMillis(long value) {
-            return new Rollout(surge, unavailable, minReadyMillis, value, canaryPercent);
+            return ServiceSpecRolloutBuilder.builder(this).timeoutMillis(value).build();
         }
 
         public Rollout withCanaryPercent(int value) {
-            return new Rollout(surge, unavailable, minReadyMillis, timeoutMillis, value);
+            return ServiceSpecRolloutBuilder.builder(this).canaryPercent(value).build();
         }
 
-        /// Part of the state's digest, so an absent canary is left out.
         @Override
         public String toString() {
-            return "Rollout[surge=%s, unavailable=%s, minReadyMillis=%s, timeoutMillis=%s%s]"
-                    .formatted(
-                            surge,
-                            unavailable,
-                            minReadyMillis,
-                            timeoutMillis,
-                            canaryPercent == 0 ? "" : ", canaryPercent=" + canaryPercent);
+            return new DigestText(this, ServiceSpecRolloutBuilder.stream(this), "canaryPercent")
+                    .toString();
         }
     }
 
@@ -95,19 +93,19 @@ public record ServiceSpec(
     }
 
     public ServiceSpec withTemplate(ReplicaTemplate value) {
-        return new ServiceSpec(name, value, scaling, route, rollout, spread);
+        return ServiceSpecBuilder.builder(this).template(value).build();
     }
 
     public ServiceSpec withScaling(ScalingRules value) {
-        return new ServiceSpec(name, template, value, route, rollout, spread);
+        return ServiceSpecBuilder.builder(this).scaling(value).build();
     }
 
     public ServiceSpec withRoute(RouteRules value) {
-        return new ServiceSpec(name, template, scaling, value, rollout, spread);
+        return ServiceSpecBuilder.builder(this).route(value).build();
     }
 
     public ServiceSpec withRollout(Rollout value) {
-        return new ServiceSpec(name, template, scaling, route, value, spread);
+        return ServiceSpecBuilder.builder(this).rollout(value).build();
     }
 
     /// {@return the values of a request's `model` that reach this service}

@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
 import io.stoker.model.reason.LegacyCodes;
 import io.stoker.model.reason.ReplicaProblem;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.List;
 /// @param lastError why the last replica failed, empty once replicas stay up
 /// @param startMillis moving average of the time from a replica's placement until it is ready, 0
 ///   before the first
+@RecordBuilder
 public record ServiceStatus(
         int target,
         int stable,
@@ -35,6 +38,7 @@ public record ServiceStatus(
     /// @param address `HOST:PORT`, empty until its node has reported it
     /// @param sinceAt when it entered the phase
     /// @param message why its probe fails, why gateways avoid it, or why it was stopped
+    @RecordBuilder
     public record Replica(
             long jobId,
             int revision,
@@ -83,16 +87,12 @@ public record ServiceStatus(
         }
 
         public Replica in(Phase next, long at, ReplicaProblem why, String text) {
-            return new Replica(
-                    jobId,
-                    revision,
-                    next,
-                    epoch,
-                    nodeId,
-                    address,
-                    next == phase ? sinceAt : at,
-                    text,
-                    why);
+            return ServiceStatusReplicaBuilder.builder(this)
+                    .phase(next)
+                    .sinceAt(next == phase ? sinceAt : at)
+                    .message(text)
+                    .problem(why)
+                    .build();
         }
 
         /// {@return the problem that releases before 0.3.0 meant by this message}
@@ -105,20 +105,11 @@ public record ServiceStatus(
             return problem != legacyProblem(phase, message);
         }
 
-        /// Part of the state's digest, so a code that the message implies is left out.
         @Override
         public String toString() {
-            return "Replica[jobId=%s, revision=%s, phase=%s, epoch=%s, nodeId=%s, address=%s, sinceAt=%s, message=%s%s]"
-                    .formatted(
-                            jobId,
-                            revision,
-                            phase,
-                            epoch,
-                            nodeId,
-                            address,
-                            sinceAt,
-                            message,
-                            needsCode() ? ", problem=" + problem : "");
+            return new DigestText(this, ServiceStatusReplicaBuilder.stream(this), "problem")
+                    .hideIf("problem", !needsCode())
+                    .toString();
         }
     }
 
@@ -147,6 +138,7 @@ public record ServiceStatus(
     ///
     /// @param percent its share of the requests; 0 for no canary
     /// @param failures its replicas that have failed in a row
+    @RecordBuilder
     public record Canary(int percent, int failures, Answers answers, Answers stableAnswers) {
         public static final Canary NONE = new Canary(0, 0, Answers.NONE, Answers.NONE);
 
@@ -155,15 +147,22 @@ public record ServiceStatus(
         }
 
         public Canary withPercent(int value) {
-            return value == 0 ? NONE : new Canary(value, failures, answers, stableAnswers);
+            return value == 0
+                    ? NONE
+                    : ServiceStatusCanaryBuilder.builder(this).percent(value).build();
         }
 
         public Canary withFailures(int value) {
-            return active() ? new Canary(percent, value, answers, stableAnswers) : NONE;
+            return active()
+                    ? ServiceStatusCanaryBuilder.builder(this).failures(value).build()
+                    : NONE;
         }
 
         public Canary withAnswers(Answers own, Answers stable) {
-            return new Canary(percent, failures, own, stable);
+            return ServiceStatusCanaryBuilder.builder(this)
+                    .answers(own)
+                    .stableAnswers(stable)
+                    .build();
         }
     }
 
@@ -193,16 +192,7 @@ public record ServiceStatus(
     }
 
     public ServiceStatus withCanary(Canary value) {
-        return new ServiceStatus(
-                target,
-                stable,
-                rolloutError,
-                replicas,
-                failures,
-                retryAt,
-                lastError,
-                startMillis,
-                value);
+        return ServiceStatusBuilder.builder(this).canary(value).build();
     }
 
     /// {@return the revisions that get new replicas}
@@ -230,21 +220,13 @@ public record ServiceStatus(
     }
 
     public ServiceStatus withReplicas(List<Replica> value) {
-        return new ServiceStatus(
-                target,
-                stable,
-                rolloutError,
-                value,
-                failures,
-                retryAt,
-                lastError,
-                startMillis,
-                canary);
+        return ServiceStatusBuilder.builder(this).replicas(value).build();
     }
 
     /// {@return the status at the start of a rollout}
     public ServiceStatus rollingTo(int revision) {
-        return new ServiceStatus(revision, stable, "", replicas, 0, 0, "", startMillis);
+        return new ServiceStatus(
+                revision, stable, "", replicas, 0, 0, "", startMillis, Canary.NONE);
     }
 
     /// {@return the status after one more failure: the first is replaced at once, further ones
@@ -252,31 +234,17 @@ public record ServiceStatus(
     public ServiceStatus failed(long at, String why) {
         long pauseMillis =
                 failures == 0 ? 0 : Math.min(300_000, 1_000L << Math.min(failures - 1, 10));
-        return new ServiceStatus(
-                target,
-                stable,
-                rolloutError,
-                replicas,
-                failures + 1,
-                at + pauseMillis,
-                why,
-                startMillis,
-                canary);
+        return ServiceStatusBuilder.builder(this)
+                .failures(failures + 1)
+                .retryAt(at + pauseMillis)
+                .lastError(why)
+                .build();
     }
 
-    /// Part of the state's digest, so an absent canary is left out.
     @Override
     public String toString() {
-        return "ServiceStatus[target=%s, stable=%s, rolloutError=%s, replicas=%s, failures=%s, retryAt=%s, lastError=%s, startMillis=%s%s]"
-                .formatted(
-                        target,
-                        stable,
-                        rolloutError,
-                        replicas,
-                        failures,
-                        retryAt,
-                        lastError,
-                        startMillis,
-                        canary.active() ? ", canary=" + canary : "");
+        return new DigestText(this, ServiceStatusBuilder.stream(this), "canary")
+                .hideIf("canary", !canary.active())
+                .toString();
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 /// @param access who may use the cluster
 /// @param featureLevel what all controllers understand, see [FeatureLevel]
 /// @param resources those of every kind without a component of its own, by kind and then by key
+@RecordBuilder
 public record StateImage(
         long appliedIndex,
         long lastAt,
@@ -195,30 +197,11 @@ public record StateImage(
     }
 
     private StateImage movedOn(long jobNumbers, long epochs, List<Resource> others) {
-        return new StateImage(
-                appliedIndex,
-                lastAt,
-                nextJobId + jobNumbers,
-                nextEpoch + epochs,
-                nextNodeId,
-                nextFaultId,
-                jobs,
-                nodes,
-                queues,
-                faults,
-                keys,
-                finished,
-                policy,
-                generator,
-                schedules,
-                usage,
-                powerBudgets,
-                forgotten,
-                reservations,
-                reliability,
-                access,
-                featureLevel,
-                others);
+        return StateImageBuilder.builder(this)
+                .nextJobId(nextJobId + jobNumbers)
+                .nextEpoch(nextEpoch + epochs)
+                .resources(others)
+                .build();
     }
 
     /// {@return what planning looks at: the same without the programs and environments of jobs,
@@ -267,30 +250,7 @@ public record StateImage(
     }
 
     private StateImage with(List<JobImage> others, AccessImage access) {
-        return new StateImage(
-                appliedIndex,
-                lastAt,
-                nextJobId,
-                nextEpoch,
-                nextNodeId,
-                nextFaultId,
-                others,
-                nodes,
-                queues,
-                faults,
-                keys,
-                finished,
-                policy,
-                generator,
-                schedules,
-                usage,
-                powerBudgets,
-                forgotten,
-                reservations,
-                reliability,
-                access,
-                featureLevel,
-                resources);
+        return StateImageBuilder.builder(this).jobs(others).access(access).build();
     }
 
     private static JobSpec forPlanning(JobSpec job) {

@@ -1,6 +1,8 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.cost.WaitFor;
+import io.stoker.model.digest.DigestText;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -12,6 +14,7 @@ import java.util.Locale;
 /// @param expectedMillis how long a run is expected to take, 0 when nobody said
 /// @param admission whether the deadline is to be promised
 /// @param waitFor the hours by which `beginAt` is chosen at submission
+@RecordBuilder
 public record TimeRules(
         long limitMillis,
         long deadlineAt,
@@ -61,17 +64,17 @@ public record TimeRules(
 
     /// {@return the same with another wish for a promise}
     public TimeRules withAdmission(Admission value) {
-        return new TimeRules(limitMillis, deadlineAt, beginAt, expectedMillis, value, waitFor);
+        return TimeRulesBuilder.builder(this).admission(value).build();
     }
 
     public TimeRules withWaitFor(WaitFor value) {
-        return new TimeRules(limitMillis, deadlineAt, beginAt, expectedMillis, admission, value);
+        return TimeRulesBuilder.builder(this).waitFor(value).build();
     }
 
     /// {@return these rules with another limit, which also caps the expected run time}
     public TimeRules withLimitMillis(long value) {
         long expected = value == 0 ? expectedMillis : Math.min(expectedMillis, value);
-        return new TimeRules(value, deadlineAt, beginAt, expected, admission, waitFor);
+        return TimeRulesBuilder.builder(this).limitMillis(value).expectedMillis(expected).build();
     }
 
     /// {@return a limit as a job file writes it, such as `1h30m`} Stored refusals contain this
@@ -83,7 +86,7 @@ public record TimeRules(
     }
 
     public TimeRules withBeginAt(long value) {
-        return new TimeRules(limitMillis, deadlineAt, value, expectedMillis, admission, waitFor);
+        return TimeRulesBuilder.builder(this).beginAt(value).build();
     }
 
     /// {@return the expected run time, else the limit, else 0}
@@ -102,17 +105,10 @@ public record TimeRules(
         }
     }
 
-    /// The state's digest is made of this text, so what feature level 6 added shows only where it
-    /// is set.
     @Override
     public String toString() {
-        return "TimeRules[limitMillis=%s, deadlineAt=%s, beginAt=%s, expectedMillis=%s, admission=%s%s]"
-                .formatted(
-                        limitMillis,
-                        deadlineAt,
-                        beginAt,
-                        expectedMillis,
-                        admission,
-                        waitFor == WaitFor.NONE ? "" : ", waitFor=" + waitFor);
+        return new DigestText(this, TimeRulesBuilder.stream(this), "waitFor")
+                .hideIf("waitFor", waitFor == WaitFor.NONE)
+                .toString();
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /// Which workers of a gang must or should be near each other.
@@ -16,6 +17,7 @@ import java.util.Optional;
 /// @param apartKey names the group of jobs that keep apart; empty for none
 /// @param spares workers' worth of free room that is kept for the gang in its domain, to replace
 ///   failed nodes in one step
+@RecordBuilder
 public record TopologyRules(
         Optional<Level> required,
         Optional<Level> preferred,
@@ -141,72 +143,56 @@ public record TopologyRules(
         return toBuilder().spares(value).build();
     }
 
-    /// Collects the parts of a [TopologyRules]. Mutable, for one thread.
+    /// The released builder. Newer components are set with [TopologyRulesBuilder].
     public static final class Builder {
-        private Optional<Level> required;
-        private Optional<Level> preferred;
-        private long preferredForMillis;
-        private int segmentWorkers;
-        private Level segmentLevel;
-        private Optional<Level> exclusive;
-        private Level apartLevel;
-        private String apartKey;
-        private int spares;
+        private final TopologyRulesBuilder all;
 
         private Builder(TopologyRules from) {
-            required = from.required;
-            preferred = from.preferred;
-            preferredForMillis = from.preferredForMillis;
-            segmentWorkers = from.segmentWorkers;
-            segmentLevel = from.segmentLevel;
-            exclusive = from.exclusive;
-            apartLevel = from.apartLevel;
-            apartKey = from.apartKey;
-            spares = from.spares;
+            all = TopologyRulesBuilder.builder(from);
         }
 
         public Builder required(Optional<Level> value) {
-            required = value;
+            all.required(value);
             return this;
         }
 
         public Builder preferred(Optional<Level> value) {
-            preferred = value;
+            all.preferred(value);
             return this;
         }
 
         public Builder preferredForMillis(long value) {
-            preferredForMillis = value;
+            all.preferredForMillis(value);
             return this;
         }
 
         public Builder segmentWorkers(int value) {
-            segmentWorkers = value;
+            all.segmentWorkers(value);
             return this;
         }
 
         public Builder segmentLevel(Level value) {
-            segmentLevel = value;
+            all.segmentLevel(value);
             return this;
         }
 
         public Builder exclusive(Optional<Level> value) {
-            exclusive = value;
+            all.exclusive(value);
             return this;
         }
 
         public Builder apartLevel(Level value) {
-            apartLevel = value;
+            all.apartLevel(value);
             return this;
         }
 
         public Builder apartKey(String value) {
-            apartKey = value;
+            all.apartKey(value);
             return this;
         }
 
         public Builder spares(int value) {
-            spares = value;
+            all.spares(value);
             return this;
         }
 
@@ -214,16 +200,7 @@ public record TopologyRules(
         ///
         /// @throws IllegalArgumentException when a part is out of range or two contradict
         public TopologyRules build() {
-            return new TopologyRules(
-                    required,
-                    preferred,
-                    preferredForMillis,
-                    segmentWorkers,
-                    segmentLevel,
-                    exclusive,
-                    apartLevel,
-                    apartKey,
-                    spares);
+            return all.build();
         }
     }
 }

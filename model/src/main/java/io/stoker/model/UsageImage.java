@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
 import java.util.List;
 
 /// What a queue has used, as it stood when its holdings last changed.
@@ -11,6 +13,7 @@ import java.util.List;
 /// @param spentGpuMillis GPU-milliseconds held in the budget's window that `at` lies in, times
 ///   thousandths of a GPU
 /// @param spentMicroDollars the cost of what was held in the window of the budget in dollars
+@RecordBuilder
 public record UsageImage(
         String queue, long at, List<Long> averages, long spentGpuMillis, long spentMicroDollars) {
 
@@ -29,16 +32,8 @@ public record UsageImage(
         this(queue, at, averages, spentGpuMillis, 0);
     }
 
-    /// The state's digest is made of this text, so what feature level 6 added shows only where it
-    /// is set.
     @Override
     public String toString() {
-        return "UsageImage[queue=%s, at=%s, averages=%s, spentGpuMillis=%s%s]"
-                .formatted(
-                        queue,
-                        at,
-                        averages,
-                        spentGpuMillis,
-                        spentMicroDollars == 0 ? "" : ", spentMicroDollars=" + spentMicroDollars);
+        return new DigestText(this, UsageImageBuilder.stream(this), "spentMicroDollars").toString();
     }
 }

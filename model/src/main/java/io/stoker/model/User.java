@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -12,6 +14,7 @@ import java.util.stream.Stream;
 /// @param disabledBy the administrator who disabled the user; empty for an enabled one
 /// @param deleted a deleted user stays disabled, because an account or an issuer may still sign
 ///   them in
+@RecordBuilder
 public record User(
         String name,
         List<String> unixGroups,
@@ -69,19 +72,19 @@ public record User(
 
     public User withGroups(boolean ofIssuer, List<String> groups) {
         return ofIssuer
-                ? new User(name, unixGroups, groups, disabledBy, deleted)
-                : new User(name, groups, issuerGroups, disabledBy, deleted);
+                ? UserBuilder.builder(this).issuerGroups(groups).build()
+                : UserBuilder.builder(this).unixGroups(groups).build();
     }
 
     public User withDisabledBy(String by) {
-        return new User(name, unixGroups, issuerGroups, by);
+        return UserBuilder.builder(this).disabledBy(by).deleted(false).build();
     }
 
-    /// Part of the state's digest, so `deleted` is left out unless it is set.
     @Override
     public String toString() {
-        return "User[name=%s, unixGroups=%s, issuerGroups=%s, disabledBy=%s%s]"
-                .formatted(name, unixGroups, issuerGroups, disabledBy, deleted ? ", deleted" : "");
+        return new DigestText(this, UserBuilder.stream(this), "deleted")
+                .nameOnly("deleted")
+                .toString();
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
+
 /// How one worker ended.
 ///
 /// @param code exit code; 128 + n after signal n
@@ -7,6 +10,7 @@ package io.stoker.model;
 /// @param message one line for people, may be empty
 /// @param refused whether the node could not start the program for a reason that another node may
 ///   not have, such as a missing directory. Code and cause apply if no other node can start it
+@RecordBuilder
 public record WorkerExit(int code, Cause cause, String message, boolean refused) {
 
     /// Exit code 0.
@@ -28,13 +32,13 @@ public record WorkerExit(int code, Cause cause, String message, boolean refused)
 
     /// {@return this exit, marked as a refusal or not}
     public WorkerExit withRefused(boolean value) {
-        return new WorkerExit(code, cause, message, value);
+        return WorkerExitBuilder.builder(this).refused(value).build();
     }
 
-    /// Part of the state's digest, so an unset field of release 0.4.0 is left out.
     @Override
     public String toString() {
-        return "WorkerExit[code=%d, cause=%s, message=%s%s]"
-                .formatted(code, cause, message, refused ? ", refused" : "");
+        return new DigestText(this, WorkerExitBuilder.stream(this), "refused")
+                .nameOnly("refused")
+                .toString();
     }
 }

@@ -1,5 +1,7 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
 import java.util.Optional;
 
 /// One worker of an attempt, as it stood when the image was taken.
@@ -14,6 +16,7 @@ import java.util.Optional;
 /// @param leftAt when it left its gang, which shrank, 0 for a member
 /// @param bookedAt when its time was booked, if its charge changed or its exit was backdated; else
 ///   0
+@RecordBuilder
 public record WorkerImage(
         Allocation allocation,
         WorkerState state,
@@ -42,19 +45,8 @@ public record WorkerImage(
         return leftAt == 0;
     }
 
-    /// Goes into the state's digest, which earlier versions must agree with.
     @Override
     public String toString() {
-        return "WorkerImage[allocation=%s, state=%s, holding=%s, startedAt=%s, exitedAt=%s, exit=%s, joinedAt=%s, leftAt=%s%s]"
-                .formatted(
-                        allocation,
-                        state,
-                        holding,
-                        startedAt,
-                        exitedAt,
-                        exit,
-                        joinedAt,
-                        leftAt,
-                        bookedAt == 0 ? "" : ", bookedAt=" + bookedAt);
+        return new DigestText(this, WorkerImageBuilder.stream(this), "bookedAt").toString();
     }
 }

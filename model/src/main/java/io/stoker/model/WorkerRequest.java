@@ -1,5 +1,8 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
+
 /// What one worker needs from its node.
 ///
 /// @param gpus the GPUs
@@ -9,6 +12,7 @@ package io.stoker.model;
 /// @param scratchMib local scratch space in MiB
 /// @param powerWatts what each of its GPUs draws at most while it works, if it were all its own; 0
 ///   for what the GPU's type draws ([GpuPower])
+@RecordBuilder
 public record WorkerRequest(
         GpuRequest gpus,
         int cpuMilli,
@@ -77,43 +81,36 @@ public record WorkerRequest(
 
     /// {@return the same request for other GPUs}
     public WorkerRequest withGpus(GpuRequest value) {
-        return new WorkerRequest(
-                value, cpuMilli, memoryMib, networkMbps, scratchMib, powerWatts, named);
+        return WorkerRequestBuilder.builder(this).gpus(value).build();
     }
 
     /// {@return the same request with other CPU and memory}
     public WorkerRequest withHost(int newCpuMilli, long newMemoryMib) {
-        return new WorkerRequest(
-                gpus, newCpuMilli, newMemoryMib, networkMbps, scratchMib, powerWatts, named);
+        return WorkerRequestBuilder.builder(this)
+                .cpuMilli(newCpuMilli)
+                .memoryMib(newMemoryMib)
+                .build();
     }
 
     /// {@return the same request with other bandwidth and scratch space}
     public WorkerRequest withIo(int newNetworkMbps, long newScratchMib) {
-        return new WorkerRequest(
-                gpus, cpuMilli, memoryMib, newNetworkMbps, newScratchMib, powerWatts, named);
+        return WorkerRequestBuilder.builder(this)
+                .networkMbps(newNetworkMbps)
+                .scratchMib(newScratchMib)
+                .build();
     }
 
     /// {@return the same request with other watts a GPU}
     public WorkerRequest withPowerWatts(int value) {
-        return new WorkerRequest(gpus, cpuMilli, memoryMib, networkMbps, scratchMib, value, named);
+        return WorkerRequestBuilder.builder(this).powerWatts(value).build();
     }
 
     public WorkerRequest withNamed(NamedResources value) {
-        return new WorkerRequest(
-                gpus, cpuMilli, memoryMib, networkMbps, scratchMib, powerWatts, value);
+        return WorkerRequestBuilder.builder(this).named(value).build();
     }
 
-    /// Goes into the state's digest, which earlier versions must agree with.
     @Override
     public String toString() {
-        return "WorkerRequest[gpus=%s, cpuMilli=%s, memoryMib=%s, networkMbps=%s, scratchMib=%s, powerWatts=%s%s]"
-                .formatted(
-                        gpus,
-                        cpuMilli,
-                        memoryMib,
-                        networkMbps,
-                        scratchMib,
-                        powerWatts,
-                        named.isEmpty() ? "" : ", named=" + named);
+        return new DigestText(this, WorkerRequestBuilder.stream(this), "named").toString();
     }
 }

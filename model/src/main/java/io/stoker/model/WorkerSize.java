@@ -48,14 +48,11 @@ public record WorkerSize(int cpuMilli, long memoryMib, int gpuMilli) {
         return job.withWorker(
                 shares
                         ? worker.withGpus(
-                                new GpuRequest(
-                                        1,
-                                        gpuMilli,
-                                        gpus.memoryMib(),
-                                        gpus.types(),
-                                        gpus.anyOrder(),
-                                        gpus.isolation(),
-                                        ""))
+                                GpuRequestBuilder.builder(gpus)
+                                        .count(1)
+                                        .milliEach(gpuMilli)
+                                        .mig("")
+                                        .build())
                         : worker);
     }
 

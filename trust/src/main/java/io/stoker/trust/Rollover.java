@@ -70,22 +70,19 @@ final class Rollover {
                 return trust;
             }
         }
-        return new Trust(
-                next,
-                trust.revocations(),
-                trust.signedRevocations(),
-                told.stream().filter(one -> !signed(one, one)).limit(MAX_LINKS).toList());
+        return TrustBuilder.builder(trust)
+                .authorities(next)
+                .links(told.stream().filter(one -> !signed(one, one)).limit(MAX_LINKS).toList())
+                .build();
     }
 
     /// {@return the new trust with the link that a member's certificate needs} Of two rotations
     /// that began at once the later one wins, and a node may still hold a certificate of the other.
     static Trust keepingLinkOf(X509Certificate member, Trust before, Trust after) {
         Stream<X509Certificate> own = before.links().stream().filter(link -> signed(link, member));
-        return new Trust(
-                after.authorities(),
-                after.revocations(),
-                after.signedRevocations(),
-                Stream.concat(after.links().stream(), own).distinct().toList());
+        return TrustBuilder.builder(after)
+                .links(Stream.concat(after.links().stream(), own).distinct().toList())
+                .build();
     }
 
     private static List<X509Certificate> authorityCertificates(List<X509Certificate> presented) {

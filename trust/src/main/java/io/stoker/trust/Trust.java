@@ -1,5 +1,6 @@
 package io.stoker.trust;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
 /// @param revocations what it took back
 /// @param signedRevocations the same as text that others believe
 /// @param links see [Rollover]
+@RecordBuilder
 public record Trust(
         List<X509Certificate> authorities,
         Revocations revocations,

@@ -1,5 +1,6 @@
 package io.stoker.agent.core;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.agent.core.AgentAction.Level;
 import io.stoker.agent.core.AgentAction.Message;
 import io.stoker.agent.core.WitnessRequests.Need;
@@ -23,6 +24,7 @@ public final class AgentCore {
     /// @param mostReconnectMillis longest such pause
     /// @param resendMillis silence after which a report is sent again
     /// @param answerMillis longest wait for the answer to a registration
+    @RecordBuilder
     public record Settings(
             long heartbeatMillis,
             long leaseMillis,

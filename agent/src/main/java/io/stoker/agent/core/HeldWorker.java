@@ -128,7 +128,8 @@ final class HeldWorker {
         return stopCause
                 .filter(cause -> exit.cause() != Cause.OUT_OF_MEMORY)
                 .map(cause ->
-                        new WorkerExit(exit.code(), cause, stopMessage.orElse(exit.message())))
+                        new WorkerExit(
+                                exit.code(), cause, stopMessage.orElse(exit.message()), false))
                 .orElse(exit);
     }
 

@@ -50,7 +50,14 @@ final class GpuSlots {
                     i,
                     i < known.size()
                             ? known.get(i)
-                            : new GpuSpec("unknown-" + i, peer.type(), peer.memoryMib(), false));
+                            : new GpuSpec(
+                                    "unknown-" + i,
+                                    peer.type(),
+                                    peer.memoryMib(),
+                                    false,
+                                    Isolation.NONE,
+                                    List.of(),
+                                    ""));
         }
         return List.copyOf(slots.values());
     }

@@ -10,6 +10,7 @@ import io.stoker.agent.machine.Baseline;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.health.Finding;
 import io.stoker.model.health.GpuSample;
+import io.stoker.model.health.GpuSampleCountersBuilder;
 import io.stoker.model.health.NodeCheck;
 import io.stoker.model.health.NodeDetector;
 import io.stoker.model.reason.DrainSource;
@@ -251,12 +252,6 @@ public final class GpuJudge {
                 status.limitCelsius(),
                 reading.powerWatts(),
                 memory,
-                new GpuSample.Counters(
-                        counted.correctedErrors(),
-                        counted.remappedRows(),
-                        counted.nvlinkErrors(),
-                        counted.nvlinksUp(),
-                        foreign,
-                        counted.throttled()));
+                GpuSampleCountersBuilder.builder(counted).foreignProcesses(foreign).build());
     }
 }

@@ -2,6 +2,7 @@ package io.stoker.agent.launch;
 
 import io.stoker.model.LaunchRules;
 import io.stoker.model.Order;
+import io.stoker.model.OrderGangBuilder;
 import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -46,8 +47,7 @@ public final class MasterPort {
         }
         for (int port = gang.masterPort() + 1; port <= LAST_PORT; port++) {
             if (free(port)) {
-                return order.withGang(
-                        new Order.Gang(gang.nodes(), gang.masterAddress(), port, gang.ranks()));
+                return order.withGang(OrderGangBuilder.builder(gang).masterPort(port).build());
             }
         }
         throw new Taken(gang.masterPort());

@@ -11,6 +11,7 @@ import io.stoker.agent.workdir.StartMarker;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.Cause;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.WorkerExitBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -91,14 +92,14 @@ final class Ends {
             WorkerExit exit =
                     explain(code.get(), killedInContainer || cell.oomKilled(), spec.memoryMib());
             if (SetupCache.unfinished(directory)) {
-                return new WorkerExit(exit.code(), exit.cause(), "setup: " + exit.message());
+                return WorkerExitBuilder.builder(exit).message("setup: " + exit.message()).build();
             }
             if (exit.cause() == Cause.USER_ERROR && cell.forksRefused()) {
-                return new WorkerExit(
-                        exit.code(),
-                        exit.cause(),
-                        exit.message()
-                                + "; the kernel refused it more processes and threads, see nodeProcesses");
+                return WorkerExitBuilder.builder(exit)
+                        .message(
+                                exit.message()
+                                        + "; the kernel refused it more processes and threads, see nodeProcesses")
+                        .build();
             }
             return exit.cause() == Cause.USER_ERROR
                     ? MemoryWords.in(directory.log())
@@ -129,10 +130,9 @@ final class Ends {
         return spec.workingDirectory().startsWith("/")
                         || !MISSING_FILE.matcher(MemoryWords.tail(directory.log())).find()
                 ? exit
-                : new WorkerExit(
-                        exit.code(),
-                        exit.cause(),
-                        exit.message() + "; a file is missing: " + Program.FILES_HINT);
+                : WorkerExitBuilder.builder(exit)
+                        .message(exit.message() + "; a file is missing: " + Program.FILES_HINT)
+                        .build();
     }
 
     /// {@return the end that a code means}

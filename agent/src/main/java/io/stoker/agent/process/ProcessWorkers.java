@@ -36,6 +36,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.Order;
 import io.stoker.model.SaveReason;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.WorkerExitBuilder;
 import io.stoker.model.edge.Periodic;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -250,7 +251,10 @@ public final class ProcessWorkers implements AutoCloseable {
         // On a full disk, any step of a start can fail in a way that looks like the job's fault.
         boolean full = !DiskSpace.of(directories.workers()).lacks(false).isEmpty();
         listener.down(
-                key, full ? new WorkerExit(exit.code(), Cause.NODE, exit.message(), true) : exit);
+                key,
+                full
+                        ? WorkerExitBuilder.builder(exit).cause(Cause.NODE).refused(true).build()
+                        : exit);
     }
 
     /// Releases what a start has taken. It can be repeated.

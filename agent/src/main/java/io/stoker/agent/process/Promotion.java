@@ -5,6 +5,7 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.device.WorkerGpus;
 import io.stoker.agent.launch.HostFile;
 import io.stoker.agent.launch.LongVariables;
+import io.stoker.agent.os.ProcessMemory;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.sandbox.ApiToken;
 import io.stoker.agent.sandbox.WorkerEnvironment;
@@ -96,7 +97,13 @@ record Promotion(WorkerLaunch launch, Order.StartWorker spare, LiveWorker progra
         directory.explain("it takes over the program of a warm spare");
         start.commit();
         AtomicFile.of(file(directory)).write(text(variables, order));
-        return new LiveWorker(directory, program.spec(), cell, program.shim(), program.child());
+        return new LiveWorker(
+                directory,
+                program.spec(),
+                cell,
+                program.shim(),
+                program.child(),
+                new ProcessMemory());
     }
 
     /// An import may start a process meanwhile, which the next round finds.

@@ -130,7 +130,8 @@ public final class WarmSpares {
                                 key.epoch(),
                                 order.allocation().withRank(key.rank()),
                                 order.spec().withEnvironment(variables),
-                                alone));
+                                alone,
+                                Order.Recovery.NONE));
         spares.add(spare);
         files.whenComplete((_, _) ->
                 Thread.ofPlatform().daemon().name("stoker-spare").start(() -> start(spare)));

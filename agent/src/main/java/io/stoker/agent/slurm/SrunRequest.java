@@ -1,5 +1,6 @@
 package io.stoker.agent.slurm;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.agent.launch.MpiLaunchers;
 import io.stoker.model.HostList;
 import io.stoker.model.LaunchRules;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 /// @param files what they read and where they print
 /// @param limitMillis how long the step may run, 0 for as long as its job
 /// @param startsRanks whether its tasks are no ranks, but start the ranks of an MPI program
+@RecordBuilder
 record SrunRequest(
         List<String> argv,
         Map<Integer, List<Integer>> tasks,
@@ -338,20 +340,7 @@ record SrunRequest(
     SrunRequest on(List<Integer> workers) {
         Map<Integer, List<Integer>> moved = new TreeMap<>();
         tasks.values().forEach(numbers -> moved.put(workers.get(moved.size()), numbers));
-        return new SrunRequest(
-                argv,
-                moved,
-                gpus,
-                cpusPerTask,
-                tasksPerNode,
-                endsTogether,
-                label,
-                unbuffered,
-                export,
-                directory,
-                files,
-                limitMillis,
-                startsRanks);
+        return SrunRequestBuilder.builder(this).tasks(moved).build();
     }
 
     /// {@return the number of `--nodes`; of a range, as many as are usable}

@@ -1,5 +1,6 @@
 package io.stoker.api.job;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.Timestamp;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
         "A job. In lists and on the stream it has at most 16 names in `status.nodes`,"
                 + " and no workers, attempts, checkpoints or progress, unless `fields` names "
                 + "`status.workers` or `status.attempts`.")
+@RecordBuilder
 public record Job(
         String apiVersion,
         String kind,
@@ -29,7 +31,7 @@ public record Job(
     }
 
     public Job withWarnings(List<String> all) {
-        return new Job(apiVersion, kind, metadata, spec, status, all.isEmpty() ? null : all);
+        return JobBuilder.builder(this).warnings(all.isEmpty() ? null : all).build();
     }
 
     public record Metadata(

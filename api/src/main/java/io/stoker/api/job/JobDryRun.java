@@ -1,5 +1,6 @@
 package io.stoker.api.job;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.api.cost.CostEstimate;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Omitted;
@@ -8,6 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 @Doc("A job file that was checked and not submitted.")
+@RecordBuilder
 public record JobDryRun(
         String apiVersion,
         String kind,
@@ -28,8 +30,7 @@ public record JobDryRun(
     }
 
     public JobDryRun withWarnings(List<String> all) {
-        return new JobDryRun(
-                apiVersion, kind, metadata, spec, dryRun, cost, all.isEmpty() ? null : all);
+        return JobDryRunBuilder.builder(this).warnings(all.isEmpty() ? null : all).build();
     }
 
     public record Metadata(

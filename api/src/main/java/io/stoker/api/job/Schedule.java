@@ -1,5 +1,6 @@
 package io.stoker.api.job;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.api.NamedMetadata;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Omitted;
@@ -9,6 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 @Doc("A job that runs by a cron rule.")
+@RecordBuilder
 public record Schedule(
         String apiVersion,
         String kind,
@@ -32,15 +34,7 @@ public record Schedule(
     }
 
     public Schedule withWarnings(List<String> all) {
-        return new Schedule(
-                apiVersion,
-                kind,
-                metadata,
-                spec,
-                status,
-                replaced,
-                dryRun,
-                all.isEmpty() ? null : all);
+        return ScheduleBuilder.builder(this).warnings(all.isEmpty() ? null : all).build();
     }
 
     public record Spec(

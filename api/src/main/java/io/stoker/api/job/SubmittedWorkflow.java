@@ -1,5 +1,6 @@
 package io.stoker.api.job;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.api.schema.Doc;
 import io.stoker.api.schema.Omitted;
 import io.stoker.api.schema.SchemaName;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 @Doc("The jobs of a workflow.")
 @SchemaName("Workflow")
+@RecordBuilder
 public record SubmittedWorkflow(
         String apiVersion,
         String kind,
@@ -27,8 +29,7 @@ public record SubmittedWorkflow(
     }
 
     public SubmittedWorkflow withWarnings(List<String> all) {
-        return new SubmittedWorkflow(
-                apiVersion, kind, metadata, jobs, dryRun, all.isEmpty() ? null : all);
+        return SubmittedWorkflowBuilder.builder(this).warnings(all.isEmpty() ? null : all).build();
     }
 
     public record Metadata(String name) {}

@@ -1,5 +1,6 @@
 package io.stoker.api.service;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.api.NamedMetadata;
 import io.stoker.api.job.JobSpecification;
 import io.stoker.api.job.SizeRecommendation;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 @Doc("Replicas of one job that answer requests.")
 @SchemaName("Service")
+@RecordBuilder
 public record InferenceService(
         String apiVersion,
         String kind,
@@ -36,15 +38,7 @@ public record InferenceService(
     }
 
     public InferenceService withWarnings(List<String> all) {
-        return new InferenceService(
-                apiVersion,
-                kind,
-                metadata,
-                spec,
-                status,
-                replaced,
-                dryRun,
-                all.isEmpty() ? null : all);
+        return InferenceServiceBuilder.builder(this).warnings(all.isEmpty() ? null : all).build();
     }
 
     public record Spec(

@@ -74,7 +74,8 @@ enum Asked {
                                 gpu.memoryMib(),
                                 true,
                                 Isolation.HARDWARE,
-                                List.of()))
+                                List.of(),
+                                gpu.variant()))
                 .toList();
     }
 }

@@ -13,12 +13,14 @@ import io.stoker.control.service.ServiceLoop;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
 import io.stoker.model.RouteRules;
+import io.stoker.model.RouteRulesBuilder;
 import io.stoker.model.ScalingRules;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceSpec;
 import io.stoker.model.ServiceStatus.Replica;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.route.RouteOptions;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -113,18 +115,12 @@ record ServiceSteps(Client client, Service service) {
                                         86_400_000,
                                         Optional.empty()))
                         .withRoute(
-                                new RouteRules(
-                                        route.balance(),
-                                        route.retries(),
-                                        0,
-                                        0,
-                                        1,
-                                        route.queueSize(),
-                                        route.queueTimeoutMillis(),
-                                        route.firstByteTimeoutMillis(),
-                                        route.idleTimeoutMillis(),
-                                        route.maxBodyBytes(),
-                                        route.models())));
+                                RouteRulesBuilder.builder(route)
+                                        .rateLimit(0)
+                                        .tokenRateLimit(0)
+                                        .maxConcurrency(1)
+                                        .options(RouteOptions.DEFAULT)
+                                        .build()));
     }
 
     /// Another user tries to take the model name of each revision.

@@ -56,7 +56,13 @@ final class SetUpSteps {
                                         gpu.mig()
                                                 ? gpu
                                                 : new GpuSpec(
-                                                        "", gpu.type(), gpu.memoryMib(), false)));
+                                                        "",
+                                                        gpu.type(),
+                                                        gpu.memoryMib(),
+                                                        false,
+                                                        Isolation.NONE,
+                                                        List.of(),
+                                                        "")));
             }
             if (step.word(0).equals("plan-on-demand")) {
                 config = ON_DEMAND;
@@ -95,7 +101,14 @@ final class SetUpSteps {
                             gpu ->
                                     gpu.mig()
                                             ? gpu
-                                            : new GpuSpec("", gpu.type(), 2_048, gpu.virtual()));
+                                            : new GpuSpec(
+                                                    "",
+                                                    gpu.type(),
+                                                    2_048,
+                                                    gpu.virtual(),
+                                                    Isolation.NONE,
+                                                    List.of(),
+                                                    ""));
             case "islands" ->
                     KubeNodes.is(node)
                             ? node

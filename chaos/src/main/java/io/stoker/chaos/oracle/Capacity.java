@@ -1,5 +1,6 @@
 package io.stoker.chaos.oracle;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
 /// @param holders the workers that count
 /// @param added nodes that count as up and empty
 /// @param excluded names of nodes that may not be used
+@RecordBuilder
 public record Capacity(
         ClusterState state,
         long now,
@@ -55,24 +57,21 @@ public record Capacity(
     }
 
     public Capacity without(Predicate<Job> stopped) {
-        return new Capacity(
-                state,
-                now,
-                holders.stream().filter(one -> !stopped.test(one.job())).toList(),
-                added,
-                excluded);
+        return CapacityBuilder.builder(this)
+                .holders(holders.stream().filter(one -> !stopped.test(one.job())).toList())
+                .build();
     }
 
     public Capacity at(long time) {
-        return new Capacity(state, time, holders, added, excluded);
+        return CapacityBuilder.builder(this).now(time).build();
     }
 
     public Capacity adding(List<NodeSpec> nodes) {
-        return new Capacity(state, now, holders, nodes, excluded);
+        return CapacityBuilder.builder(this).added(nodes).build();
     }
 
     public Capacity excluding(Collection<String> nodes) {
-        return new Capacity(state, now, holders, added, nodes);
+        return CapacityBuilder.builder(this).excluded(nodes).build();
     }
 
     public List<Job> waiting() {

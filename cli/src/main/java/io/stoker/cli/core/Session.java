@@ -1,5 +1,6 @@
 package io.stoker.cli.core;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.Map;
 /// @param environment the process's environment variables
 /// @param properties the JVM's system properties that the launcher set
 /// @param workingDirectory where relative paths begin
+@RecordBuilder
 public record Session(
         InputStream in,
         PrintStream out,
@@ -28,20 +30,15 @@ public record Session(
 
     /// {@return the same session without colour}
     public Session withoutColour() {
-        return new Session(
-                in, out, err, terminal.plain(), environment, properties, workingDirectory);
+        return SessionBuilder.builder(this).terminal(terminal.plain()).build();
     }
 
     /// {@return the same session, in which printed text cannot control the terminal}
     Session safe() {
-        return new Session(
-                in,
-                new SafeOutput(rawOut(), terminal.outColour()),
-                new SafeOutput(rawErr(), terminal.errColour()),
-                terminal,
-                environment,
-                properties,
-                workingDirectory);
+        return SessionBuilder.builder(this)
+                .out(new SafeOutput(rawOut(), terminal.outColour()))
+                .err(new SafeOutput(rawErr(), terminal.errColour()))
+                .build();
     }
 
     /// {@return standard output without that protection, for a job's own log}

@@ -5,6 +5,7 @@ import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.client.wire.Transport;
+import io.stoker.client.wire.TransportRequestBuilder;
 import io.stoker.model.edge.AtomicFile;
 import java.io.IOException;
 import java.net.URI;
@@ -61,13 +62,7 @@ final class RenewingTransport implements Transport {
     private static Request with(String token, Request request) {
         Map<String, String> headers = new LinkedHashMap<>(request.headers());
         headers.put(HEADER, "Bearer " + token);
-        return new Request(
-                request.method(),
-                request.pathAndQuery(),
-                headers,
-                request.body(),
-                request.headerMillis(),
-                request.bodyMillis());
+        return TransportRequestBuilder.builder(request).headers(headers).build();
     }
 
     /// Issuers may end a sign-in whose refresh token is used twice, so one command renews it and

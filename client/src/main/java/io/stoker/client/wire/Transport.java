@@ -1,5 +1,6 @@
 package io.stoker.client.wire;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +20,7 @@ public interface Transport {
     /// @param pathAndQuery starts with `/`
     /// @param headerMillis timeout for the answer's headers
     /// @param bodyMillis timeout for each read of the body
+    @RecordBuilder
     record Request(
             String method,
             String pathAndQuery,

@@ -3,13 +3,15 @@ package io.stoker.control.advice;
 import io.stoker.control.decide.JobAdmission;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.ArrayTask;
-import io.stoker.model.ElasticRules;
+import io.stoker.model.ArrayTaskBuilder;
+import io.stoker.model.ElasticRulesBuilder;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PriorityClass;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.TimeRules;
+import io.stoker.model.TimeRulesBuilder;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.WorkerRetries;
@@ -97,14 +99,7 @@ final class Variants {
     private static void throttle(JobSpec spec, List<Change> changes) {
         if (spec.task().isPresent() && spec.task().get().throttle() > 0) {
             ArrayTask task = spec.task().get();
-            ArrayTask free =
-                    new ArrayTask(
-                            task.arrayId(),
-                            task.index(),
-                            task.count(),
-                            task.least(),
-                            task.most(),
-                            0);
+            ArrayTask free = ArrayTaskBuilder.builder(task).throttle(0).build();
             changes.add(
                     new Change(
                             "array",
@@ -195,12 +190,10 @@ final class Variants {
                             "elastic.min",
                             "1",
                             spec.withElastic(
-                                    new ElasticRules(
-                                            1,
-                                            spec.elastic().maxWorkers(),
-                                            1,
-                                            spec.elastic().pauseMillis(),
-                                            spec.elastic().wantedWorkers()))));
+                                    ElasticRulesBuilder.builder(spec.elastic())
+                                            .minWorkers(1)
+                                            .step(1)
+                                            .build())));
         }
     }
 
@@ -235,8 +228,10 @@ final class Variants {
                             "time.limit",
                             "%ds".formatted(limit / 1_000),
                             spec.withTime(
-                                    new TimeRules(
-                                            limit, time.deadlineAt(), time.beginAt(), limit))));
+                                    TimeRulesBuilder.builder(time)
+                                            .limitMillis(limit)
+                                            .expectedMillis(limit)
+                                            .build())));
         }
     }
 

@@ -4,6 +4,7 @@ import io.stoker.control.bounds.Limits;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.UsageTable;
 import io.stoker.model.AccessToken;
+import io.stoker.model.AccessTokenBuilder;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.Rejection;
@@ -86,17 +87,7 @@ final class AccessDecisions {
         }
         events.add(
                 new Event.KeyChanged(
-                        new AccessToken(
-                                key.id(),
-                                key.hash(),
-                                key.user(),
-                                key.role(),
-                                key.queues(),
-                                key.note(),
-                                key.createdAt(),
-                                key.expiresAt(),
-                                c.scope()),
-                        c.by()));
+                        AccessTokenBuilder.builder(key).scope(c.scope()).build(), c.by()));
         return Decision.done(events, 0);
     }
 

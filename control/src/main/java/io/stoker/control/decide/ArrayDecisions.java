@@ -52,7 +52,12 @@ public final class ArrayDecisions {
         var events = new ArrayList<Event>(decision.events().size() + 1);
         events.add(new Event.TaskDiverged(jobId, array.id(), false));
         events.addAll(decision.events());
-        return new Decision(events, decision.rejection(), decision.subject(), decision.replayed());
+        return new Decision(
+                events,
+                decision.rejection(),
+                decision.subject(),
+                decision.replayed(),
+                decision.refused());
     }
 
     /// {@return the refusal of conditions by index on what has no such indices}

@@ -14,6 +14,7 @@ import io.stoker.model.NodeTestStatus.Result;
 import io.stoker.model.NodeTestStatus.Run;
 import io.stoker.model.NodeTestStatus.State;
 import io.stoker.model.NodeTestStatus.Trigger;
+import io.stoker.model.NodeTestStatusRunBuilder;
 import io.stoker.model.Rejection;
 import java.util.ArrayList;
 import java.util.List;
@@ -183,10 +184,8 @@ final class NodeTestDecisions {
                         test.group() == 0
                                 ? test.withResult(result).withState(verdict, c.problem())
                                 : test.withRun(
-                                        new Run(
-                                                run.number(),
-                                                run.peer(),
-                                                run.rank(),
-                                                Optional.of(result)))));
+                                        NodeTestStatusRunBuilder.builder(run)
+                                                .reported(Optional.of(result))
+                                                .build())));
     }
 }

@@ -6,6 +6,7 @@ import io.stoker.model.Event;
 import io.stoker.model.Rejection;
 import io.stoker.model.Service;
 import io.stoker.model.Service.Revision;
+import io.stoker.model.ServiceBuilder;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.ServiceSpec;
@@ -26,16 +27,13 @@ record RevisionDecisions(ClusterState state, Service service, long at, String by
         ServiceStatus status = after.status();
         boolean begins = status.target() != service.status().target() && status.canGoBack();
         return begins || status.canary().active()
-                ? new Service(
-                        spec,
-                        after.version(),
-                        after.revisions(),
-                        after.desired(),
-                        after.decisions(),
-                        status.withCanary(
-                                status.canary().withPercent(spec.rollout().canaryPercent())),
-                        after.keptOwner(),
-                        after.scaledDownBy())
+                ? ServiceBuilder.builder(after)
+                        .spec(spec)
+                        .status(
+                                status.withCanary(
+                                        status.canary()
+                                                .withPercent(spec.rollout().canaryPercent())))
+                        .build()
                 : after;
     }
 
@@ -90,15 +88,12 @@ record RevisionDecisions(ClusterState state, Service service, long at, String by
                         .limit(Math.max(0, revisions.size() - REVISIONS_KEPT))
                         .toList());
         String keptOwner = shared && !owner.equals(spec.template().job().user()) ? owner : "";
-        return new Service(
-                        spec,
-                        service.version(),
-                        revisions,
-                        service.desired(),
-                        service.decisions(),
-                        status,
-                        keptOwner,
-                        service.scaledDownBy())
+        return ServiceBuilder.builder(service)
+                .spec(spec)
+                .revisions(revisions)
+                .status(status)
+                .keptOwner(keptOwner)
+                .build()
                 .scaled(
                         at,
                         service.desired(),

@@ -98,7 +98,8 @@ public final class ScheduleDecisions {
         }
         var events = new ArrayList<>(made.events());
         events.add(new Event.ScheduleRan(c.name(), c.dueAt(), made.subject(), nextAt));
-        return new Decision(List.copyOf(events), made.rejection(), made.subject(), false);
+        return new Decision(
+                List.copyOf(events), made.rejection(), made.subject(), false, made.refused());
     }
 
     private static Decision skipped(Command.RunSchedule c, long nextAt, boolean waits, String why) {

@@ -8,6 +8,7 @@ import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.ScalingRules;
 import io.stoker.model.Service;
+import io.stoker.model.ServiceBuilder;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.ServiceSpec;
@@ -170,15 +171,9 @@ final class ServiceDecisions {
                     new Rejection.ServiceRefused(String.valueOf(invalid.getMessage())));
         }
         Service after =
-                new Service(
-                                service.spec().withScaling(rules),
-                                service.version(),
-                                service.revisions(),
-                                service.desired(),
-                                service.decisions(),
-                                service.status(),
-                                service.keptOwner(),
-                                service.scaledDownBy())
+                ServiceBuilder.builder(service)
+                        .spec(service.spec().withScaling(rules))
+                        .build()
                         .scaled(
                                 c.at(),
                                 service.desired(),

@@ -8,6 +8,7 @@ import io.stoker.model.Event;
 import io.stoker.model.key.BudgetPeriod;
 import io.stoker.model.key.TokenCount;
 import io.stoker.model.key.UsageLabels;
+import io.stoker.model.key.UsageLabelsBuilder;
 import io.stoker.model.key.UsageRow;
 import io.stoker.model.usage.UsageEntry;
 import io.stoker.model.usage.UsageEntry.Account;
@@ -81,14 +82,7 @@ final class UsageDecisions {
             users.add(labels.user());
             return account;
         }
-        var rest =
-                new UsageLabels(
-                        labels.service(),
-                        labels.queue(),
-                        labels.owner(),
-                        labels.service(),
-                        labels.user(),
-                        "");
+        var rest = UsageLabelsBuilder.builder(labels).model(labels.service()).key("").build();
         return (Account) storedOr(new Account(rest, List.of()));
     }
 

@@ -7,6 +7,7 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.ReservationSpec;
+import io.stoker.model.ReservationSpecBuilder;
 import io.stoker.model.SecretEvent;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.User;
@@ -116,17 +117,7 @@ record UserDeletion(ClusterState state, UserCommand.DeleteUser command) {
         if (users.isEmpty() && spec.queues().isEmpty() && !spec.maintenance()) {
             return new Event.ReservationEnded(spec.name(), command.by());
         }
-        var changed =
-                new ReservationSpec(
-                        spec.name(),
-                        spec.maintenance(),
-                        spec.startAt(),
-                        spec.durationMillis(),
-                        spec.cron(),
-                        spec.place(),
-                        spec.queues(),
-                        users,
-                        spec.note());
+        var changed = ReservationSpecBuilder.builder(spec).users(users).build();
         return new Event.ReservationChanged(
                 new ReservationImage(changed, now.startAt(), now.open(), now.nodes()),
                 command.by());

@@ -12,6 +12,7 @@ import io.stoker.model.Replacement;
 import io.stoker.model.ReplacementEvent.ReplacementRequested;
 import io.stoker.model.Roster;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.WorkerExitBuilder;
 import io.stoker.model.WorkerRetries;
 import io.stoker.model.WorkerState;
 import io.stoker.model.recovery.Recovery;
@@ -84,11 +85,9 @@ public final class WorkerLoss {
             Optional<String> obstacle = loss.obstacle();
             if (obstacle.isPresent()) {
                 return Optional.of(
-                        new WorkerExit(
-                                exit.code(),
-                                exit.cause(),
-                                exit.message() + "; not replaced: " + obstacle.get(),
-                                exit.refused()));
+                        WorkerExitBuilder.builder(exit)
+                                .message(exit.message() + "; not replaced: " + obstacle.get())
+                                .build());
             }
             if (state.policy().recovers()) {
                 events.add(loss.choice());

@@ -1,5 +1,7 @@
 package io.stoker.control.forecast;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 /// How good estimates of starts were: each is compared with the start that followed.
 ///
 /// An estimate that is honest has four of five starts between its P10 and its P90, one of ten
@@ -20,6 +22,7 @@ package io.stoker.control.forecast;
 /// @param pinball10Millis sum of losses, ms
 /// @param pinball50Millis sum of losses, ms; half the absolute error of the median
 /// @param pinball90Millis sum of losses, ms
+@RecordBuilder
 public record Calibration(
         long starts,
         long open,
@@ -40,15 +43,7 @@ public record Calibration(
         if (estimate.p10At().isEmpty()
                 || estimate.p50At().isEmpty()
                 || estimate.p90At().isEmpty()) {
-            return new Calibration(
-                    starts,
-                    open + 1,
-                    before,
-                    byMedian,
-                    after,
-                    pinball10Millis,
-                    pinball50Millis,
-                    pinball90Millis);
+            return CalibrationBuilder.builder(this).open(open + 1).build();
         }
         long p10 = estimate.p10At().getAsLong();
         long p90 = estimate.p90At().getAsLong();

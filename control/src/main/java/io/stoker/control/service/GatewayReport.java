@@ -1,5 +1,6 @@
 package io.stoker.control.service;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 
 /// What one gateway tells the leader, about once a second and at once when a request has no replica
@@ -35,6 +36,7 @@ public record GatewayReport(
     /// @param engineMetric summed over the replicas; [#NO_METRIC] if none was read
     /// @param background the maximum of open background requests; 1 if some only waited. No other
     ///   count includes them
+    @RecordBuilder
     public record Load(
             String service,
             long millis,
@@ -48,16 +50,7 @@ public record GatewayReport(
         public static final double NO_METRIC = -1;
 
         public Load withEngineMetric(double value) {
-            return new Load(
-                    service,
-                    millis,
-                    requests,
-                    concurrency,
-                    queued,
-                    waiting,
-                    answers,
-                    value,
-                    background);
+            return GatewayReportLoadBuilder.builder(this).engineMetric(value).build();
         }
 
         public Load(

@@ -8,6 +8,7 @@ import io.stoker.control.state.Worker;
 import io.stoker.model.JobState;
 import io.stoker.model.ServiceStatus.Phase;
 import io.stoker.model.ServiceStatus.Replica;
+import io.stoker.model.ServiceStatusReplicaBuilder;
 import io.stoker.model.reason.ReplicaProblem;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +92,8 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
                             nodeId,
                             "",
                             now,
-                            "no probe has been reported yet");
+                            "no probe has been reported yet",
+                            ReplicaProblem.NONE);
             step.set(replica);
             step.note("replica %d starts", replica.jobId());
         }
@@ -167,15 +169,9 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
         }
         String readyMessage = staysReady ? replica.message() : "";
         Replica next =
-                new Replica(
-                                replica.jobId(),
-                                replica.revision(),
-                                replica.phase(),
-                                replica.epoch(),
-                                replica.nodeId(),
-                                address(replica, probe),
-                                replica.sinceAt(),
-                                "")
+                ServiceStatusReplicaBuilder.builder(replica)
+                        .address(address(replica, probe))
+                        .build()
                         .in(
                                 phase,
                                 step.now(),

@@ -6,6 +6,7 @@ import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceStatus;
 import io.stoker.model.ServiceStatus.Phase;
 import io.stoker.model.ServiceStatus.Replica;
+import io.stoker.model.ServiceStatusBuilder;
 import io.stoker.model.reason.ReplicaProblem;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,17 +110,7 @@ final class ServiceStep {
 
     void started(long millis) {
         long mean = status.startMillis() == 0 ? millis : (3 * status.startMillis() + millis) / 4;
-        status =
-                new ServiceStatus(
-                        status.target(),
-                        status.stable(),
-                        status.rolloutError(),
-                        List.of(),
-                        status.failures(),
-                        status.retryAt(),
-                        status.lastError(),
-                        mean,
-                        status.canary());
+        status = ServiceStatusBuilder.builder(status).replicas(List.of()).startMillis(mean).build();
     }
 
     void rollout(int target, int stable, String error) {
@@ -132,7 +123,8 @@ final class ServiceStep {
                         status.failures(),
                         status.retryAt(),
                         status.lastError(),
-                        status.startMillis());
+                        status.startMillis(),
+                        ServiceStatus.Canary.NONE);
     }
 
     /// Stops the rollout, and returns to the stable revision if there is one.

@@ -3,6 +3,7 @@ package io.stoker.control.state;
 import io.stoker.control.bounds.Invariant;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
+import io.stoker.model.FaultImageBuilder;
 import java.util.TreeMap;
 
 /// The open faults and the newest closed ones, by id.
@@ -36,14 +37,7 @@ final class FaultTable extends Table<Long, FaultImage> {
     void closed(ClusterState state, long at, Event.FaultClosed e) {
         FaultImage fault =
                 Invariant.present(get(e.faultId()), "fault %d is not known", e.faultId(), 0);
-        store(
-                new FaultImage(
-                        fault.id(),
-                        fault.nodeId(),
-                        fault.report(),
-                        fault.openedAt(),
-                        fault.quarantined(),
-                        at));
+        store(FaultImageBuilder.builder(fault).closedAt(at).build());
         state.faultHistories.closed(at, fault);
         NodeEvolver.refreshFaultyGpus(state, fault.nodeId());
     }

@@ -3,6 +3,7 @@ package io.stoker.control.state;
 import io.stoker.control.bounds.Invariant;
 import io.stoker.model.Event;
 import io.stoker.model.ScheduleImage;
+import io.stoker.model.ScheduleImageBuilder;
 import io.stoker.model.Subject;
 import io.stoker.model.feature.OperatorSetting;
 import java.util.ArrayList;
@@ -66,7 +67,9 @@ public final class ScheduleTable extends ResourceTable<String, ScheduleImage> {
         } else if (!e.waits()) {
             waiting = 0;
         }
-        put(e.name(), new ScheduleImage(old.spec(), e.nextAt(), waiting, old.runs()));
+        put(
+                e.name(),
+                ScheduleImageBuilder.builder(old).nextAt(e.nextAt()).waitingDueAt(waiting).build());
     }
 
     private ScheduleImage schedule(String name) {

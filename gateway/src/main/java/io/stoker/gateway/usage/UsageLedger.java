@@ -6,6 +6,7 @@ import io.stoker.model.key.BudgetPeriod;
 import io.stoker.model.key.TokenCount;
 import io.stoker.model.key.TokenScope;
 import io.stoker.model.key.UsageLabels;
+import io.stoker.model.key.UsageLabelsBuilder;
 import io.stoker.model.key.UsageRow;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,13 +39,7 @@ public final class UsageLedger {
                 pending.size() < MAX_EXACT_SUMS
                         ? new Slot(labels, Math.max(periodAt, dayAt))
                         : new Slot(
-                                new UsageLabels(
-                                        labels.service(),
-                                        labels.queue(),
-                                        labels.owner(),
-                                        labels.service(),
-                                        labels.user(),
-                                        labels.key()),
+                                UsageLabelsBuilder.builder(labels).model(labels.service()).build(),
                                 dayAt),
                 count,
                 TokenCount::plus);

@@ -13,6 +13,7 @@ import io.stoker.model.GpuSpec;
 import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Order;
+import io.stoker.model.OrderGangBuilder;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.ReplicaTemplate.Probe;
 import io.stoker.model.Workload;
@@ -144,11 +145,12 @@ final class PodManifest {
                 environment.portable(
                         call.order()
                                 .withGang(
-                                        new Order.Gang(
-                                                gang.nodes(),
-                                                call.master().isEmpty() ? ADDRESS : call.master(),
-                                                gang.masterPort(),
-                                                gang.ranks())),
+                                        OrderGangBuilder.builder(gang)
+                                                .masterAddress(
+                                                        call.master().isEmpty()
+                                                                ? ADDRESS
+                                                                : call.master())
+                                                .build()),
                         System.currentTimeMillis());
         variables.keySet().removeIf(name -> name.startsWith("STOKER_TOPOLOGY_"));
         variables.keySet().removeIf(DEVICE_VARIABLE.asMatchPredicate());

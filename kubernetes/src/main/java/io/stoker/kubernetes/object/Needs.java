@@ -1,5 +1,6 @@
 package io.stoker.kubernetes.object;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.TopologyRules;
 import java.util.List;
 
@@ -9,6 +10,7 @@ import java.util.List;
 /// @param queue empty when it names none
 /// @param selector conditions of a [io.stoker.model.NodeSelector] that must all hold
 /// @param problem what is wrong with its manifest; empty for nothing
+@RecordBuilder
 public record Needs(
         Member member,
         int index,
@@ -57,6 +59,7 @@ public record Needs(
     /// @param seeks the pods that its required affinity means
     /// @param spreads the pods that its required spread constraints count
     /// @param unschedulable the message of that condition from kube-scheduler; empty for none
+    @RecordBuilder
     public record Filters(
             String unsupported,
             boolean declaresNodes,
@@ -91,17 +94,6 @@ public record Needs(
     }
 
     public Needs with(Filters value) {
-        return new Needs(
-                member,
-                index,
-                queue,
-                priority,
-                neverPreempts,
-                limitMillis,
-                topology,
-                selector,
-                tolerations,
-                value,
-                problem);
+        return NeedsBuilder.builder(this).filters(value).build();
     }
 }

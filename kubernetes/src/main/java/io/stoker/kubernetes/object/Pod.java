@@ -1,5 +1,6 @@
 package io.stoker.kubernetes.object;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.WorkerExit;
 import java.util.Map;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.Optional;
 /// @param uid empty for a pod that Stoker is still making
 /// @param node empty until it is bound
 /// @param needs present while it waits for Stoker
+@RecordBuilder
 public record Pod(
         String namespace,
         String name,
@@ -73,59 +75,23 @@ public record Pod(
     }
 
     public Pod boundTo(String nodeName, Optional<Placement> as) {
-        return new Pod(
-                namespace,
-                name,
-                uid,
-                requests,
-                nodeName,
-                deleting,
-                Optional.empty(),
-                as,
-                status,
-                traits);
+        return PodBuilder.builder(this)
+                .node(nodeName)
+                .needs(Optional.empty())
+                .placement(as)
+                .build();
     }
 
     public Pod with(Needs newNeeds, Traits newTraits) {
-        return new Pod(
-                namespace,
-                name,
-                uid,
-                requests,
-                node,
-                deleting,
-                Optional.of(newNeeds),
-                placement,
-                status,
-                newTraits);
+        return PodBuilder.builder(this).needs(Optional.of(newNeeds)).traits(newTraits).build();
     }
 
     public Pod with(boolean isDeleting, Status newStatus) {
-        return new Pod(
-                namespace,
-                name,
-                uid,
-                requests,
-                node,
-                isDeleting,
-                needs,
-                placement,
-                newStatus,
-                traits);
+        return PodBuilder.builder(this).deleting(isDeleting).status(newStatus).build();
     }
 
     public Pod with(Amounts newRequests, Traits newTraits) {
-        return new Pod(
-                namespace,
-                name,
-                uid,
-                newRequests,
-                node,
-                deleting,
-                needs,
-                placement,
-                status,
-                newTraits);
+        return PodBuilder.builder(this).requests(newRequests).traits(newTraits).build();
     }
 
     public Pod annotated(Map<String, String> added) {

@@ -1,5 +1,6 @@
 package io.stoker.kubernetes.object;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 /// @param exclusive its host ports, and [#DEVICES] if it has a resource claim
 /// @param claims keys of its volume claims, see [Related]
 /// @param annotations those of [#ANNOTATIONS] that it has
+@RecordBuilder
 public record Traits(
         Needs.Member member,
         Owner owner,
@@ -83,23 +85,13 @@ public record Traits(
     public Traits annotated(Map<String, String> added) {
         var all = new TreeMap<>(annotations);
         all.putAll(added);
-        return new Traits(
-                member,
-                owner,
-                priority,
-                labels,
-                nominated,
-                avoids,
-                exclusive,
-                claims,
-                Map.copyOf(all));
+        return TraitsBuilder.builder(this).annotations(Map.copyOf(all)).build();
     }
 
     public Traits withDevices() {
         List<String> all =
                 Stream.concat(exclusive.stream(), Stream.of(DEVICES)).distinct().toList();
-        return new Traits(
-                member, owner, priority, labels, nominated, avoids, all, claims, annotations);
+        return TraitsBuilder.builder(this).exclusive(all).build();
     }
 
     public long graceSeconds() {

@@ -2,6 +2,7 @@ package io.stoker.kubernetes.trial;
 
 import io.stoker.kubernetes.object.Call;
 import io.stoker.kubernetes.object.Pod;
+import io.stoker.kubernetes.object.PodBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,18 +46,7 @@ public final class ApiModel {
                 return 409;
             }
             Pod made = call.pod();
-            put(
-                    new Pod(
-                            made.namespace(),
-                            made.name(),
-                            "uid-" + made.name(),
-                            made.requests(),
-                            made.node(),
-                            false,
-                            made.needs(),
-                            made.placement(),
-                            made.status(),
-                            made.traits()));
+            put(PodBuilder.builder(made).uid("uid-" + made.name()).deleting(false).build());
             return 201;
         }
         if (pod == null) {

@@ -4,6 +4,7 @@ import io.stoker.kubernetes.object.Extender;
 import io.stoker.kubernetes.object.Extender.Answer;
 import io.stoker.kubernetes.object.KubeNode;
 import io.stoker.kubernetes.object.Needs;
+import io.stoker.kubernetes.object.NeedsFiltersBuilder;
 import io.stoker.kubernetes.object.Pod;
 import io.stoker.kubernetes.object.PodSelector;
 import io.stoker.kubernetes.object.Taint;
@@ -152,12 +153,7 @@ final class SchedulerModel {
         Needs needs = now.needs().orElseThrow();
         Needs.Filters old = needs.filters();
         var filters =
-                new Needs.Filters(
-                        old.unsupported(),
-                        old.declaresNodes(),
-                        old.seeks(),
-                        old.spreads(),
-                        error ? "" : condition);
+                NeedsFiltersBuilder.builder(old).unschedulable(error ? "" : condition).build();
         if (!filters.equals(old)) {
             trial.api.put(now.with(needs.with(filters), now.traits()));
         }

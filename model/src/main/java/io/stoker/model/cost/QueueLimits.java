@@ -1,5 +1,8 @@
 package io.stoker.model.cost;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.stoker.model.digest.DigestText;
+
 /// A queue's budget in dollars, and its limits on what is not a GPU. 0 is no limit.
 ///
 /// @param budgetMicroDollars what its jobs may cost in each window
@@ -8,6 +11,7 @@ package io.stoker.model.cost;
 ///   not ended
 /// @param hardBudget whether a spent budget, in dollars or GPU time, stops jobs that declare no run
 ///   time
+@RecordBuilder
 public record QueueLimits(
         long budgetMicroDollars,
         long budgetWindowMillis,
@@ -77,45 +81,26 @@ public record QueueLimits(
     }
 
     public QueueLimits withBudget(long microDollars, long windowMillis) {
-        return new QueueLimits(
-                microDollars,
-                windowMillis,
-                maxMemoryMib,
-                maxNetworkMbps,
-                maxStorageMib,
-                hardBudget);
+        return QueueLimitsBuilder.builder(this)
+                .budgetMicroDollars(microDollars)
+                .budgetWindowMillis(windowMillis)
+                .build();
     }
 
     public QueueLimits withAmounts(long memoryMib, long networkMbps, long storageMib) {
-        return new QueueLimits(
-                budgetMicroDollars,
-                budgetWindowMillis,
-                memoryMib,
-                networkMbps,
-                storageMib,
-                hardBudget);
+        return QueueLimitsBuilder.builder(this)
+                .maxMemoryMib(memoryMib)
+                .maxNetworkMbps(networkMbps)
+                .maxStorageMib(storageMib)
+                .build();
     }
 
     public QueueLimits withHardBudget(boolean hard) {
-        return new QueueLimits(
-                budgetMicroDollars,
-                budgetWindowMillis,
-                maxMemoryMib,
-                maxNetworkMbps,
-                maxStorageMib,
-                hard);
+        return QueueLimitsBuilder.builder(this).hardBudget(hard).build();
     }
 
-    /// Part of the state's digest, so an unset field of release 0.3.0 is left out.
     @Override
     public String toString() {
-        return "QueueLimits[budgetMicroDollars=%s, budgetWindowMillis=%s, maxMemoryMib=%s, maxNetworkMbps=%s, maxStorageMib=%s%s]"
-                .formatted(
-                        budgetMicroDollars,
-                        budgetWindowMillis,
-                        maxMemoryMib,
-                        maxNetworkMbps,
-                        maxStorageMib,
-                        hardBudget ? ", hardBudget=true" : "");
+        return new DigestText(this, QueueLimitsBuilder.stream(this), "hardBudget").toString();
     }
 }

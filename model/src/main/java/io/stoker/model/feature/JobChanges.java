@@ -2,11 +2,13 @@ package io.stoker.model.feature;
 
 import io.stoker.model.ArrayRules;
 import io.stoker.model.ArrayTask;
+import io.stoker.model.ArrayTaskBuilder;
 import io.stoker.model.Command;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LaunchRules;
 import io.stoker.model.TimeRules;
+import io.stoker.model.TimeRulesBuilder;
 import io.stoker.model.WorkerRequest;
 import java.util.List;
 import java.util.Map;
@@ -82,13 +84,9 @@ public final class JobChanges {
             case BEGIN_AT -> job.withTime(time.withBeginAt(Long.parseLong(value)));
             case DEADLINE_AT ->
                     job.withTime(
-                            new TimeRules(
-                                    time.limitMillis(),
-                                    Long.parseLong(value),
-                                    time.beginAt(),
-                                    time.expectedMillis(),
-                                    time.admission(),
-                                    time.waitFor()));
+                            TimeRulesBuilder.builder(time)
+                                    .deadlineAt(Long.parseLong(value))
+                                    .build());
             case THROTTLE -> throttled(job, Integer.parseInt(value));
             case RESERVATION ->
                     job.toBuilder()
@@ -120,14 +118,7 @@ public final class JobChanges {
 
     private static JobSpec throttled(JobSpec job, int throttle) {
         if (job.task().orElse(null) instanceof ArrayTask task) {
-            var changed =
-                    new ArrayTask(
-                            task.arrayId(),
-                            task.index(),
-                            task.count(),
-                            task.least(),
-                            task.most(),
-                            throttle);
+            var changed = ArrayTaskBuilder.builder(task).throttle(throttle).build();
             return job.toBuilder().task(Optional.of(changed)).build();
         }
         ArrayRules array =

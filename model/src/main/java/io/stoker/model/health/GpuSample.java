@@ -1,5 +1,7 @@
 package io.stoker.model.health;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 /// What the detector reads of one GPU at one time. A value that is unknown is `NaN`, never 0.
 ///
 /// @param uuid the GPU's UUID
@@ -24,6 +26,7 @@ public record GpuSample(
     /// @param nvlinksUp NVLinks that are active
     /// @param foreignProcesses processes on the GPU that belong to no job
     /// @param throttled whether heat or the power supply slows the clocks
+    @RecordBuilder
     public record Counters(
             double correctedErrors,
             double remappedRows,

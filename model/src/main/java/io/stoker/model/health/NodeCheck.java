@@ -1,5 +1,6 @@
 package io.stoker.model.health;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.reason.DrainSource;
 import io.stoker.model.reason.LegacyCodes;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.List;
 /// @param hooksCleared whether it has passed since a prolog or an epilog last failed
 /// @param gpus real GPUs that are broken, or had no fault since they were last reset
 /// @param source what found the problem
+@RecordBuilder
 public record NodeCheck(
         String problem, boolean checked, boolean hooksCleared, List<Gpu> gpus, DrainSource source) {
 
@@ -46,7 +48,10 @@ public record NodeCheck(
         String stuck = WorkerWait.problem(waits);
         return stuck.isEmpty() || !problem.isEmpty()
                 ? this
-                : new NodeCheck(stuck, checked, hooksCleared, gpus, DrainSource.STUCK_WORKER);
+                : NodeCheckBuilder.builder(this)
+                        .problem(stuck)
+                        .source(DrainSource.STUCK_WORKER)
+                        .build();
     }
 
     /// The verdict on one GPU.

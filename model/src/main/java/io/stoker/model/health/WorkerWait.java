@@ -1,5 +1,6 @@
 package io.stoker.model.health;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.RunningWorker;
 import java.util.List;
 
@@ -9,6 +10,7 @@ import java.util.List;
 /// @param detail a path or a process name, or empty; only for the job's user and operators
 /// @param millis how long it has waited for this
 /// @param stuck whether it is a stop that is overdue
+@RecordBuilder
 public record WorkerWait(
         RunningWorker worker, String what, String detail, long millis, boolean stuck) {
     /// With the cause `NODE`: a start made no progress in time. The code of `timeout`.
@@ -23,7 +25,7 @@ public record WorkerWait(
     }
 
     public WorkerWait withoutDetail() {
-        return new WorkerWait(worker, what, "", millis, stuck);
+        return WorkerWaitBuilder.builder(this).detail("").build();
     }
 
     /// {@return such as `waited 12 s for its workdir (/data)`}

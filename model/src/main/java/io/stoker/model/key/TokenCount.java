@@ -1,9 +1,12 @@
 package io.stoker.model.key;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 /// What some requests used.
 ///
 /// @param at the start of the period in which they ended
 /// @param estimated those of the requests for which the engine gave no final count
+@RecordBuilder
 public record TokenCount(long at, long requests, long prompt, long completion, long estimated) {
     public static final TokenCount ZERO = new TokenCount(0, 0, 0, 0, 0);
 
@@ -21,7 +24,7 @@ public record TokenCount(long at, long requests, long prompt, long completion, l
     }
 
     public TokenCount withAt(long time) {
-        return new TokenCount(time, requests, prompt, completion, estimated);
+        return TokenCountBuilder.builder(this).at(time).build();
     }
 
     public long tokens() {

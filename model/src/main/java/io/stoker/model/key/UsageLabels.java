@@ -1,10 +1,13 @@
 package io.stoker.model.key;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 /// Who called which model.
 ///
 /// @param owner of the service
 /// @param user empty where the gateway asks for no token
 /// @param key its id; empty for any other token
+@RecordBuilder
 public record UsageLabels(
         String service, String queue, String owner, String model, String user, String key) {
     public static final int MAX_NAME = 256;

@@ -1,6 +1,7 @@
 package io.stoker.scheduler.backfill;
 
 import io.stoker.model.Allocation;
+import io.stoker.model.TopologyRules;
 import io.stoker.scheduler.queue.Promises.Promise;
 import io.stoker.scheduler.queue.QueuedJob;
 import java.util.Arrays;
@@ -154,7 +155,13 @@ final class SlotTimetable implements Timetable {
         List<Promise> counts =
                 known.stream()
                         .map(one ->
-                                new Promise(one.jobId(), one.startAt(), one.endAt(), one.workers()))
+                                new Promise(
+                                        one.jobId(),
+                                        one.startAt(),
+                                        one.endAt(),
+                                        one.workers(),
+                                        List.of(),
+                                        TopologyRules.NONE))
                         .toList();
         return enter(counts) ? counts : List.of();
     }

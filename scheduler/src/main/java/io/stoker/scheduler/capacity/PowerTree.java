@@ -46,10 +46,6 @@ public final class PowerTree {
             this.limitMilliwatts = budget.watts() * 1_000;
         }
 
-        public long drawnMilliwatts() {
-            return drawn;
-        }
-
         private boolean counts(BitSet nodes) {
             return memberBits.intersects(nodes);
         }

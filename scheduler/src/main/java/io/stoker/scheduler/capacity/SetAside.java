@@ -4,6 +4,7 @@ import io.stoker.model.Allocation;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.Level;
 import io.stoker.model.MigProfile;
+import io.stoker.model.NamedResources;
 import io.stoker.model.TopologyRules;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -93,7 +94,19 @@ public final class SetAside {
         for (Allocation worker : place) {
             // An exclusive domain is kept only while something is held in it.
             if (!rules.isNone()) {
-                free.occupy(new Allocation(worker.rank(), worker.nodeId(), 0, 0, 0, 0));
+                free.occupy(
+                        new Allocation(
+                                worker.rank(),
+                                worker.nodeId(),
+                                0,
+                                0,
+                                0,
+                                0,
+                                0,
+                                0,
+                                0,
+                                0,
+                                NamedResources.NONE));
             }
             of(free, worker, parts);
         }

@@ -79,7 +79,8 @@ public record PendingJob(
                         // What remains counts a restart that it does not pay if it runs on.
                         kept + spec.checkpoint().startMillis(kept),
                         ran.firstStartedAt(),
-                        progress.endedAt()));
+                        progress.endedAt(),
+                        false));
     }
 
     /// {@return this job, which waited until `startedAt` (0 when it has not started) and ran since,

@@ -50,7 +50,8 @@ public record Progress(
                 attainedGpuMillis + ran * gpuMilli / 1_000,
                 keptMillis + ran,
                 firstStartedAt == 0 ? startedAt : firstStartedAt,
-                untilAt);
+                untilAt,
+                false);
     }
 
     public Progress withThrashing(boolean value) {

@@ -127,7 +127,8 @@ final class HardwarePlacer {
                 ? outcome
                 : new Placer.Outcome(
                         outcome.fitted(),
-                        GpuChoice.arrange(free, key, outcome.workers(), List.of()));
+                        GpuChoice.arrange(free, key, outcome.workers(), List.of()),
+                        outcome.why());
     }
 
     /// Without the nodes that have lost ports, or else on one of them alone.

@@ -98,17 +98,11 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     + scope.hashCode();
         }
 
-        /// A kind of job that may run anywhere.
-        Key(
-                Realm realm,
-                int workers,
-                WorkerRequest worker,
-                String queue,
-                String user,
-                List<Integer> avoidNodes) {
-            this(
+        /// {@return so many workers of the same kind, which may stand anywhere}
+        public Key alone(int some) {
+            return new Key(
                     realm,
-                    workers,
+                    some,
                     worker,
                     queue,
                     user,
@@ -120,11 +114,6 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     "",
                     false,
                     false);
-        }
-
-        /// {@return so many workers of the same kind, which may stand anywhere}
-        public Key alone(int some) {
-            return new Key(realm, some, worker, queue, user, avoidNodes);
         }
 
         /// {@return whether its workers want nothing but whole GPUs and may stand anywhere}

@@ -38,11 +38,7 @@ public final class Reassignment {
     private record Entry(Gang gang, List<Candidate> alone, double weight, double gain) {}
 
     /// {@return a choice for each gang; the state is left as it was}
-    public static List<Choice> plan(
-            SchedulerState state, PolicySpec policy, List<Interrupted> interrupted, long now) {
-        return plan(state, policy, interrupted, now, false);
-    }
-
+    ///
     /// @param reorder whether a claim's ranks may change, so that no held spare at risk becomes a
     ///   worker
     public static List<Choice> plan(

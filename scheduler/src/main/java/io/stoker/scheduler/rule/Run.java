@@ -113,7 +113,8 @@ public record Run(
                 rest.size(),
                 at,
                 0,
-                run.runMillis());
+                run.runMillis(),
+                StopRules.maxHeldMillis(spec));
     }
 
     static Run promised(PromisedPlace slot, long now) {

@@ -1,5 +1,6 @@
 package io.stoker.scheduler.score;
 
+import io.stoker.model.NamedResources;
 import io.stoker.model.WorkerRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -81,7 +82,8 @@ public record WorkMix(List<Kind> kinds) {
                         && worker.named().isEmpty()
                         && worker.powerWatts() == 0
                 ? worker
-                : new WorkerRequest(worker.gpus(), worker.cpuMilli(), 0);
+                : new WorkerRequest(
+                        worker.gpus(), worker.cpuMilli(), 0, 0, 0, 0, NamedResources.NONE);
     }
 
     /// {@return sum of the weights}

@@ -39,7 +39,8 @@ final class LoginTokens {
                                 who.queues(),
                                 "",
                                 who.expiresAt() + Identity.SESSION_MILLIS,
-                                0))
+                                0,
+                                who.scope()))
                 : answer;
     }
 }

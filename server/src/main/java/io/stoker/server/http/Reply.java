@@ -1,5 +1,6 @@
 package io.stoker.server.http;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
 import io.stoker.server.access.Caller;
@@ -35,6 +36,7 @@ public sealed interface Reply {
     }
 
     /// A reply that is written over time.
+    @RecordBuilder
     record Live(int status, String contentType, Map<String, String> headers, Writer writer)
             implements Reply {
 
@@ -42,7 +44,7 @@ public sealed interface Reply {
         public Live with(String name, String value) {
             Map<String, String> more = new LinkedHashMap<>(headers);
             more.put(name, value);
-            return new Live(status, contentType, more, writer);
+            return ReplyLiveBuilder.builder(this).headers(more).build();
         }
 
         /// {@return the same reply, written while `who` is served}
@@ -64,7 +66,7 @@ public sealed interface Reply {
                             throw broken.get();
                         }
                     };
-            return new Live(status, contentType, headers, served);
+            return ReplyLiveBuilder.builder(this).writer(served).build();
         }
     }
 

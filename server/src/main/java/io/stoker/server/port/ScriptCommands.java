@@ -1,5 +1,6 @@
 package io.stoker.server.port;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.JobImage;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ public interface ScriptCommands {
     /// @param directory where the command was given
     /// @param key the same when the same thing is asked again
     /// @param submitted the job that it submitted and whose end it waits for
+    @RecordBuilder
     record Question(
             String user,
             String command,
@@ -64,17 +66,10 @@ public interface ScriptCommands {
         }
 
         public Question with(Map<String, String> parsed, List<String> rest) {
-            return new Question(
-                    user,
-                    command,
-                    new TreeMap<>(parsed),
-                    rest,
-                    script,
-                    environment,
-                    directory,
-                    key,
-                    submitted,
-                    source);
+            return ScriptCommandsQuestionBuilder.builder(this)
+                    .options(new TreeMap<>(parsed))
+                    .words(rest)
+                    .build();
         }
     }
 

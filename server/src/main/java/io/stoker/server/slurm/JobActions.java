@@ -49,7 +49,8 @@ record JobActions(Controller controller, Question question) {
             return new Answer(
                     denied.code(),
                     "",
-                    denied.errors() + question.command() + ": error: " + why + "\n");
+                    denied.errors() + question.command() + ": error: " + why + "\n",
+                    denied.submitted());
         }
         if (!question.command().equals("scancel")) {
             return new Answer(

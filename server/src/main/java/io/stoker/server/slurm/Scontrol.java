@@ -163,7 +163,7 @@ record Scontrol(Views views, long now, Question question, JobActions actions) {
                         });
         updates.warnings.forEach(
                 warning -> notes.append("scontrol: warning: ").append(warning).append('\n'));
-        return new Answer(answer.code(), "", notes + answer.errors());
+        return new Answer(answer.code(), "", notes + answer.errors(), answer.submitted());
     }
 
     private Consumer<JobImage> change(String key, String value) {

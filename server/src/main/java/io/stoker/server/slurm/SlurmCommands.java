@@ -97,7 +97,8 @@ public final class SlurmCommands implements ScriptCommands {
                     case "seff" -> printed(new JobUsage(views, now, question).seff());
                     default -> throw new IllegalArgumentException("is not known here");
                 };
-        return new Answer(answer.code(), answer.output(), notes + answer.errors());
+        return new Answer(
+                answer.code(), answer.output(), notes + answer.errors(), answer.submitted());
     }
 
     private static Answer misused(String command, Misuse misuse) {

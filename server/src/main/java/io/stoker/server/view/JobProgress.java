@@ -1,5 +1,6 @@
 package io.stoker.server.view;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -67,6 +68,7 @@ public record JobProgress(SortedMap<Integer, Worker> workers, SortedMap<String, 
     /// Words of one worker as they arrive.
     ///
     /// @param scalars its numbers by name, each with its step
+    @RecordBuilder
     public record Words(
             long jobId, long epoch, int rank, long step, long of, Map<String, StepValue> scalars) {}
 

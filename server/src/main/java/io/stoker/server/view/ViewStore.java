@@ -253,13 +253,7 @@ public final class ViewStore implements Views {
         if (!ranks.removed(words.rank())) {
             progress.hear(
                     at,
-                    new JobProgress.Words(
-                            words.jobId(),
-                            words.epoch(),
-                            ranks.rank(words.rank()),
-                            words.step(),
-                            words.of(),
-                            words.scalars()));
+                    JobProgressWordsBuilder.builder(words).rank(ranks.rank(words.rank())).build());
         }
     }
 

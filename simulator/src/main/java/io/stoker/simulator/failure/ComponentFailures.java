@@ -1,5 +1,6 @@
 package io.stoker.simulator.failure;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.NodeSpec;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -25,6 +26,7 @@ import java.util.Map;
 /// @param racks whether racks fail as a whole
 /// @param repairMillis how long every repair takes, 0 for what is drawn for its cause
 /// @param gpuPrecursors share of GPU faults that show beforehand
+@RecordBuilder
 public record ComponentFailures(
         String name,
         double rate,
@@ -145,66 +147,31 @@ public record ComponentFailures(
 
     /// {@return the same with other rates}
     public ComponentFailures withRates(double all, double soft, double slow, double maintenance) {
-        return new ComponentFailures(
-                name,
-                all,
-                causes,
-                soft,
-                slow,
-                maintenance,
-                lemonShape,
-                refaultChance,
-                racks,
-                repairMillis,
-                gpuPrecursors);
+        return ComponentFailuresBuilder.builder(this)
+                .rate(all)
+                .softRate(soft)
+                .slowRate(slow)
+                .maintenanceRate(maintenance)
+                .build();
     }
 
     /// {@return the same with or without what makes failures depend on each other: nodes that fail
     /// more often than others, early failures after a repair, and racks that fail as a whole}
     public ComponentFailures withDependence(boolean lemons, boolean refaults, boolean wholeRacks) {
-        return new ComponentFailures(
-                name,
-                rate,
-                causes,
-                softRate,
-                slowRate,
-                maintenanceRate,
-                lemons ? LEMON_SHAPE : 0,
-                refaults ? REFAULT_CHANCE : 0,
-                wholeRacks,
-                repairMillis,
-                gpuPrecursors);
+        return ComponentFailuresBuilder.builder(this)
+                .lemonShape(lemons ? LEMON_SHAPE : 0)
+                .refaultChance(refaults ? REFAULT_CHANCE : 0)
+                .racks(wholeRacks)
+                .build();
     }
 
     /// {@return the same with repairs that all take as long}
     public ComponentFailures withRepairMillis(long value) {
-        return new ComponentFailures(
-                name,
-                rate,
-                causes,
-                softRate,
-                slowRate,
-                maintenanceRate,
-                lemonShape,
-                refaultChance,
-                racks,
-                value,
-                gpuPrecursors);
+        return ComponentFailuresBuilder.builder(this).repairMillis(value).build();
     }
 
     /// {@return the same failures, with a precursor before this share of GPU faults}
     public ComponentFailures withGpuPrecursors(double share) {
-        return new ComponentFailures(
-                name,
-                rate,
-                causes,
-                softRate,
-                slowRate,
-                maintenanceRate,
-                lemonShape,
-                refaultChance,
-                racks,
-                repairMillis,
-                share);
+        return ComponentFailuresBuilder.builder(this).gpuPrecursors(share).build();
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.simulator.fleet;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.simulator.failure.FailureProfile;
 import io.stoker.simulator.physics.Physics;
 
@@ -11,6 +12,7 @@ import io.stoker.simulator.physics.Physics;
 /// @param heartbeatMillis time between two heartbeats of a node that has a lease
 /// @param physics how gangs get on beyond that
 /// @param runs how long their workers run
+@RecordBuilder
 public record FleetModel(
         FailureProfile failures,
         long startupMillis,
@@ -60,18 +62,18 @@ public record FleetModel(
     }
 
     public FleetModel withFailures(FailureProfile value) {
-        return new FleetModel(value, startupMillis, stopMillis, heartbeatMillis, physics, runs);
+        return FleetModelBuilder.builder(this).failures(value).build();
     }
 
     public FleetModel withStartupMillis(long value) {
-        return new FleetModel(failures, value, stopMillis, heartbeatMillis, physics, runs);
+        return FleetModelBuilder.builder(this).startupMillis(value).build();
     }
 
     public FleetModel withPhysics(Physics value) {
-        return new FleetModel(failures, startupMillis, stopMillis, heartbeatMillis, value, runs);
+        return FleetModelBuilder.builder(this).physics(value).build();
     }
 
     public FleetModel withRuns(RunSource value) {
-        return new FleetModel(failures, startupMillis, stopMillis, heartbeatMillis, physics, value);
+        return FleetModelBuilder.builder(this).runs(value).build();
     }
 }

@@ -1,5 +1,6 @@
 package io.stoker.simulator.fleet;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.simulator.failure.Precursor;
 
 /// Telemetry of one simulated GPU. A simulation made every number in it.
@@ -11,6 +12,7 @@ import io.stoker.simulator.failure.Precursor;
 /// @param powerWatts power now
 /// @param energyMillijoules energy since the node was made
 /// @param faulty whether a fault of this GPU is open
+@RecordBuilder
 public record GpuReading(
         int index,
         double utilizationRatio,
@@ -22,13 +24,8 @@ public record GpuReading(
 
     /// {@return the same GPU while something is about to break: 5 to 15 degrees warmer}
     GpuReading showing(Precursor precursor) {
-        return new GpuReading(
-                index,
-                utilizationRatio,
-                memoryUsedBytes,
-                temperatureCelsius + 5 + 10 * precursor.progress(),
-                powerWatts,
-                energyMillijoules,
-                faulty);
+        return GpuReadingBuilder.builder(this)
+                .temperatureCelsius(temperatureCelsius + 5 + 10 * precursor.progress())
+                .build();
     }
 }

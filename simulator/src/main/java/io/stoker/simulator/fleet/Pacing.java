@@ -1,6 +1,7 @@
 package io.stoker.simulator.fleet;
 
 import io.stoker.model.CheckpointRules;
+import io.stoker.model.CheckpointRulesBuilder;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Order;
 import io.stoker.simulator.physics.GangSpeed;
@@ -159,8 +160,7 @@ final class Pacing implements PacedWork.World {
         written += work.written;
         long everyMillis = Math.max(rules.everyMillis(), Math.round(1_000 * write));
         CheckpointRules kept =
-                new CheckpointRules(
-                        rules.resumes(), rules.onNotice(), everyMillis, rules.restartMillis());
+                CheckpointRulesBuilder.builder(rules).everyMillis(everyMillis).build();
         work.running().forEach(worker -> worker.checkpoint = kept);
         double stop = cost.stopSeconds(write);
         return new PacedWork.Pace(

@@ -1,5 +1,6 @@
 package io.stoker.simulator.physics;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /// Which models of the world an experiment turned on. Without them a gang takes as long as it
@@ -13,6 +14,7 @@ import java.util.Optional;
 /// @param late nodes that join later
 /// @param reload what fetching a checkpoint costs a rank that moves
 /// @param replacement what replacing a worker costs
+@RecordBuilder
 public record Physics(
         Optional<GangSpeed> speed,
         Optional<SaveCost> saving,
@@ -57,40 +59,35 @@ public record Physics(
     }
 
     public Physics withReplacement(ReplacementTimes value) {
-        return new Physics(speed, saving, heat, startUp, carbon, late, reload, value);
+        return PhysicsBuilder.builder(this).replacement(value).build();
     }
 
     public Physics withReload(Reload value) {
-        return new Physics(
-                speed, saving, heat, startUp, carbon, late, Optional.of(value), replacement);
+        return PhysicsBuilder.builder(this).reload(Optional.of(value)).build();
     }
 
     public Physics withSpeed(GangSpeed value) {
-        return new Physics(
-                Optional.of(value), saving, heat, startUp, carbon, late, reload, replacement);
+        return PhysicsBuilder.builder(this).speed(Optional.of(value)).build();
     }
 
     public Physics withSaving(SaveCost value) {
-        return new Physics(
-                speed, Optional.of(value), heat, startUp, carbon, late, reload, replacement);
+        return PhysicsBuilder.builder(this).saving(Optional.of(value)).build();
     }
 
     public Physics withHeat(Heat value) {
-        return new Physics(
-                speed, saving, Optional.of(value), startUp, carbon, late, reload, replacement);
+        return PhysicsBuilder.builder(this).heat(Optional.of(value)).build();
     }
 
     public Physics withStartUp(StartUp value) {
-        return new Physics(speed, saving, heat, value, carbon, late, reload, replacement);
+        return PhysicsBuilder.builder(this).startUp(value).build();
     }
 
     public Physics withCarbon(CarbonIntensity value) {
-        return new Physics(
-                speed, saving, heat, startUp, Optional.of(value), late, reload, replacement);
+        return PhysicsBuilder.builder(this).carbon(Optional.of(value)).build();
     }
 
     public Physics withLate(LateNodes value) {
-        return new Physics(speed, saving, heat, startUp, carbon, value, reload, replacement);
+        return PhysicsBuilder.builder(this).late(value).build();
     }
 
     /// {@return whether any of them changes how long gangs start or run}

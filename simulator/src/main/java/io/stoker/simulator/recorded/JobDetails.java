@@ -1,13 +1,16 @@
 package io.stoker.simulator.recorded;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.Admission;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobSpecBuilder;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.OnePerNode;
 import io.stoker.model.TimeRules;
+import io.stoker.model.TimeRulesBuilder;
 import io.stoker.model.WorkerRetries;
 import io.stoker.model.Workload;
+import io.stoker.model.cost.WaitFor;
 import io.stoker.model.feature.JobQueues;
 import io.stoker.model.feature.NvlinkGang;
 import java.util.List;
@@ -21,6 +24,7 @@ import java.util.TreeMap;
 /// @param eligibleMillis from the submission until no hold, dependency or begin time kept it back
 /// @param waitMillis from then until its first start; negative when the trace does not say
 /// @param original the job as a Stoker cluster had it
+@RecordBuilder
 public record JobDetails(
         RecordedQueues queues,
         RecordedRequest request,
@@ -85,12 +89,7 @@ public record JobDetails(
         if (eligibleMillis > 0) {
             TimeRules time = job.time();
             result.time(
-                    new TimeRules(
-                            time.limitMillis(),
-                            time.deadlineAt(),
-                            submittedAt + eligibleMillis,
-                            time.expectedMillis(),
-                            time.admission()));
+                    TimeRulesBuilder.builder(time).beginAt(submittedAt + eligibleMillis).build());
         }
         if (waitMillis >= 0 && job.workload() instanceof Workload.Builtin work) {
             var parameters = new TreeMap<>(work.parameters());
@@ -123,12 +122,12 @@ public record JobDetails(
                 .checkpoint(real.checkpoint().withPath(""))
                 .preemption(real.preemption())
                 .time(
-                        new TimeRules(
-                                time.limitMillis(),
-                                deadlineAt,
-                                0,
-                                time.expectedMillis(),
-                                deadlineAt == 0 ? Admission.NONE : time.admission()))
+                        TimeRulesBuilder.builder(time)
+                                .deadlineAt(deadlineAt)
+                                .beginAt(0)
+                                .admission(deadlineAt == 0 ? Admission.NONE : time.admission())
+                                .waitFor(deadlineAt == 0 ? WaitFor.NONE : time.waitFor())
+                                .build())
                 .build();
     }
 }

@@ -1,5 +1,7 @@
 package io.stoker.simulator.serve;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
+
 /// What is assumed about a model server. Its speed does not depend on how many requests it runs.
 ///
 /// @param coldStartMillis from the start of its process until it is ready
@@ -7,6 +9,7 @@ package io.stoker.simulator.serve;
 /// @param requestMillis the time of one request of a rate series
 /// @param tokenMillis the time of one generated token
 /// @param cacheTokens size of its prefix cache, which drops the least recently used block
+@RecordBuilder
 public record ReplicaModel(
         long coldStartMillis,
         double slots,
@@ -16,13 +19,7 @@ public record ReplicaModel(
         long cacheTokens) {
     /// {@return the same with so many slots}
     public ReplicaModel withSlots(double value) {
-        return new ReplicaModel(
-                coldStartMillis,
-                value,
-                requestMillis,
-                promptTokensPerSecond,
-                tokenMillis,
-                cacheTokens);
+        return ReplicaModelBuilder.builder(this).slots(value).build();
     }
 
     /// {@return the mean time of a request that does not wait and hits no cache}

@@ -10,6 +10,7 @@ import io.stoker.model.PowerBudget;
 import io.stoker.model.PriceCommand;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.ReservationSpec;
+import io.stoker.model.ReservationSpecBuilder;
 import io.stoker.model.cost.Rate;
 import java.util.Collection;
 import java.util.List;
@@ -72,17 +73,7 @@ final class SetUp {
     }
 
     private static Command reserve(ReservationSpec wanted, long now) {
-        var spec =
-                new ReservationSpec(
-                        wanted.name(),
-                        wanted.maintenance(),
-                        now + wanted.startAt(),
-                        wanted.durationMillis(),
-                        wanted.cron(),
-                        wanted.place(),
-                        wanted.queues(),
-                        wanted.users(),
-                        wanted.note());
+        var spec = ReservationSpecBuilder.builder(wanted).startAt(now + wanted.startAt()).build();
         long firstAt =
                 spec.cron().map(cron -> cron.nextAfter(spec.startAt() - 1)).orElse(spec.startAt());
         return new Command.CreateReservation(now, spec, firstAt, BY);

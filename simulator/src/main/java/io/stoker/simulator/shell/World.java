@@ -1,5 +1,6 @@
 package io.stoker.simulator.shell;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
 /// @param services inference services, each with its load
 /// @param pools those of the nodes that are started and stopped on demand
 /// @param stalls times in which the scheduler starts nothing
+@RecordBuilder
 public record World(
         List<NodeSpec> nodes,
         FleetModel fleet,
@@ -150,119 +152,82 @@ public record World(
         return new Builder(this);
     }
 
-    /// Collects the parts of a [World]. Mutable, for one thread.
+    /// The released builder. Newer components are set with [WorldBuilder].
     public static final class Builder {
-        private List<NodeSpec> nodes;
-        private FleetModel fleet;
-        private PolicySpec policy;
-        private List<QueueSpec> queues;
-        private List<PowerBudget> powerBudgets;
-        private List<ReservationSpec> reservations;
-        private long commitDelayMillis;
-        private long horizonMillis;
-        private long seed;
-        private Tariff tariff;
-        private List<SimulatedService> services;
-        private List<SimulatedPool> pools;
-        private List<Stall> stalls;
+        private final WorldBuilder all;
 
         private Builder(World from) {
-            nodes = from.nodes;
-            fleet = from.fleet;
-            policy = from.policy;
-            queues = from.queues;
-            powerBudgets = from.powerBudgets;
-            reservations = from.reservations;
-            commitDelayMillis = from.commitDelayMillis;
-            horizonMillis = from.horizonMillis;
-            seed = from.seed;
-            tariff = from.tariff;
-            services = from.services;
-            pools = from.pools;
-            stalls = from.stalls;
+            all = WorldBuilder.builder(from);
         }
 
         public Builder nodes(List<NodeSpec> value) {
-            nodes = value;
+            all.nodes(value);
             return this;
         }
 
         public Builder fleet(FleetModel value) {
-            fleet = value;
+            all.fleet(value);
             return this;
         }
 
         public Builder policy(PolicySpec value) {
-            policy = value;
+            all.policy(value);
             return this;
         }
 
         public Builder queues(List<QueueSpec> value) {
-            queues = value;
+            all.queues(value);
             return this;
         }
 
         public Builder powerBudgets(List<PowerBudget> value) {
-            powerBudgets = value;
+            all.powerBudgets(value);
             return this;
         }
 
         public Builder reservations(List<ReservationSpec> value) {
-            reservations = value;
+            all.reservations(value);
             return this;
         }
 
         public Builder commitDelayMillis(long value) {
-            commitDelayMillis = value;
+            all.commitDelayMillis(value);
             return this;
         }
 
         public Builder horizonMillis(long value) {
-            horizonMillis = value;
+            all.horizonMillis(value);
             return this;
         }
 
         public Builder seed(long value) {
-            seed = value;
+            all.seed(value);
             return this;
         }
 
         public Builder tariff(Tariff value) {
-            tariff = value;
+            all.tariff(value);
             return this;
         }
 
         public Builder services(List<SimulatedService> value) {
-            services = value;
+            all.services(value);
             return this;
         }
 
         public Builder pools(List<SimulatedPool> value) {
-            pools = value;
+            all.pools(value);
             return this;
         }
 
         public Builder stalls(List<Stall> value) {
-            stalls = value;
+            all.stalls(value);
             return this;
         }
 
         /// {@return the finished value}
         public World build() {
-            return new World(
-                    nodes,
-                    fleet,
-                    policy,
-                    queues,
-                    powerBudgets,
-                    reservations,
-                    commitDelayMillis,
-                    horizonMillis,
-                    seed,
-                    tariff,
-                    services,
-                    pools,
-                    stalls);
+            return all.build();
         }
     }
 }

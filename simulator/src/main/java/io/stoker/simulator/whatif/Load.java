@@ -4,6 +4,7 @@ import io.stoker.control.forecast.LaterJob;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.TimeRules;
+import io.stoker.model.TimeRulesBuilder;
 import io.stoker.model.feature.RefusedNodes;
 import java.util.List;
 import java.util.Optional;
@@ -30,13 +31,10 @@ public interface Load {
         TimeRules time = spec.time();
         return RefusedNodes.NONE.applyTo(spec).toBuilder()
                 .time(
-                        new TimeRules(
-                                time.limitMillis(),
-                                moved(time.deadlineAt(), laterMillis),
-                                moved(time.beginAt(), laterMillis),
-                                time.expectedMillis(),
-                                time.admission(),
-                                time.waitFor()))
+                        TimeRulesBuilder.builder(time)
+                                .deadlineAt(moved(time.deadlineAt(), laterMillis))
+                                .beginAt(moved(time.beginAt(), laterMillis))
+                                .build())
                 .dependencies(DependencyRules.NONE)
                 .externalId(Optional.empty())
                 .reservation(Optional.empty())

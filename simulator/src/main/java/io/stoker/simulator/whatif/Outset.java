@@ -1,5 +1,6 @@
 package io.stoker.simulator.whatif;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.control.forecast.RunTimeHistory;
 import io.stoker.model.StateImage;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.TreeMap;
 /// @param runMillis how long jobs that are there run in all, where that is known
 /// @param load the jobs that come
 /// @param surroundings how machines behave
+@RecordBuilder
 public record Outset(
         StateImage image,
         long now,
@@ -38,7 +40,7 @@ public record Outset(
 
     /// {@return the same among other machines}
     public Outset with(Surroundings value) {
-        return new Outset(image, now, history, runMillis, load, value);
+        return OutsetBuilder.builder(this).surroundings(value).build();
     }
 
     /// {@return the seed of the first run: the same state draws the same}

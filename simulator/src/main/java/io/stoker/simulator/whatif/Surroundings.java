@@ -1,6 +1,8 @@
 package io.stoker.simulator.whatif;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.CheckpointRules;
+import io.stoker.model.CheckpointRulesBuilder;
 import io.stoker.model.JobSpec;
 import io.stoker.simulator.failure.FailureProfile;
 import io.stoker.simulator.fleet.FleetModel;
@@ -17,6 +19,7 @@ import java.util.Optional;
 ///   simulated, and a course takes the least time
 /// @param checkpoint how all jobs save their work; empty for what each of them says
 /// @param tariff what GPU time costs
+@RecordBuilder
 public record Surroundings(FleetModel fleet, Optional<CheckpointRules> checkpoint, Tariff tariff) {
 
     /// Nothing ever fails, everything takes the time that it states, prices are assumed.
@@ -37,8 +40,7 @@ public record Surroundings(FleetModel fleet, Optional<CheckpointRules> checkpoin
         CheckpointRules all = checkpoint.get();
         long restartMillis = Math.max(all.restartMillis(), job.checkpoint().restartMillis());
         return job.withCheckpoint(
-                new CheckpointRules(
-                        all.resumes(), all.onNotice(), all.everyMillis(), restartMillis));
+                CheckpointRulesBuilder.builder(all).restartMillis(restartMillis).build());
     }
 
     Surroundings withPrice(String type, long microDollars) {
@@ -46,12 +48,12 @@ public record Surroundings(FleetModel fleet, Optional<CheckpointRules> checkpoin
     }
 
     Surroundings withCheckpoint(CheckpointRules value) {
-        return new Surroundings(fleet, Optional.of(value), tariff);
+        return SurroundingsBuilder.builder(this).checkpoint(Optional.of(value)).build();
     }
 
     /// {@return the same with other failures}
     public Surroundings withFailures(FailureProfile failures) {
-        return new Surroundings(fleet.withFailures(failures), checkpoint, tariff);
+        return SurroundingsBuilder.builder(this).fleet(fleet.withFailures(failures)).build();
     }
 
     /// {@return what is assumed about machines, for people}

@@ -1,5 +1,6 @@
 package io.stoker.simulator.workload;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.TimeRules;
@@ -16,6 +17,7 @@ import java.util.List;
 /// @param deadlineMillis when it must have ended, after its submission; 0 for none
 /// @param user who submits it, empty when the trace does not say
 /// @param expectedMillis the run time that it declares; 0 for the real one
+@RecordBuilder
 public record PlainRow(
         long submitMillis,
         String name,
@@ -95,52 +97,16 @@ public record PlainRow(
 
     /// {@return the same job, submitted so much earlier}
     public PlainRow earlier(long millis) {
-        return new PlainRow(
-                submitMillis - millis,
-                name,
-                workers,
-                gpus,
-                gpuMilliEach,
-                types,
-                durationMillis,
-                priority,
-                deadlineMillis,
-                user,
-                expectedMillis,
-                details);
+        return PlainRowBuilder.builder(this).submitMillis(submitMillis - millis).build();
     }
 
     /// {@return the same job with other GPU types}
     public PlainRow withTypes(List<String> others) {
-        return new PlainRow(
-                submitMillis,
-                name,
-                workers,
-                gpus,
-                gpuMilliEach,
-                others,
-                durationMillis,
-                priority,
-                deadlineMillis,
-                user,
-                expectedMillis,
-                details);
+        return PlainRowBuilder.builder(this).types(others).build();
     }
 
     public PlainRow withDetails(JobDetails others) {
-        return new PlainRow(
-                submitMillis,
-                name,
-                workers,
-                gpus,
-                gpuMilliEach,
-                types,
-                durationMillis,
-                priority,
-                deadlineMillis,
-                user,
-                expectedMillis,
-                others);
+        return PlainRowBuilder.builder(this).details(others).build();
     }
 
     /// {@return a job that ran on a Stoker cluster; times are epoch milliseconds, 0 when unknown}

@@ -1,5 +1,6 @@
 package io.stoker.simulator.workload;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.simulator.recorded.JobDetails;
@@ -12,6 +13,7 @@ import io.stoker.simulator.recorded.JobDetails;
 /// @param deadlineMillis when it must have ended, after its submission; 0 for none
 /// @param model the model it trains, empty when the trace does not say
 /// @param limitMillis the time limit that its user gave, 0 when the trace does not say
+@RecordBuilder
 public record RecordedJob(
         long submitMillis,
         String name,
@@ -75,16 +77,7 @@ public record RecordedJob(
 
     /// {@return the same job, submitted so much later, or earlier for a negative number}
     public RecordedJob later(long millis) {
-        return new RecordedJob(
-                submitMillis + millis,
-                name,
-                user,
-                gpus,
-                runMillis,
-                deadlineMillis,
-                model,
-                limitMillis,
-                details);
+        return RecordedJobBuilder.builder(this).submitMillis(submitMillis + millis).build();
     }
 
     /// {@return the same job in equal workers}
@@ -115,15 +108,6 @@ public record RecordedJob(
     }
 
     public RecordedJob withDetails(JobDetails others) {
-        return new RecordedJob(
-                submitMillis,
-                name,
-                user,
-                gpus,
-                runMillis,
-                deadlineMillis,
-                model,
-                limitMillis,
-                others);
+        return RecordedJobBuilder.builder(this).details(others).build();
     }
 }

@@ -1,6 +1,7 @@
 package io.stoker.simulator.workload;
 
 import io.stoker.model.ElasticRules;
+import io.stoker.model.ElasticRulesBuilder;
 import io.stoker.model.JobSpec;
 import io.stoker.model.WorkerRetries;
 
@@ -31,12 +32,7 @@ public record ReplacingArrivals(
         }
         JobSpec grouped =
                 elastic.active()
-                        ? job.withElastic(
-                                new ElasticRules(
-                                        elastic.minWorkers(),
-                                        elastic.maxWorkers(),
-                                        group,
-                                        elastic.pauseMillis()))
+                        ? job.withElastic(ElasticRulesBuilder.builder(elastic).step(group).build())
                         : job;
         return rules.problem(grouped).isEmpty() ? rules.applyTo(grouped) : job;
     }

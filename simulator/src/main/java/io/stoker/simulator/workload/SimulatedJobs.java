@@ -5,6 +5,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.JobSpecBuilder;
 import io.stoker.model.Realm;
 import io.stoker.model.TimeRules;
+import io.stoker.model.TimeRulesBuilder;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workload;
 import io.stoker.scheduler.score.WorkMix;
@@ -38,12 +39,7 @@ final class SimulatedJobs {
         TimeRules time = spec.time();
         return deadlineAt == 0
                 ? spec
-                : spec.withTime(
-                        new TimeRules(
-                                time.limitMillis(),
-                                deadlineAt,
-                                time.beginAt(),
-                                time.expectedMillis()));
+                : spec.withTime(TimeRulesBuilder.builder(time).deadlineAt(deadlineAt).build());
     }
 
     /// {@return a request for GPUs and what usually goes with them: 4 cores and 16 GiB a GPU

@@ -1,6 +1,7 @@
 package io.stoker.spec.jobfile;
 
 import io.stoker.model.GpuRequest;
+import io.stoker.model.GpuRequestBuilder;
 import io.stoker.model.Isolation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NamedResources;
@@ -173,11 +174,10 @@ final class ResourceFields {
         boolean models = clean.stream().allMatch(type -> GpuNames.minMemoryMib(type) == 0);
         long named = types.stream().mapToLong(GpuNames::minMemoryMib).min().orElse(0);
         long wanted = memoryMib == 0 && models ? named : cluster.memoryMib(memoryMib, clean);
-        return new GpuRequest(
-                plain.count(),
-                plain.milliEach(),
-                plain.count() == 0 ? 0 : wanted,
-                plain.count() == 0 ? List.of() : clean);
+        return GpuRequestBuilder.builder(plain)
+                .memoryMib(plain.count() == 0 ? 0 : wanted)
+                .types(plain.count() == 0 ? List.of() : clean)
+                .build();
     }
 
     private List<String> names(List<String> types) {

@@ -6,6 +6,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.LostAfter;
 import io.stoker.model.Realm;
 import io.stoker.model.RetryRules;
+import io.stoker.model.RetryRulesBuilder;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.Tree;
 import java.util.ArrayList;
@@ -43,11 +44,9 @@ final class RetryFields {
         if (retries.isPresent() && retries.get() instanceof Tree.Scalar) {
             OptionalLong most = job.whole("retries", 0, 1_000);
             RetryRules rules =
-                    new RetryRules(
-                            (int) most.orElse(USUAL.maxRetries()),
-                            USUAL.firstBackoffMillis(),
-                            USUAL.maxBackoffMillis(),
-                            USUAL.exitCodes());
+                    RetryRulesBuilder.builder(USUAL)
+                            .maxRetries((int) most.orElse(USUAL.maxRetries()))
+                            .build();
             return spec.withRetries(rules).withFailures(usual);
         }
         if (detailed.isEmpty()) {

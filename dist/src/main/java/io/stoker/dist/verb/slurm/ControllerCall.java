@@ -6,6 +6,7 @@ import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.core.SessionBuilder;
 import io.stoker.cli.verb.job.EstimateVerb;
 import io.stoker.cli.verb.job.JobRequest;
 import io.stoker.cli.verb.job.JobWatch;
@@ -150,15 +151,13 @@ final class ControllerCall {
     private Session notes() {
         return session.terminal().errInteractive()
                 ? session
-                : new Session(
-                        session.in(),
-                        session.out(),
-                        new PrintStream(
-                                OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8),
-                        session.terminal(),
-                        session.environment(),
-                        session.properties(),
-                        session.workingDirectory());
+                : SessionBuilder.builder(session)
+                        .err(
+                                new PrintStream(
+                                        OutputStream.nullOutputStream(),
+                                        false,
+                                        StandardCharsets.UTF_8))
+                        .build();
     }
 
     private void reveal(String[] variables) throws Misuse {

@@ -5,6 +5,7 @@ import io.stoker.model.JobKind;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.RetryRules;
+import io.stoker.model.RetryRulesBuilder;
 import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.Workload;
@@ -60,10 +61,9 @@ final class ShortBodies {
         if (retries.isPresent()) {
             job =
                     job.withRetries(
-                            new RetryRules(
-                                    (int) retries.getAsLong(),
-                                    RetryRules.DEFAULT.firstBackoffMillis(),
-                                    RetryRules.DEFAULT.maxBackoffMillis()));
+                            RetryRulesBuilder.builder(RetryRules.DEFAULT)
+                                    .maxRetries((int) retries.getAsLong())
+                                    .build());
         }
         return job.withKind(
                 name.equals("torch_cnn") || name.equals("ddp") ? JobKind.TRAINING : JobKind.BATCH);

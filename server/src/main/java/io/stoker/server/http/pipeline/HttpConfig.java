@@ -1,5 +1,6 @@
 package io.stoker.server.http.pipeline;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.server.access.AccessConfig;
 import io.stoker.trust.ClientCertificates;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import javax.net.ssl.SSLContext;
 /// @param others how the ports of other controllers are called; absent where they speak plainly
 /// @param publicUrl where browsers reach the port through a reverse proxy
 /// @param clients checks client certificates; absent where the port asks for none
+@RecordBuilder
 public record HttpConfig(
         String host,
         int port,
@@ -61,31 +63,26 @@ public record HttpConfig(
 
     /// {@return the same for others}
     public HttpConfig withAccess(AccessConfig value) {
-        return new HttpConfig(host, port, value, version, tls, others, publicUrl, clients);
+        return HttpConfigBuilder.builder(this).access(value).build();
     }
 
     /// {@return the same over TLS}
     public HttpConfig withTls(Optional<SSLContext> value) {
-        return new HttpConfig(host, port, access, version, value, others, publicUrl, clients);
+        return HttpConfigBuilder.builder(this).tls(value).build();
     }
 
     /// {@return the same, where other controllers are called over TLS}
     public HttpConfig callingOthers(Optional<SSLContext> value) {
-        return new HttpConfig(host, port, access, version, tls, value, publicUrl, clients);
+        return HttpConfigBuilder.builder(this).others(value).build();
     }
 
     /// {@return the same over TLS, where clients may present a certificate}
     public HttpConfig withClients(ClientCertificates value) throws IOException {
         try {
-            return new HttpConfig(
-                    host,
-                    port,
-                    access,
-                    version,
-                    Optional.of(value.context()),
-                    others,
-                    publicUrl,
-                    Optional.of(value));
+            return HttpConfigBuilder.builder(this)
+                    .tls(Optional.of(value.context()))
+                    .clients(Optional.of(value))
+                    .build();
         } catch (GeneralSecurityException missing) {
             throw new IOException("this Java has no TLS: " + missing, missing);
         }
@@ -93,7 +90,7 @@ public record HttpConfig(
 
     /// {@return the same behind a reverse proxy}
     public HttpConfig withPublicUrl(Optional<URI> value) {
-        return new HttpConfig(host, port, access, version, tls, others, value, clients);
+        return HttpConfigBuilder.builder(this).publicUrl(value).build();
     }
 
     /// {@return whether browsers reach the port over TLS, its own or a proxy's}

@@ -3,6 +3,7 @@ package io.stoker.server.http.pipeline;
 import io.stoker.model.edge.Sha256;
 import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
+import io.stoker.server.http.ReplyLiveBuilder;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.MessageDigest;
@@ -28,11 +29,9 @@ final class ResumedDownload extends OutputStream {
     }
 
     static Reply.Live of(Reply.Live first, Supplier<Reply> again) {
-        return new Reply.Live(
-                first.status(),
-                first.contentType(),
-                first.headers(),
-                out -> new ResumedDownload(out).copy(first, again));
+        return ReplyLiveBuilder.builder(first)
+                .writer(out -> new ResumedDownload(out).copy(first, again))
+                .build();
     }
 
     private void copy(Reply.Live first, Supplier<Reply> again) throws IOException {

@@ -2,6 +2,7 @@ package io.stoker.server.http.pipeline;
 
 import io.stoker.model.edge.Duplex;
 import io.stoker.server.http.Reply;
+import io.stoker.server.http.ReplyLiveBuilder;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -16,11 +17,9 @@ record RevocationCheck(BooleanSupplier signedIn) {
         return switch (reply) {
             case Reply.Full full -> full;
             case Reply.Live live ->
-                    new Reply.Live(
-                            live.status(),
-                            live.contentType(),
-                            live.headers(),
-                            out -> live.writer().write(guard(out)));
+                    ReplyLiveBuilder.builder(live)
+                            .writer(out -> live.writer().write(guard(out)))
+                            .build();
             case Reply.Tunnel(Duplex other) -> new Reply.Tunnel(guard(other));
             case Reply.Served served ->
                     new Reply.Served(client -> served.serve().accept(guard(client)));

@@ -1,5 +1,6 @@
 package io.stoker.simulator.edge.experiment;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.simulator.shell.World;
 import io.stoker.simulator.workload.ArrivalSource;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Optional;
 /// @param repack present for the idealised engine of [io.stoker.simulator.repack], which then runs
 ///   instead of the brain
 /// @param notices what people should know about the inputs, such as rows that were left out
+@RecordBuilder
 public record Experiment(
         String name,
         World world,
@@ -30,6 +32,6 @@ public record Experiment(
     /// {@return the same experiment with another seed}
     public Experiment withSeed(long value) {
         World other = world.toBuilder().seed(value).build();
-        return new Experiment(name, other, shuffleNodes, workload, warmUpMillis, repack, notices);
+        return ExperimentBuilder.builder(this).world(other).build();
     }
 }

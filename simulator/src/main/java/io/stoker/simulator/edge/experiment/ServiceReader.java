@@ -1,6 +1,7 @@
 package io.stoker.simulator.edge.experiment;
 
 import io.stoker.model.ScalingRules;
+import io.stoker.model.ScalingRulesBuilder;
 import io.stoker.model.ServiceSpec;
 import io.stoker.simulator.edge.load.LoadTrace;
 import io.stoker.simulator.edge.trace.TraceException;
@@ -112,19 +113,7 @@ record ServiceReader(TraceFolder traces, Path folder, List<String> notices) {
                 own.oneOf("autoscale", List.of("reactive", "predictive"))
                         .map("predictive"::equals)
                         .orElse(rules.forecast());
-        spec =
-                spec.withScaling(
-                        new ScalingRules(
-                                rules.min(),
-                                rules.max(),
-                                rules.metric(),
-                                rules.target(),
-                                rules.tolerance(),
-                                rules.windowMillis(),
-                                rules.cooldownMillis(),
-                                rules.idleMillis(),
-                                forecast,
-                                rules.seasonMillis()));
+        spec = spec.withScaling(ScalingRulesBuilder.builder(rules).forecast(forecast).build());
         ServiceLoad load = load(own);
         return new SimulatedService(
                 SimulatedService.simulated(spec), load, replica(own, spec, load), warmUpMillis);

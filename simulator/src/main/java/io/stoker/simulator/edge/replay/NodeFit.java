@@ -4,6 +4,7 @@ import io.stoker.model.GpuRequest;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.Isolation;
 import io.stoker.model.JobSpec;
+import io.stoker.model.NamedResources;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.WorkerRequest;
@@ -167,9 +168,20 @@ final class NodeFit {
                 "");
         return job.withWorker(
                 new WorkerRequest(
-                        new GpuRequest(gpus.count(), gpus.milliEach(), 0, gpus.types()),
+                        new GpuRequest(
+                                gpus.count(),
+                                gpus.milliEach(),
+                                0,
+                                gpus.types(),
+                                false,
+                                Isolation.NONE,
+                                ""),
                         worker.cpuMilli(),
-                        worker.memoryMib()));
+                        worker.memoryMib(),
+                        0,
+                        0,
+                        0,
+                        NamedResources.NONE));
     }
 
     private List<Size> sizes(String selector) {

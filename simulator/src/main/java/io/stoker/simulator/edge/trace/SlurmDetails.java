@@ -2,6 +2,7 @@ package io.stoker.simulator.edge.trace;
 
 import io.stoker.model.JobSpec;
 import io.stoker.simulator.recorded.JobDetails;
+import io.stoker.simulator.recorded.JobDetailsBuilder;
 import io.stoker.simulator.recorded.RecordedQueues;
 import io.stoker.simulator.recorded.RecordedRequest;
 import io.stoker.simulator.workload.RecordedJob;
@@ -174,14 +175,7 @@ final class SlurmDetails {
                                             * JobSpec.MAX_PRIORITY
                                             / values.length)
                             .findAny();
-            return job.withDetails(
-                    new JobDetails(
-                            old.queues(),
-                            old.request(),
-                            rank,
-                            old.eligibleMillis(),
-                            old.waitMillis(),
-                            old.original()));
+            return job.withDetails(JobDetailsBuilder.builder(old).priority(rank).build());
         });
     }
 }
