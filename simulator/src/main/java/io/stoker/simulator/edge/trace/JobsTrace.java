@@ -25,7 +25,12 @@ public final class JobsTrace {
     public static TraceRead<PlainRow> read(Path file) {
         var throttles = new ArrayThrottles();
         TraceRead<PlainRow> read = LineRows.read(file, "#", line -> row(line, throttles));
-        return new TraceRead<>(read.source(), throttles.applyTo(read.rows()), read.broken());
+        return new TraceRead<>(
+                read.source(),
+                throttles.applyTo(read.rows()),
+                read.broken(),
+                read.originAt(),
+                read.notes());
     }
 
     private static PlainRow row(String line, ArrayThrottles throttles) {
