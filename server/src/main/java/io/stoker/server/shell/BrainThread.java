@@ -19,6 +19,7 @@ import io.stoker.server.port.Controller;
 import io.stoker.server.port.JournalPort;
 import io.stoker.server.port.LeadListener;
 import io.stoker.server.view.ViewStore;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -44,6 +47,7 @@ import org.slf4j.LoggerFactory;
 final class BrainThread {
     private static final Logger LOG = LoggerFactory.getLogger(BrainThread.class);
     private static final int MOST_MESSAGES_PER_TURN = 4_096;
+    private static final long RECOVERY_CHECK_MILLIS = 100;
 
     // Shared with LiveShell, on any thread.
     final ViewStore views;
@@ -67,6 +71,9 @@ final class BrainThread {
     private volatile long appliedIndex;
     private volatile long appends;
     private volatile long commands;
+
+    /// The journal's newest word on leadership, which may still wait in the inbox.
+    private volatile boolean elected;
 
     // Used by this thread alone.
     private final ControllerCore core;
@@ -116,6 +123,9 @@ final class BrainThread {
     }
 
     void post(Message message) {
+        if (message instanceof Message.Lead lead) {
+            elected = lead.leads();
+        }
         inbox.add(message);
         posted.release();
     }
@@ -208,7 +218,7 @@ final class BrainThread {
         }
     }
 
-    private void handle(long now, Message message) {
+    private void handle(long now, Message message) throws InterruptedException {
         switch (message) {
             case Message.ForBrain m -> core.tell(now, m.input());
             case Message.Lead m -> lead(m);
@@ -274,7 +284,7 @@ final class BrainThread {
         core.request(now, command, reply);
     }
 
-    private void entry(long now, Message.Entry m) {
+    private void entry(long now, Message.Entry m) throws InterruptedException {
         for (int i = 0; i < m.commands().size(); i++) {
             var committed =
                     new Input.Committed(m.firstIndex() + i, m.commands().get(i), m.requestIds()[i]);
@@ -301,18 +311,37 @@ final class BrainThread {
     }
 
     /// Stopping would not help: every controller would stop here, and again at each start.
-    private void skip(long now, Input.Committed failed, Invariant.CommandFailure bug) {
+    private void skip(long now, Input.Committed failed, Invariant.CommandFailure bug)
+            throws InterruptedException {
         LOG.error(
                 "command {} ({}) failed and is skipped; please report it",
                 failed.index(),
                 failed.command().getClass().getSimpleName(),
                 bug);
-        StateImage before = stateBefore.apply(failed.index()).orElseThrow(() -> bug);
+        StateImage before = awaitStateBefore(failed.index()).orElseThrow(() -> bug);
         core.skip(now, failed, before, bug);
         if (recorder != null) {
             recorder.begin(core.state());
             recorder.end(core.state());
         }
+    }
+
+    /// No message can be handled with a half-changed state. But if the disk stalls and another
+    /// controller is elected, agents and clients must be sent there.
+    private Optional<StateImage> awaitStateBefore(long index) throws InterruptedException {
+        var read = new FutureTask<>(() -> stateBefore.apply(index));
+        Thread reader = Thread.ofPlatform().name("stoker-recovery").daemon().start(read);
+        while (!reader.join(Duration.ofMillis(RECOVERY_CHECK_MILLIS))) {
+            if (!elected && term != 0) {
+                term = 0;
+                views.rest();
+                leadListeners.forEach(one -> one.leads(false));
+            }
+        }
+        if (read.state() == Future.State.FAILED) {
+            throw new IllegalStateException(read.exceptionNow().getMessage(), read.exceptionNow());
+        }
+        return read.resultNow();
     }
 
     private final class Host implements ControllerCore.Host {

@@ -55,7 +55,7 @@ public final class JournalLink implements JournalPort {
         return link;
     }
 
-    private static Optional<StateImage> stateBefore(JournalConfig config, long index) {
+    static Optional<StateImage> stateBefore(JournalConfig config, long index) {
         try {
             return Optional.of(JournalReplay.before(config.directory(), index));
         } catch (JournalException unreadable) {

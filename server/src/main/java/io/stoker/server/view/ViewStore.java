@@ -181,6 +181,7 @@ public final class ViewStore implements Views {
 
     /// Forgets what only a leader is told: it would grow old here.
     public void rest() {
+        ready = false;
         drains.clear();
         waits.clear();
         telemetry.clear();

@@ -15,39 +15,86 @@ import io.stoker.raft.Backup;
 import io.stoker.raft.JournalReplay;
 import io.stoker.raft.api.JournalConfig;
 import io.stoker.server.port.LeaderLookout;
+import io.stoker.testing.BlockingCalls;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// A restored state whose next job number is out of range makes the next submission throw half-way.
+@Isolated
 @Timeout(120)
 class FailingCommandIT {
     @TempDir Path directory;
 
-    @Test
-    void aCommandThatThrowsIsSkippedNowAndAtEveryStart() throws Exception {
+    private JournalConfig config;
+
+    @BeforeEach
+    void restore() throws Exception {
         var machine = new StateMachine(new ClusterState());
         machine.apply(1, new Command.SubmitJob(1, JobSpec.named("first"), Optional.empty()));
         machine.apply(2, new Command.SubmitJob(2, JobSpec.named("second"), Optional.empty()));
         Backup.restore(machine.state().image().movedOn(1L << 60, 0), directory, 3);
-        JournalConfig config = JournalConfig.single(directory, "127.0.0.1", FreePorts.next());
+        config = JournalConfig.single(directory, "127.0.0.1", FreePorts.next());
+    }
+
+    private static CompletableFuture<Outcome> submit(LiveShell shell) {
+        return shell.propose(
+                at -> new Command.SubmitJob(at, JobSpec.named("next"), Optional.empty()));
+    }
+
+    @Test
+    void theBrainsThreadReadsNoFileToRecover() throws Exception {
+        try (var calls = new BlockingCalls()) {
+            run(config, shell -> assertThat(submit(shell)).failsWithin(60, TimeUnit.SECONDS));
+
+            assertThat(calls.by("stoker-brain"::equals))
+                    .noneMatch(stack -> stack.contains("BrainThread.skip"));
+            assertThat(calls.by("stoker-recovery"::equals))
+                    .anyMatch(stack -> stack.contains("JournalReplay"));
+        }
+    }
+
+    @Test
+    void aLeaderStepsDownWhileItsRecoveryWaitsForTheDisk() throws Exception {
+        var disk = new CompletableFuture<Void>();
+        run(
+                config,
+                shell -> {
+                    shell.tellOfLead(leads -> {
+                        if (!leads && shell.term() == 0 && !shell.views().ready()) {
+                            disk.complete(null);
+                        }
+                    });
+                    shell.recoverWith(index -> {
+                        shell.leading(false, 0);
+                        disk.join();
+                        return JournalLink.stateBefore(config, index);
+                    });
+
+                    assertThat(submit(shell))
+                            .failsWithin(60, TimeUnit.SECONDS)
+                            .withThrowableThat()
+                            .withCauseInstanceOf(Invariant.CommandFailure.class);
+                });
+    }
+
+    @Test
+    void aCommandThatThrowsIsSkippedNowAndAtEveryStart() throws Exception {
 
         StateImage live =
                 run(
                         config,
                         shell -> {
                             shell.propose(at -> new Command.HoldJob(at, 2, "ada")).join();
-                            assertThat(
-                                            shell.propose(at ->
-                                                    new Command.SubmitJob(
-                                                            at,
-                                                            JobSpec.named("bad"),
-                                                            Optional.empty())))
+                            assertThat(submit(shell))
                                     .failsWithin(60, TimeUnit.SECONDS)
                                     .withThrowableThat()
                                     .withCauseInstanceOf(Invariant.CommandFailure.class);
