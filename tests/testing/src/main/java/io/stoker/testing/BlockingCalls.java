@@ -11,7 +11,8 @@ import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 
 /// Records with Flight Recorder which threads use files, look names up or start processes. Loading
-/// classes does not count, nor does the log, which daemons write on a thread of its own.
+/// classes does not count, nor do random numbers or the log, which daemons write on a thread of its
+/// own.
 public final class BlockingCalls implements AutoCloseable {
     private static final String TRACED =
             String.join(
@@ -20,7 +21,11 @@ public final class BlockingCalls implements AutoCloseable {
                     "java.io.File::isInvalid",
                     "java.net.InetAddress::getAllByName0");
     private static final List<String> IGNORED =
-            List.of("jdk.internal.loader.", "ch.qos.logback.", "java.util.ServiceLoader");
+            List.of(
+                    "jdk.internal.loader.",
+                    "ch.qos.logback.",
+                    "java.util.ServiceLoader",
+                    "NativePRNG");
 
     private final Recording recording = new Recording();
 
