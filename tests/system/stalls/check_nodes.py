@@ -53,8 +53,19 @@ def a_node_without_its_mount_fails_no_task() -> None:
     assert status(array)["tasks"]["failed"] == 0, status(array)
 
 
+def a_node_on_which_programs_fail_gets_no_further_tasks() -> None:
+    shell("mkdir libraries; touch libraries/cuda")
+    on("n2", "mount -t tmpfs tmpfs libraries")
+    array = submit(f"test -e {TOP}/libraries/cuda && sleep 2", array="1-30", retries=0)
+    await_state("FAILED", array)
+    assert status(array)["tasks"]["failed"] == 4, status(array)
+    until("n2 is avoided", lambda: "n2" in output("root", "events", "--type", "NodeAvoided"))
+    assert "accepts jobs again" in output("root", "undrain", "n2")
+
+
 faults.run_checks(
     set_up,
+    a_node_on_which_programs_fail_gets_no_further_tasks,
     a_hung_share_blocks_no_other_start,
     an_unkillable_worker_drains_its_node_until_it_ends,
     a_node_without_its_mount_fails_no_task,

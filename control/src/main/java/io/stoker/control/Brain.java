@@ -41,6 +41,7 @@ import io.stoker.model.RunningWorker;
 import io.stoker.scheduler.CycleReport;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -301,7 +302,12 @@ public final class Brain {
                 case Command.CommitPlan _, RecoverJob _, ReplaceWorkers _ ->
                         scheduling.planCommitted(now, decision, state(), out);
                 case Command.CreateReservation r -> reservations.committed(r);
-                case Command.UndrainNode u -> failing.undrained(u);
+                case Command.UndrainNode u -> {
+                    // Avoidance is soft state, so the decision may have found nothing to do.
+                    if (failing.undrained(u)) {
+                        decision = new Decision(events, Optional.empty(), u.nodeId(), false);
+                    }
+                }
                 case Command.RegisterNode r -> {
                     if (decision.rejection().isEmpty()) {
                         dispatch.registered((int) decision.subject(), r.running(), state(), out);

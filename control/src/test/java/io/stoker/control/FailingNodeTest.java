@@ -128,11 +128,11 @@ class FailingNodeTest {
         nodes(1_000);
         broken(1_000, REFUSED);
         submit(5, "ada", "bob");
-        t.submit(array(100));
+        t.submit(array(2_000));
 
         pass(8);
 
-        assertThat(ended(JobState.FAILED)).isEqualTo(110);
+        assertThat(ended(JobState.FAILED)).isEqualTo(2_010);
         assertThat(t.job(1).cause()).contains(Cause.USER_ERROR);
         assertThat(t.job(1).exitCode()).isEqualTo(127);
         assertThat(drained()).isEmpty();
@@ -298,5 +298,76 @@ class FailingNodeTest {
         pass(1);
 
         assertThat(running).hasSize(2);
+    }
+
+    @Test
+    void undrainOfANodeThatIsOnlyAvoidedSucceedsOnce() {
+        nodes(3);
+        broken(1, FAILED);
+        t.submit(array(30).withRetries(RetryRules.DEFAULT));
+        pass(120);
+
+        assertThat(t.ask(new Command.UndrainNode(t.now, 0, "root")))
+                .isInstanceOf(Outcome.Done.class);
+        assertThat(t.ask(new Command.UndrainNode(t.now, 0, "root")))
+                .isInstanceOf(Outcome.Refused.class);
+    }
+
+    @Test
+    void anArrayWithoutRetriesLosesOnlyTheTasksThatABrokenNodeGotFirst() {
+        nodes(3);
+        broken(1, FAILED);
+        t.submit(array(30).withWorker(WorkerRequest.gpus(1)));
+
+        pass(60);
+
+        assertThat(ended(JobState.COMPLETED)).isEqualTo(26);
+    }
+
+    @Test
+    void separateJobsWithoutRetriesLoseFourToABrokenNode() {
+        nodes(3);
+        broken(1, FAILED);
+        submit(30, "ada");
+
+        pass(100);
+
+        assertThat(ended(JobState.COMPLETED)).isEqualTo(26);
+    }
+
+    @Test
+    void oneBadTaskKeepsItsArrayOffASoundNodeForSecondsOnly() {
+        nodes(3);
+        runMillis = 60_000;
+        result = order -> order.jobId() == 2 ? FAILED : WorkerExit.SUCCESS;
+        t.submit(array(9));
+
+        pass(12);
+
+        assertThat(running).hasSize(3);
+    }
+
+    @Test
+    void aMistypedPathThatMostNodesRefuseDoesNotWaitForTheBusyOne() {
+        nodes(3);
+        submit(1, "bob");
+        pass(1);
+        broken(3, REFUSED);
+        long job = t.submit(JOB);
+
+        pass(1);
+
+        assertThat(t.stateOf(job)).isEqualTo(JobState.FAILED);
+    }
+
+    @Test
+    void jobsWaitForTheOnlyNodeThatRunsTheirCommand() {
+        nodes(3);
+        broken(2, REFUSED);
+        submit(6, "ada");
+
+        pass(60);
+
+        assertThat(ended(JobState.COMPLETED)).isEqualTo(6);
     }
 }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 
 /// Finds nodes that keep failing work which runs elsewhere. Such a node is first avoided by the
@@ -40,6 +41,7 @@ public final class FailingNodeLoop implements Loop {
     private static final long FAILED_JOB_AVOID_MILLIS = 24 * 3_600_000;
     private static final long DRAIN_MILLIS = 30 * 60_000;
     private static final long REVIEW_MILLIS = 100;
+    private static final long VERDICT_MILLIS = 10_000;
     private static final int MAX_JOBS_IN_COMMAND = 1_000;
 
     private record Avoidance(long since, long untilAt) {}
@@ -91,7 +93,7 @@ public final class FailingNodeLoop implements Loop {
                     evidence(job).started(job.id());
                     askForReview(at, job, actions);
                 });
-        onJob(on, Event.WorkerExited.class, this::exited);
+        on.event(Event.WorkerExited.class, this::exited);
         on.event(Event.NodeRemoved.class, (_, e, _, _) -> forget(e.nodeId()));
     }
 
@@ -111,10 +113,16 @@ public final class FailingNodeLoop implements Loop {
     }
 
     /// Takes an order to return a node. An operator's ends the avoidance, also without a drain.
-    public void undrained(Command.UndrainNode command) {
-        if (!command.by().equals(Quarantine.ACTOR)) {
-            forget(command.nodeId());
+    ///
+    /// @return whether it ended an avoidance
+    public boolean undrained(Command.UndrainNode command) {
+        if (command.by().equals(Quarantine.ACTOR)) {
+            return false;
         }
+        boolean wasAvoided =
+                avoided.values().stream().anyMatch(nodes -> nodes.containsKey(command.nodeId()));
+        forget(command.nodeId());
+        return wasAvoided;
     }
 
     private void forget(int nodeId) {
@@ -159,8 +167,10 @@ public final class FailingNodeLoop implements Loop {
                                 && one.at(0).allocation().nodeId() == nodeId);
     }
 
-    private void exited(long now, Event.WorkerExited e, Job job, Actions actions) {
-        if (!(job.attemptOf(e.epoch()) instanceof Attempt attempt)) {
+    private void exited(long now, Event.WorkerExited e, ClusterState state, Actions actions) {
+        if (!(state.jobs().get(e.jobId()) instanceof Job job)
+                || !counts(job)
+                || !(job.attemptOf(e.epoch()) instanceof Attempt attempt)) {
             return;
         }
         Worker worker = attempt.at(e.rank());
@@ -177,8 +187,39 @@ public final class FailingNodeLoop implements Loop {
             evidence(job).worked(now, worker);
         } else if (exit.refused() || quick) {
             evidence(job).failed(new Failure(now, worker, exit.refused(), ranMillis));
+            if (!exit.refused()
+                    && job.state().terminal()
+                    && state.has(ClusterFeature.FAILING_NODE_DRAINS)) {
+                awaitVerdict(now, job, worker.allocation().nodeId(), state, actions);
+            }
         }
         askForReview(now, job, actions);
+    }
+
+    /// Work must run elsewhere for a while before it proves anything, and meanwhile a broken node
+    /// would end one job without retries after another. Separate jobs take a scan, which is done
+    /// once.
+    private void awaitVerdict(long now, Job job, int nodeId, ClusterState state, Actions actions) {
+        int failures =
+                evidence(job)
+                        .isolatedFailures(
+                                now,
+                                job,
+                                nodeId,
+                                Quarantine.maxDrained(state.nodesByName().size()));
+        if (job.array() instanceof Job array && failures > 0 && failures <= FAILURES_NEEDED) {
+            keepOff(now, nodeId, List.of(array.id()), now + VERDICT_MILLIS, actions);
+        } else if (failures == FAILURES_NEEDED) {
+            keepOff(
+                    now,
+                    nodeId,
+                    waiting(
+                            state,
+                            job.spec().user(),
+                            one -> one.spec().workload().equals(job.spec().workload())),
+                    now + VERDICT_MILLIS,
+                    actions);
+        }
     }
 
     private void askForReview(long now, Job job, Actions actions) {
@@ -262,18 +303,27 @@ public final class FailingNodeLoop implements Loop {
                                 UserEvidence.KEPT_MILLIS);
         nodes.put(nodeId, new Avoidance(now, untilAt));
         actions.propose(new Command.AvoidNode(now, nodeId, List.of(), failures, untilAt));
-        var failed = new ArrayList<Long>();
-        var rest = new ArrayList<Long>();
+        keepOff(
+                now,
+                nodeId,
+                waiting(state, user, job -> failedOn(job, nodeId)),
+                now + FAILED_JOB_AVOID_MILLIS,
+                actions);
+        keepOff(now, nodeId, waiting(state, user, job -> !failedOn(job, nodeId)), untilAt, actions);
+    }
+
+    private static List<Long> waiting(ClusterState state, String user, Predicate<Job> which) {
+        var ids = new ArrayList<Long>();
         state.jobs()
                 .forEach(job -> {
                     if (counts(job)
                             && job.spec().user().equals(user)
-                            && StartRefusals.isUnplaced(job)) {
-                        (failedOn(job, nodeId) ? failed : rest).add(job.id());
+                            && StartRefusals.isUnplaced(job)
+                            && which.test(job)) {
+                        ids.add(job.id());
                     }
                 });
-        keepOff(now, nodeId, failed, now + FAILED_JOB_AVOID_MILLIS, actions);
-        keepOff(now, nodeId, rest, untilAt, actions);
+        return ids;
     }
 
     private static void keepOff(

@@ -8,6 +8,7 @@ import io.stoker.control.state.Worker;
 import io.stoker.model.Cause;
 import io.stoker.model.Workload;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -174,5 +175,18 @@ final class UserEvidence {
                 .filter(one -> one.nodeId == nodeId && !one.ranOn.isEmpty())
                 .filter(one -> one.placedAt > Math.max(since, now - KEPT_MILLIS))
                 .filter(one -> one.refused || now >= unreliableUntil);
+    }
+
+    /// {@return how often a job's work has failed on a node; 0 if it fails on more than `maxNodes`,
+    /// or now and then anywhere}
+    int isolatedFailures(long now, Job job, int nodeId, long maxNodes) {
+        List<Integer> nodes =
+                failures.stream()
+                        .filter(one -> one.isSameWork(job))
+                        .map(one -> one.nodeId)
+                        .toList();
+        return now < unreliableUntil || new TreeSet<>(nodes).size() > maxNodes
+                ? 0
+                : Collections.frequency(nodes, nodeId);
     }
 }

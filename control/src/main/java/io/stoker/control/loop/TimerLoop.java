@@ -84,7 +84,14 @@ public final class TimerLoop implements Loop {
                 && !job.state().terminal()
                 && !RefusedNodes.of(job.spec()).isEmpty()
                 && refused.add(job.id())) {
-            timers.add(new Timer(now + REFUSALS_MILLIS, Timer.Kind.REFUSALS, job.id(), 0));
+            long millis =
+                    job.listed() && RefusedNodes.areFailing(job.spec())
+                            ? Math.clamp(
+                                    RefusedNodes.of(job.spec()).retryAt() - now,
+                                    1_000,
+                                    REFUSALS_MILLIS)
+                            : REFUSALS_MILLIS;
+            timers.add(new Timer(now + millis, Timer.Kind.REFUSALS, job.id(), 0));
         }
     }
 

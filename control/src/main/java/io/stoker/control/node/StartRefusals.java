@@ -5,6 +5,7 @@ import io.stoker.control.state.ArrayProgress;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.control.state.Node;
+import io.stoker.model.Allocation;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
@@ -28,7 +29,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /// Decides how a job's [RefusedNodes] change.
 public final class StartRefusals {
@@ -40,6 +40,8 @@ public final class StartRefusals {
     private static final int MIN_BROKEN_NODES = 2;
 
     private static final int MAX_BROKEN_NODES = 8;
+
+    private static final int ROUNDS_BEFORE_SCAN = 8;
 
     private StartRefusals() {}
 
@@ -55,7 +57,7 @@ public final class StartRefusals {
                     "%d nodes have refused it; set nodeSelector to those with the account"
                             .formatted(ids.size()));
         }
-        if (!fitsWithout(state, job.spec(), ids)) {
+        if (!fitsWithout(state, job.spec(), ids, _ -> false)) {
             return Optional.of("too few other nodes could run it");
         }
         keepOff(retryAt(at, job), job, ids, false, events);
@@ -76,14 +78,15 @@ public final class StartRefusals {
                         MIN_BROKEN_NODES,
                         MAX_BROKEN_NODES);
         // A likely typo still tries idle nodes, but neither waits for busy ones nor preempts there.
-        boolean mayWait = hasRun || ids.size() <= plausible;
-        List<Integer> unusable =
-                join(
-                        ids,
-                        nodes(
-                                state,
-                                node -> isAway(node, at, hasRun) || !mayWait && isBusy(node, job)));
-        if (ids.size() < RefusedNodes.MAX_NODES && fitsWithout(state, job.spec(), unusable)) {
+        boolean mayWait =
+                hasRun
+                        || ids.size()
+                                <= Math.min(
+                                        plausible,
+                                        state.nodesByName().size() / 2 + state.suspended().size());
+        Predicate<Node> unusable =
+                node -> isAway(node, at, hasRun) || !mayWait && isBusy(node, job);
+        if (ids.size() < RefusedNodes.MAX_NODES && fitsWithout(state, job.spec(), ids, unusable)) {
             keepOff(
                     hasRun ? Math.min(retryAt(at, job), at + MAX_AWAY_MILLIS) : retryAt(at, job),
                     job,
@@ -112,14 +115,15 @@ public final class StartRefusals {
         if (c.failures() > 0) {
             events.add(new NodeFaultEvent.NodeAvoided(c.nodeId(), c.failures(), c.untilAt()));
         }
-        List<Integer> away = nodes(state, node -> isAway(node, c.at(), false));
+
         for (long id : c.jobIds()) {
             if (state.jobs().get(id) instanceof Job job && isUnplaced(job)) {
                 RefusedNodes before = RefusedNodes.of(job.spec());
                 List<Integer> ids = with(job, c.nodeId());
                 if ((!ids.equals(before.nodeIds()) || c.untilAt() > before.retryAt())
                         && ids.size() < RefusedNodes.MAX_NODES
-                        && fitsWithout(state, job.spec(), join(ids, away))) {
+                        && fitsWithout(
+                                state, job.spec(), ids, node -> isAway(node, c.at(), false))) {
                     events.add(changed(job, ids, Math.max(c.untilAt(), before.retryAt()), true));
                 }
             }
@@ -189,17 +193,21 @@ public final class StartRefusals {
                                                 && !one.wasRefused());
     }
 
-    private static List<Integer> nodes(ClusterState state, Predicate<Node> which) {
-        return state.knownNodes().stream().filter(which).map(Node::id).toList();
-    }
-
-    private static List<Integer> join(List<Integer> some, List<Integer> others) {
-        return Stream.concat(some.stream(), others.stream()).toList();
-    }
-
+    /// A node that runs the same command is worth the wait: that is no typo.
     private static boolean isBusy(Node node, Job job) {
-        return node.holders().stream()
-                .anyMatch(worker -> worker.job() != job && worker.state() != WorkerState.ORDERED);
+        List<JobSpec> running =
+                node.holders().stream()
+                        .filter(worker ->
+                                worker.job() != job && worker.state() != WorkerState.ORDERED)
+                        .map(worker -> worker.job().spec())
+                        .toList();
+        JobSpec own = job.spec();
+        return !running.isEmpty()
+                && running.stream()
+                        .noneMatch(other ->
+                                other.user().equals(own.user())
+                                        && other.workload().equals(own.workload())
+                                        && other.workingDirectory().equals(own.workingDirectory()));
     }
 
     /// Work that has run before waits for a node that may be back soon.
@@ -235,17 +243,39 @@ public final class StartRefusals {
                 && !refused.isEmpty()
                 && job.listed()
                 && (at >= refused.retryAt()
-                        || !fitsWithout(state, job.spec(), unusable(state, at, job)));
+                        || !fitsWithout(
+                                state,
+                                job.spec(),
+                                refused.nodeIds(),
+                                node ->
+                                        RefusedNodes.areFailing(job.spec())
+                                                && isAway(node, at, true)));
     }
 
-    private static List<Integer> unusable(ClusterState state, long at, Job job) {
-        List<Integer> refused = RefusedNodes.of(job.spec()).nodeIds();
-        return RefusedNodes.areFailing(job.spec())
-                ? join(refused, nodes(state, node -> isAway(node, at, true)))
-                : refused;
+    /// Tests only the nodes that a placement picks, and all nodes only if it keeps picking unusable
+    /// ones.
+    private static boolean fitsWithout(
+            ClusterState state, JobSpec job, List<Integer> refused, Predicate<Node> unusable) {
+        var avoided = new ArrayList<>(refused);
+        for (int round = 0; round < ROUNDS_BEFORE_SCAN; round++) {
+            List<Allocation> places = placeWithout(state, job, avoided);
+            List<Integer> bad =
+                    places.stream()
+                            .map(Allocation::nodeId)
+                            .filter(id ->
+                                    state.knownNode(id) instanceof Node node && unusable.test(node))
+                            .toList();
+            if (bad.isEmpty()) {
+                return !places.isEmpty();
+            }
+            avoided.addAll(bad);
+        }
+        state.knownNodes().stream().filter(unusable).map(Node::id).forEach(avoided::add);
+        return !placeWithout(state, job, avoided).isEmpty();
     }
 
-    private static boolean fitsWithout(ClusterState state, JobSpec job, List<Integer> refused) {
+    private static List<Allocation> placeWithout(
+            ClusterState state, JobSpec job, List<Integer> refused) {
         EmptyCluster empty = state.empty();
         int limit = empty.free().nodeLimit();
         var nodes = new BitSet();
@@ -262,6 +292,7 @@ public final class StartRefusals {
         Shape.Key whole = Shape.Key.of(job, List.of(), false);
         Shape.Key least =
                 job.elastic().active() ? whole.withoutSpares(job.elastic().minWorkers()) : whole;
-        return new RuleView(rules, empty.free()).search(excluded, () -> empty.hasRoomFor(least));
+        return new RuleView(rules, empty.free())
+                .search(excluded, () -> empty.place(least).workers());
     }
 }
