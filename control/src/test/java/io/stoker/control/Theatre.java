@@ -27,6 +27,9 @@ public final class Theatre {
     /// Commands after which everything is checked; in longer lives every 97th is enough.
     private static final int ALL_CHECKED = 2_000;
 
+    /// At one instant.
+    private static final int MAX_STEPS = 100_000;
+
     final Brain brain;
     final List<Event> events = new ArrayList<>();
     final List<Order> orders = new ArrayList<>();
@@ -69,7 +72,11 @@ public final class Theatre {
     }
 
     private void settle() {
-        while (!proposals.isEmpty() || wakeAt <= now) {
+        for (int steps = 0; !proposals.isEmpty() || wakeAt <= now; steps++) {
+            if (steps == MAX_STEPS) {
+                throw new AssertionError(
+                        "the brain does not come to rest; it proposes " + proposals.peek());
+            }
             if (proposals.isEmpty()) {
                 wakeAt = Long.MAX_VALUE;
                 brain.step(now, new Input.Wake(), this::carryOut);

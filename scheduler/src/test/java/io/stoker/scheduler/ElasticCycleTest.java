@@ -282,4 +282,14 @@ class ElasticCycleTest {
         assertThat(leaving(cycle, 1)).containsExactly(3);
         assertThat(cycle.plan().claims().getFirst().workers()).hasSize(1);
     }
+
+    @Test
+    void shrinksOnWhenEnoughGpusAreFreeButNotTogether() {
+        nodes(2, 4);
+        runs(1, elastic(3, 1, 3, 1), 3, 0, 0);
+        runs(2, Clusters.spec(2, 1), 2, 1, 0);
+        waits(3, Clusters.spec(3, 1).withTopology(TopologyRules.NONE.withRequired(Level.NODE)));
+
+        assertThat(leaving(plan(ELASTIC, 10), 1)).containsExactly(1, 2);
+    }
 }
