@@ -3,6 +3,7 @@
 # outlive a bad minute, no job runs twice, a sick node harms nobody else, and slow disks leave a leader.
 # piece: minute 240s alone minute
 # piece: nodes 240s shared nodes
+# piece: replicas 180s alone replicas
 # piece: controllers 150s alone controllers
 # covers: tests/system/accounts deploy/config raft */agent/*.java */agent/process/guard.sh */control/loop/* */control/node/* */dist/logging/*
 # needs: python3 python3
@@ -22,7 +23,7 @@ require python3 runc busybox sudo curl mkfs.ext4 bindfs gcc
 STOKER_ARCHIVE=${STOKER_ARCHIVE:-$(.ci/build --package)} || exit
 export STOKER_ARCHIVE TMPDIR=/var/tmp
 if (($# == 0)); then
-  tests/system/stalls.sh minute && tests/system/stalls.sh nodes && tests/system/stalls.sh controllers
+  for piece in minute nodes replicas controllers; do "$suite_file" "$piece" || exit; done
   exit
 fi
 [[ -n ${STALLS_DISK:-} ]] || STALLS_DISK=$(mktemp -d) exec unshare --mount tests/system/stalls.sh "$@"

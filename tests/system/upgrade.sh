@@ -3,7 +3,7 @@
 # usage: tests/system/upgrade.sh [COMMIT]      from each release without a commit
 # The builds of these releases are kept in STOKER_CACHE.
 # STOKER_ARCHIVE names an archive of `./stoker package` to use instead of packing one.
-# piece: 0.3.0 120s shared c1322a97
+# piece: 0.3.0 180s shared c1322a97
 # piece: 0.2.0 120s shared fa66967b
 # piece: 0.1.0 120s shared c0a9fa77
 # covers: tests/system/package protocol */FeatureLevel.java */control/state/* *.sql
@@ -115,7 +115,30 @@ upgrade_from() {
   expect "same state" cli replay "$cluster/controller"
 }
 
+previous_agents_obey_lost_after() {
+  section "a new cluster with agents of $1"
+  new_cluster "new-$1"
+  start_controller
+  expect lostAfter=2m cli policy -o name
+  stoker=$builds/$1/stoker start_agent n1
+  stoker=$builds/$1/stoker start_agent n2
+  await_both_nodes
+  start_gang
+  cluster_works
+  kill -STOP "${pids[n1]}"
+  (await "the lease of n1 to expire" prints "waits for it another" cli why "$running") && sleep 10 && waited=yes
+  kill -CONT "${pids[n1]}"
+  [[ -v waited ]] || exit 1
+  cluster_works
+  touch "$cluster/job/stop"
+  await "the gang to complete in its first attempt" job_is "$running" "COMPLETED 1"
+  stop_cluster
+}
+
 level=$(grep -oP 'int \w+ = \K\d+' model/src/main/java/io/stoker/model/FeatureLevel.java | sort -n | tail -n 1)
 unpack_archive
-for release in "${releases[@]}"; do upgrade_from "$release"; done
+for release in "${releases[@]}"; do
+  upgrade_from "$release"
+  [[ $release != c1322a97 ]] || previous_agents_obey_lost_after "$release"
+done
 section "done"

@@ -171,21 +171,25 @@ final class StallTrial {
                     LOST_AFTER_MILLIS + OutageTrial.DEAD_NODE_MILLIS,
                     () ->
                             require(
-                                    node(step.who()).state() == NodeState.LOST,
+                                    node(step.who()).state() == NodeState.LOST || isFull(),
                                     "a silent node outlasts lostAfter"));
         } else if (STALLS.contains(step.kind()) && step.millis() > EXPIRY_MILLIS) {
             boolean silentAlone =
                     step.millis() == STALL_MILLIS && step.kind() != Kind.NODE_DISK_STALLED;
             long before = interrupted(true);
-            if (silentAlone
-                    && jobs(true).filter(job -> job.state() == JobState.RUNNING).count()
-                            == state.get().nodes().size()) {
+            boolean replaceable = silentAlone && !isFull();
+            if (replaceable) {
                 // An agent is killed only at its next action.
                 time.after(
                         OutageTrial.DEAD_NODE_MILLIS + 1_000,
                         () ->
                                 require(
-                                        interrupted(true) > before,
+                                        jobs(true)
+                                                .filter(job -> job.state() == JobState.RUNNING)
+                                                .flatMap(job ->
+                                                        job.attempts().getLast().workers().stream())
+                                                .noneMatch(one ->
+                                                        isSuspected(one.allocation().nodeId())),
                                         "a silent replica is not replaced"));
             }
             time.after(
@@ -195,10 +199,20 @@ final class StallTrial {
                                 interrupted(false) == 0,
                                 "a stall of a minute has restarted a program");
                         require(
-                                silentAlone || interrupted(true) == before,
+                                replaceable || interrupted(true) == before,
                                 "an outage has ended a replica");
                     });
         }
+    }
+
+    private boolean isFull() {
+        return jobs(true).filter(job -> job.state() == JobState.RUNNING).count()
+                == state.get().nodes().size();
+    }
+
+    private boolean isSuspected(int nodeId) {
+        return state.get().nodes().stream()
+                .anyMatch(one -> one.id() == nodeId && one.state() == NodeState.SUSPECT);
     }
 
     private Stream<JobImage> jobs(boolean replicas) {

@@ -3,6 +3,8 @@ package io.stoker.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.control.loop.WitnessPool;
+import io.stoker.control.service.ReplicaProbe;
+import io.stoker.control.service.ServiceLoop;
 import io.stoker.control.state.StateRestorer;
 import io.stoker.model.Cause;
 import io.stoker.model.Command;
@@ -15,7 +17,10 @@ import io.stoker.model.NodeState;
 import io.stoker.model.Order;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.RetryRules;
+import io.stoker.model.RunningWorker;
 import io.stoker.model.ServiceCommand;
+import io.stoker.model.ServiceSpec;
+import io.stoker.model.ServiceStatus;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerRequest;
 import io.stoker.model.WorkerRetries;
@@ -198,5 +203,62 @@ class LostAfterTest {
         pass(60, 0, 1, 2);
 
         assertThat(t.stateOf(replica)).isEqualTo(JobState.RUNNING);
+    }
+
+    /// Leaves a ready replica on the silent n0, and fills the other nodes with the jobs 2 and 3.
+    private void silentReplicaInAFullCluster() {
+        replica();
+        t.step(new Input.ReplicaProbed(0, new ReplicaProbe(1, t.epochOf(1), 80, true, false, "")));
+        run(JOB.withWorker(WorkerRequest.gpus(4)));
+        run(JOB.withWorker(WorkerRequest.gpus(4)));
+        pass(600, 1, 2);
+    }
+
+    private List<Long> endpoints() {
+        return ServiceLoop.endpoints(t.state(), t.state().services().get("chat")).stream()
+                .map(ServiceStatus.Replica::jobId)
+                .toList();
+    }
+
+    @Test
+    void aSilentReplicaThatCannotBeReplacedServesAgainWhenItsNodeReturns() {
+        silentReplicaInAFullCluster();
+        assertThat(endpoints()).isEmpty();
+
+        t.ask(
+                new Command.RegisterNode(
+                        t.now,
+                        first().spec(),
+                        "first",
+                        List.of(new RunningWorker(1, t.epochOf(1), 0))));
+        pass(5, 0, 1, 2);
+
+        assertThat(endpoints()).containsExactly(1L);
+        assertThat(t.stateOf(4)).as("its successor").isEqualTo(JobState.CANCELLED);
+    }
+
+    @Test
+    void aSilentReplicaIsGivenUpOnceItsSuccessorHasAPlace() {
+        silentReplicaInAFullCluster();
+        assertThat(t.stateOf(1)).isEqualTo(JobState.RUNNING);
+
+        t.exit(2, 0, WorkerExit.SUCCESS);
+        pass(1, 1, 2);
+
+        assertThat(t.stateOf(4)).isEqualTo(JobState.SCHEDULED);
+        assertThat(t.job(1).cause()).contains(Cause.NODE);
+        assertThat(first().state()).isEqualTo(NodeState.LOST);
+    }
+
+    @Test
+    void aSilentGangLeavesItsOtherNodesToItsSuccessor() {
+        ServiceSpec gang = ServiceSpec.of(JOB.withWorkers(2).withWorker(WorkerRequest.gpus(4)));
+        t.ask(new ServiceCommand.PutService(t.now, gang, "ada", Optional.empty()));
+        t.pass(100);
+        t.startAll(1);
+
+        pass(11, 1, 2);
+
+        assertThat(t.job(1).cause()).contains(Cause.NODE);
     }
 }

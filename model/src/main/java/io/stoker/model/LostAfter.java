@@ -13,7 +13,7 @@ public final class LostAfter {
     public static final long MAX_MILLIS = 30 * 86_400_000L;
 
     /// What a service's replica inherits instead of a time: its node keeps it running, and the
-    /// leader replaces it with another job as soon as the lease has expired.
+    /// leader replaces it with another job once the lease has expired and there is room.
     public static final long UNTIL_REPLACED = -1;
 
     private LostAfter() {}

@@ -1,5 +1,6 @@
 package io.stoker.control.decide;
 
+import io.stoker.control.node.SilentReplicas;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Node;
@@ -74,15 +75,17 @@ public final class LeaseDecisions {
                 state,
                 c.at(),
                 node,
-                worker -> lost(worker, c.expiredMillis()),
+                worker -> lost(state, worker, c.expiredMillis()),
                 "the lease of node %s expired".formatted(node.spec().name()),
                 events);
         return Decision.done(events, node.id());
     }
 
     /// {@return whether a worker is given up, so long after the lease of its node expired}
-    public static boolean lost(Worker worker, long expiredMillis) {
-        return worker.attempt().lostAfterMillis() <= expiredMillis;
+    public static boolean lost(ClusterState state, Worker worker, long expiredMillis) {
+        return SilentReplicas.runsUntilReplaced(worker.attempt())
+                ? SilentReplicas.isDispensable(state, worker.job(), expiredMillis)
+                : worker.attempt().lostAfterMillis() <= expiredMillis;
     }
 
     /// A gang often fails by itself before the leader gives up its silent node.

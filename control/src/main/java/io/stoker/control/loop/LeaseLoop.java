@@ -206,7 +206,7 @@ public final class LeaseLoop implements Loop {
                 actions.propose(new Command.SuspectNode(now, node.id()));
             } else if (expired && lease != null && !node.holders().isEmpty()) {
                 if (silence >= lease.stopMillis()) {
-                    queries.overdue(now, node, lease, actions);
+                    queries.overdue(now, node, lease, state, actions);
                 }
             } else if (expired) {
                 actions.propose(

@@ -63,10 +63,10 @@ final class WitnessQueries {
     }
 
     /// The lease that the leader gave the node has expired.
-    void overdue(long now, Node node, NodeLease lease, Actions actions) {
+    void overdue(long now, Node node, NodeLease lease, ClusterState state, Actions actions) {
         Inquiry inquiry = inquiries.computeIfAbsent(node.id(), _ -> new Inquiry(now));
         if (inquiry.expiredAt <= now) {
-            lose(now, node, now - inquiry.expiredAt, false, actions);
+            lose(now, state, node, now - inquiry.expiredAt, false, actions);
             return;
         }
         boolean hasReplica =
@@ -102,7 +102,7 @@ final class WitnessQueries {
             if (inquiry.denials.values().stream().filter(d -> d.covers(denial.to())).count()
                     >= needed) {
                 inquiry.expiredAt = now;
-                lose(now, node, 0, state.has(ClusterFeature.EXPIRED_LEASES), actions);
+                lose(now, state, node, 0, state.has(ClusterFeature.EXPIRED_LEASES), actions);
                 return;
             }
         }
@@ -110,9 +110,15 @@ final class WitnessQueries {
 
     /// @param announce whether to journal the expiry even if no worker ends with it
     private static void lose(
-            long now, Node node, long expiredMillis, boolean announce, Actions actions) {
+            long now,
+            ClusterState state,
+            Node node,
+            long expiredMillis,
+            boolean announce,
+            Actions actions) {
         List<Worker> workers = node.holders();
-        long lost = workers.stream().filter(w -> LeaseDecisions.lost(w, expiredMillis)).count();
+        long lost =
+                workers.stream().filter(w -> LeaseDecisions.lost(state, w, expiredMillis)).count();
         if (lost == workers.size()) {
             String reason = "silent, and its witnesses confirm that its lease expired";
             actions.propose(new Command.LoseNode(now, node.id(), reason, node.incarnation()));

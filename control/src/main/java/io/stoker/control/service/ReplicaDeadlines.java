@@ -1,5 +1,6 @@
 package io.stoker.control.service;
 
+import io.stoker.control.node.SilentReplicas;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -109,8 +110,12 @@ record ReplicaDeadlines(ClusterState state, Gateways gateways, ServiceStep step)
                 : Long.MAX_VALUE;
     }
 
-    /// A new leader first hears from nodes and gateways.
+    /// A new leader first hears from nodes and gateways, and any leader from a node that returns.
     private boolean lasted(Replica replica, long millis) {
-        return step.reached(Math.max(replica.sinceAt() + millis, gateways.completeAt()));
+        long heardAt =
+                Math.max(
+                        gateways.completeAt(),
+                        SilentReplicas.nodesSince(state, replica.jobId()) + REPORT_MILLIS);
+        return step.reached(Math.max(replica.sinceAt() + millis, heardAt));
     }
 }

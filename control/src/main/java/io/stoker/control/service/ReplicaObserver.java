@@ -1,5 +1,6 @@
 package io.stoker.control.service;
 
+import io.stoker.control.node.SilentReplicas;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -24,6 +25,7 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
     private static final long DRAIN_CHECK_MILLIS = 500;
 
     private static final String EJECTED = "gateways have ejected it after failed requests";
+    private static final String SILENT = "its node is unreachable";
 
     void observe(ServiceStep step) {
         step.service().status().replicas().forEach(replica -> observe(step, replica));
@@ -103,6 +105,14 @@ record ReplicaObserver(ClusterState state, Map<Long, ReplicaProbe> probes, Gatew
                 step.stop(replica, true, "its worker %d exited".formatted(worker.rank()));
                 return;
             }
+        }
+        if (SilentReplicas.isSilent(state, replica.jobId())) {
+            if (replica.phase() == Phase.READY) {
+                step.set(
+                        replica.in(Phase.UNREADY, now, ReplicaProblem.READINESS_TIMED_OUT, SILENT));
+                step.note("replica %d is not ready: %s", replica.jobId(), SILENT);
+            }
+            return;
         }
         // Without a result, as under a new leader, the journalled phase holds.
         ReplicaProbe probe = probes.get(replica.jobId());

@@ -1,5 +1,6 @@
 package io.stoker.control.service;
 
+import io.stoker.control.node.SilentReplicas;
 import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
@@ -89,7 +90,7 @@ record ReplicaPlanner(ClusterState state, Gateways gateways, ServiceStep step) {
     private void stopOverdue() {
         ReplicaDeadlines deadlines = deadlines();
         List<Replica> serving = serving();
-        for (Replica one : step.active()) {
+        for (Replica one : reachable()) {
             if (deadlines.startExpired(one)) {
                 step.stop(one, true, "it " + late(one));
             } else if (deadlines.stalled(one)
@@ -167,12 +168,11 @@ record ReplicaPlanner(ClusterState state, Gateways gateways, ServiceStep step) {
         int surge = step.service().spec().rollout().surge();
         int urgent =
                 (int)
-                        step.active().stream()
+                        reachable().stream()
                                 .filter(deadlines()::urgent)
                                 .limit(step.desired())
                                 .count();
-        int room =
-                step.desired() + (surge == 0 ? 0 : Math.max(surge, urgent)) - step.active().size();
+        int room = step.desired() + (surge == 0 ? 0 : Math.max(surge, urgent)) - reachable().size();
         for (int revision : step.status().wanted()) {
             int missing = Math.min(step.desired(revision) - current(revision).size(), room);
             if (missing > 0 && step.reached(step.status().retryAt())) {
@@ -217,8 +217,14 @@ record ReplicaPlanner(ClusterState state, Gateways gateways, ServiceStep step) {
 
     /// {@return the replicas of a revision that need no successor}
     private List<Replica> current(int revision) {
-        return of(revision, step.active()).stream()
+        return of(revision, reachable()).stream()
                 .filter(one -> !outdated(one) && !deadlines().stalled(one))
+                .toList();
+    }
+
+    private List<Replica> reachable() {
+        return step.active().stream()
+                .filter(one -> !SilentReplicas.isSilent(state, one.jobId()))
                 .toList();
     }
 

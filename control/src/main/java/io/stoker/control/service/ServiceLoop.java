@@ -11,6 +11,7 @@ import io.stoker.model.AttemptImage;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.JobImage;
+import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.ServiceStatus;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
+import java.util.function.ToIntFunction;
 
 /// Plans the next step of each service when something about it changes, one step at a time.
 public final class ServiceLoop implements Loop {
@@ -109,10 +111,17 @@ public final class ServiceLoop implements Loop {
                     owners.remove(e.jobId());
                     probes.remove(e.jobId());
                 });
+        onNode(on, Event.NodeDrained.class, Event.NodeDrained::nodeId);
+        onNode(on, Event.NodeReturned.class, Event.NodeReturned::nodeId);
+        onNode(on, NodeFaultEvent.NodeLeaseExpired.class, NodeFaultEvent.NodeLeaseExpired::nodeId);
+    }
+
+    private <E extends Event> void onNode(
+            Subscriptions on, Class<E> type, ToIntFunction<E> nodeId) {
         on.event(
-                Event.NodeDrained.class,
+                type,
                 (at, e, state, actions) -> {
-                    if (state.node(e.nodeId()) instanceof Node node) {
+                    if (state.node(nodeId.applyAsInt(e)) instanceof Node node) {
                         node.holders().forEach(worker -> touched(worker.job().id(), at, actions));
                     }
                 });

@@ -19,7 +19,10 @@ final class SilentNodes {
             return "";
         }
         AttemptImage attempt = job.attempts().getLast();
-        long lostAfterMillis = LostAfter.millis(job.spec(), attempt.inheritedLostAfterMillis());
+        long lostAfterMillis =
+                attempt.inheritedLostAfterMillis() == LostAfter.UNTIL_REPLACED
+                        ? LostAfter.UNTIL_REPLACED
+                        : LostAfter.millis(job.spec(), attempt.inheritedLostAfterMillis());
         return attempt.workers().stream()
                 .filter(WorkerImage::holding)
                 .flatMap(worker -> views.node(worker.allocation().nodeId()).stream())
@@ -41,11 +44,13 @@ final class SilentNodes {
 
     private static String howLong(NodeImage node, long lostAfterMillis, long now) {
         if (node.leaseExpiredAt() != 0) {
-            return "another %d s (lostAfter)"
-                    .formatted(seconds(node.leaseExpiredAt() + lostAfterMillis - now));
+            return lostAfterMillis == LostAfter.UNTIL_REPLACED
+                    ? "until another replica has a place"
+                    : "another %d s (lostAfter)"
+                            .formatted(seconds(node.leaseExpiredAt() + lostAfterMillis - now));
         }
         return "until other nodes confirm that its lease has expired"
-                + (lostAfterMillis == 0
+                + (lostAfterMillis <= 0
                         ? ""
                         : ", and then %d s (lostAfter)".formatted(seconds(lostAfterMillis)));
     }
