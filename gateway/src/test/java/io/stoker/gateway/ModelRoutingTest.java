@@ -10,10 +10,12 @@ import io.stoker.api.service.RoutingTable;
 import io.stoker.server.http.Json;
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -63,14 +65,15 @@ class ModelRoutingTest {
         return rig.call(CHAT, "{\"model\": \"" + model + "\"}");
     }
 
-    private void awaitList(String... names) throws IOException {
-        List<String> listed;
-        do {
-            listed =
-                    new ObjectMapper()
-                            .readTree(rig.call("/v1/models", "").body())
-                            .findValuesAsText("id");
-        } while (!listed.equals(List.of(names)));
+    private void awaitList(String... names) {
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(
+                        () ->
+                                new ObjectMapper()
+                                        .readTree(rig.call("/v1/models", "").body())
+                                        .findValuesAsText("id"),
+                        List.of(names)::equals);
     }
 
     @Test

@@ -73,4 +73,24 @@ final class StreamErrorsTest {
         assertThat(rig.call(CHAT, "{}").body()).contains("400");
         assertThat(replica.seen).hasSize(1);
     }
+
+    @Test
+    void aCallerWhoLeavesBeforeAnyOutputPaysForThePrompt() throws Exception {
+        ScriptedReplica replica = rig.silent();
+        rig.serve("chat", replica);
+        ScriptedReplica.Seen seen;
+        try (var caller =
+                rig.raw(
+                        "POST "
+                                + CHAT
+                                + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}")) {
+            seen = replica.seen.take();
+            seen.write(ScriptedReplica.STREAM_HEAD);
+            seen.token("data: {\"type\":\"response.created\"}\n\n");
+            ScriptedReplica.readUntil(caller.getInputStream(), "created");
+        }
+        seen.closed().get();
+
+        assertThat(metrics()).contains("type=\"prompt\"} 1.0");
+    }
 }

@@ -211,7 +211,7 @@ class AgentCoreTest {
         step(new AgentInput.Disconnected("gone"));
         List<Stage> stages = new ArrayList<>();
         List<Long> times = new ArrayList<>();
-        while (now < 1_000 + LEASE) {
+        for (int steps = 0; steps < 100 && now < 1_000 + LEASE; steps++) {
             List<Stage> told =
                     told(at(Math.min(core.wakeAt(), 1_000 + LEASE), new AgentInput.Tick()));
             told.forEach(stage -> times.add(now - 1_000));

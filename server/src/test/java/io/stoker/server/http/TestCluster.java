@@ -20,6 +20,7 @@ import io.stoker.server.shell.LiveShell;
 import io.stoker.server.shell.ShellConfig;
 import io.stoker.server.view.JobProgress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 
@@ -34,6 +36,7 @@ import java.util.function.UnaryOperator;
 public final class TestCluster implements AutoCloseable {
 
     private final LiveShell shell;
+    private final AtomicLong skippedMillis = new AtomicLong();
     private final UnaryOperator<Command> stamp;
     private volatile Members members = Members.ALONE;
     final Map<String, String> logs = new ConcurrentHashMap<>();
@@ -50,16 +53,22 @@ public final class TestCluster implements AutoCloseable {
     TestCluster(
             InstantSource clock, UnaryOperator<Command> stamp, Optional<HistoryConfig> history) {
         this.stamp = stamp;
+        InstantSource shifted = () -> clock.instant().plusMillis(skippedMillis.get());
         shell =
                 LiveShell.start(
                         ShellConfig.DEFAULT.withHistory(history),
-                        clock,
-                        () -> clock.millis() * 1_000_000);
+                        shifted,
+                        () -> shifted.millis() * 1_000_000);
         shell.history().ifPresent(one -> one.start("test"));
         shell.attach(new MemoryJournal());
         shell.attach(new TestFleet());
         shell.attach(new TestLogs());
         shell.leading(true, 1);
+    }
+
+    /// Lets time pass at once.
+    public void skip(Duration time) {
+        skippedMillis.addAndGet(time.toMillis());
     }
 
     public LiveShell controller() {

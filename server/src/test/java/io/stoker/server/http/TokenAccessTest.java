@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.model.AccessRole;
 import io.stoker.server.access.TokenText;
 import io.stoker.server.http.TestServer.Got;
+import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
@@ -35,7 +36,10 @@ class TokenAccessTest {
         String foreign = TokenText.made(new SplittableRandom(99)).text();
         String swapped = good.substring(0, 15) + foreign.substring(15);
         String old =
-                door.let("ada", AccessRole.VIEWER, door.server.cluster.controller().now() + 50);
+                door.let(
+                        "ada",
+                        AccessRole.VIEWER,
+                        door.server.cluster.controller().now() + 3_600_000);
 
         assertThat(door.get(good, "/api/v1/jobs").status()).isEqualTo(200);
         assertThat(refusal(good.substring(0, 50)))
@@ -44,7 +48,7 @@ class TokenAccessTest {
         assertThat(refusal(good.replace("stoker_", "Stoker_"))).contains("begins with stoker_");
         assertThat(refusal(foreign)).contains("another cluster's");
         assertThat(refusal(swapped)).contains("another cluster's");
-        door.server.until("/healthz", _ -> door.get(old, "/api/v1/jobs").status() == 401);
+        door.server.cluster.skip(Duration.ofHours(1));
         assertThat(refusal(old)).contains("expired_token", "expired at");
         assertThat(door.server.get("/api/v1/jobs").json().get("code").asText())
                 .isEqualTo("unauthorized");
