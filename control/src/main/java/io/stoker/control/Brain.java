@@ -28,15 +28,19 @@ import io.stoker.control.scale.ScalingStatus;
 import io.stoker.control.service.DrainLoop;
 import io.stoker.control.service.Gateways;
 import io.stoker.control.service.ServiceLoop;
+import io.stoker.control.settings.MergedSettings;
 import io.stoker.control.size.RightSizeLoop;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.watch.GangWatch;
 import io.stoker.control.watch.OverrunLoop;
+import io.stoker.model.ChangeSettings;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.Order;
 import io.stoker.model.RecoveryCommand.RecoverJob;
 import io.stoker.model.RecoveryCommand.ReplaceWorkers;
+import io.stoker.model.Rejection;
 import io.stoker.model.RunningWorker;
 import io.stoker.scheduler.CycleReport;
 import java.util.List;
@@ -271,8 +275,23 @@ public final class Brain {
         }
     }
 
+    /// A change that is refused already takes no place in the journal. Controllers before 0.4.0
+    /// read only whole resources, so until all are upgraded the server's lock orders the changes.
+    private void request(ChangeSettings change, long requestId) {
+        boolean understood = ClusterFeature.SETTING_CHANGES.isOn(state().featureLevel());
+        out.emit(
+                switch (MergedSettings.of(state(), change)) {
+                    case MergedSettings.Whole(Command whole) ->
+                            new Effect.Propose(understood ? change : whole, requestId);
+                    case MergedSettings.Refused(Rejection why) ->
+                            new Effect.Answer(requestId, new Outcome.Refused(why));
+                });
+    }
+
     private void request(Input.Request r) {
-        if (leading) {
+        if (leading && r.command() instanceof ChangeSettings change) {
+            request(change, r.requestId());
+        } else if (leading) {
             Command command =
                     r.command() instanceof Command.CreateReservation c
                             ? reservations.proposing(c, state())

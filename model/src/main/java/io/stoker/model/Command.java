@@ -38,7 +38,8 @@ public sealed interface Command
                 NodeTestCommand,
                 PodCommand,
                 PoolCommand,
-                ServiceCommand {
+                ServiceCommand,
+                ChangeSettings {
 
     /// {@return when the leader accepted it, epoch milliseconds}
     long at();

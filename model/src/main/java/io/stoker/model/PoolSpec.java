@@ -1,5 +1,6 @@
 package io.stoker.model;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.stream.IntStream;
 /// @param resume the command that starts nodes
 /// @param suspend the command that stops nodes
 /// @param shape what a node offers, as far as that is known before one has joined
+@RecordBuilder
 public record PoolSpec(
         String name,
         Realm realm,
@@ -42,7 +44,8 @@ public record PoolSpec(
     }
 
     /// One node of the pool. Zero and the empty text mean unknown, except for `gpus`.
-    public record Shape(int gpus, String gpuType, int cpuMilli, long memoryMib) {
+    @RecordBuilder
+public record Shape(int gpus, String gpuType, int cpuMilli, long memoryMib) {
         private static final int AMPLE_CPU_MILLI = 1_024_000;
         private static final long AMPLE_MIB = 1L << 24;
 
@@ -79,7 +82,8 @@ public record PoolSpec(
     /// @param cooldownMillis how long after the pool grew no node is suspended
     /// @param bootTimeoutMillis how long a node may take to join, or to go silent
     /// @param commandTimeoutMillis how long a command may run
-    public record Times(
+    @RecordBuilder
+public record Times(
             long idleMillis,
             long cooldownMillis,
             long bootTimeoutMillis,

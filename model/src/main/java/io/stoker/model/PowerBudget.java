@@ -74,7 +74,7 @@ public record PowerBudget(Level level, String domain, long watts) implements Res
         return subject(level, domain);
     }
 
-    static Subject subject(Level level, String domain) {
+    public static Subject subject(Level level, String domain) {
         return Subject.of(Subject.POWER_BUDGET, level.name() + "/" + domain);
     }
 }

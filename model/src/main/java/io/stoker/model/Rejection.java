@@ -568,4 +568,23 @@ public sealed interface Rejection {
             return "update_refused";
         }
     }
+
+    /// @param message begins with the setting's key and a colon
+    record InvalidSetting(String message, boolean missing) implements Rejection {
+        public String code() {
+            return missing ? "missing_field" : "invalid_field";
+        }
+    }
+
+    /// Not every controller understands the request yet.
+    record FeatureOff(String feature, int needed, int level) implements Rejection {
+        public String code() {
+            return "not_ready";
+        }
+
+        public String message() {
+            return "%s need feature level %d, and the cluster has %d; upgrade every controller"
+                    .formatted(feature, needed, level);
+        }
+    }
 }

@@ -73,7 +73,8 @@ public final class RequiredFeature {
             case Command.CreateToken c when c.token().scope().isKey() -> ClusterFeature.KEYS;
             case Command.CreateToken c when !c.token().scope().isApi() ->
                     ClusterFeature.GATEWAY_TOKENS;
-            case Command.PutQueue c -> of(c.queue());
+            case Command.PutQueue c -> QueueSettings.TABLE.feature(c.queue());
+            case ChangeSettings _ -> ClusterFeature.SETTING_CHANGES;
             case Command.RegisterNode c ->
                     c.spec().gpus().stream()
                             .map(RequiredFeature::of)
@@ -180,35 +181,11 @@ public final class RequiredFeature {
         };
     }
 
-    private static ClusterFeature of(QueueSpec queue) {
-        if (queue.limits().hardBudget()) {
-            return ClusterFeature.HARD_BUDGETS;
-        }
-        if (queue.admission().needsRelease03()) {
-            return queue.admission().maxGraceMillis() > 0
-                    ? ClusterFeature.GRACE_LIMITS
-                    : ClusterFeature.PARTITIONS;
-        }
-        if (!queue.admission().isOpen()) {
-            return ClusterFeature.ADMISSION_RULES;
-        }
-        return queue.limits().any() ? ClusterFeature.QUEUE_LIMITS : ClusterFeature.BASE;
-    }
-
     private static ClusterFeature of(PolicySpec policy) {
-        if (policy.lostAfterMillis() != 0 || policy.privateShm()) {
-            return ClusterFeature.STALL_POLICIES;
-        }
-        if (policy.backfillDepth() != 0) {
-            return ClusterFeature.BACKFILL_DEPTHS;
-        }
-        if (policy.order().equals(PolicySpec.LEARNED_ORDER) || !policy.weights().isEmpty()) {
-            return ClusterFeature.LEARNED_ORDERS;
-        }
-        if (!policy.health().isEmpty()) {
-            return ClusterFeature.HEALTH_MODES;
-        }
-        return policy.recovers() ? ClusterFeature.RECOVERY_STRATEGIES : ClusterFeature.BASE;
+        ClusterFeature needed = PolicySettings.TABLE.feature(policy);
+        return policy.order().equals(PolicySpec.LEARNED_ORDER)
+                ? newer(needed, ClusterFeature.LEARNED_ORDERS)
+                : needed;
     }
 
     private static boolean hasPodSettings(JobSpec job) {

@@ -3,6 +3,7 @@ package io.stoker.protocol;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import io.stoker.model.ChangeSettings;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.DecommissionCommand;
@@ -243,6 +244,7 @@ public final class CommandCodec {
             case Command.EndHungAttempt c -> record.setEndHungAttempt(FailureCodec.encode(c));
             case Command.ReportStraggler c -> record.setReportStraggler(FailureCodec.encode(c));
             case Command.NodeCommand c -> NodeCommandCodec.encode(c, record);
+            case ChangeSettings c -> record.setChangeSettings(SettingsCodec.encode(c));
             case Command.PutQueue c ->
                     record.setPutQueue(
                             CommandRecord.PutQueue.newBuilder()
@@ -397,7 +399,8 @@ public final class CommandCodec {
                                 record.getStartTimeline().getFollows());
                 case CREATE_RESERVATION, DELETE_RESERVATION, TURN_RESERVATION ->
                         ReservationCodec.command(record);
-                case PUT_QUEUE, DELETE_QUEUE, SET_POLICY, SET_GENERATOR -> settingCommand(record);
+                case CHANGE_SETTINGS, PUT_QUEUE, DELETE_QUEUE, SET_POLICY, SET_GENERATOR ->
+                        settingCommand(record);
                 case REMOVE_NOTIFICATIONS ->
                         new Command.RemoveNotifications(
                                 record.getAt(), record.getRemoveNotifications().getIdsList());
@@ -473,6 +476,7 @@ public final class CommandCodec {
     private static Command settingCommand(CommandRecord record) throws MalformedException {
         long at = record.getAt();
         return switch (record.getCommandCase()) {
+            case CHANGE_SETTINGS -> SettingsCodec.decode(at, record.getChangeSettings());
             case PUT_QUEUE -> {
                 var body = record.getPutQueue();
                 yield new Command.PutQueue(at, RecordCodec.decode(body.getQueue()), body.getBy());

@@ -5,7 +5,9 @@ import io.stoker.model.Command.IdempotencyKey;
 import io.stoker.model.FaultKind;
 import io.stoker.model.FaultReport;
 import io.stoker.model.GeneratorSpec;
+import io.stoker.model.PolicySettings;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.QueueSettings;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.UsageImage;
 import io.stoker.model.WorkerExit;
@@ -100,10 +102,16 @@ final class RecordCodec {
         if (queue.lendGpuMilli() != QueueSpec.UNLIMITED) {
             record.setLendGpuMilli(queue.lendGpuMilli());
         }
-        return record.build();
+        var others = QueueSettings.TABLE.difference(ownFields(record.build()), queue);
+        return record.addAllSettings(SettingsCodec.encode(others)).build();
     }
 
     static QueueSpec decode(QueueRecord record) {
+        return QueueSettings.TABLE.with(
+                ownFields(record), SettingsCodec.decode(record.getSettingsList()));
+    }
+
+    private static QueueSpec ownFields(QueueRecord record) {
         return new QueueSpec(
                 record.getName(),
                 record.getPaused(),
@@ -185,10 +193,16 @@ final class RecordCodec {
             long halfLife = policy.usageHalfLifeMillis();
             record.setUsageHalfLifeMillis(halfLife == 0 ? NO_HALF_LIFE : halfLife);
         }
-        return record.build();
+        var others = PolicySettings.TABLE.difference(ownFields(record.build()), policy);
+        return record.addAllSettings(SettingsCodec.encode(others)).build();
     }
 
     static PolicySpec decode(PolicyRecord record) {
+        return PolicySettings.TABLE.with(
+                ownFields(record), SettingsCodec.decode(record.getSettingsList()));
+    }
+
+    private static PolicySpec ownFields(PolicyRecord record) {
         return new PolicySpec(
                 record.getOrder(),
                 record.getPlace(),

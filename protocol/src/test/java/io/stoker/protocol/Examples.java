@@ -5,6 +5,7 @@ import io.stoker.model.AccessToken;
 import io.stoker.model.Allocation;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.Cause;
+import io.stoker.model.ChangeSettings;
 import io.stoker.model.CheckpointReport;
 import io.stoker.model.Command;
 import io.stoker.model.CronRule;
@@ -282,6 +283,16 @@ final class Examples {
         all.put("SetWitnesses", new Command.SetWitnesses(AT, 5, 2, "9000/ab", List.of(1, 7)));
         all.put("AnnounceStop", new Command.AnnounceStop(AT, 5, "disk#7", 960_000));
         all.put("AvoidNode", new Command.AvoidNode(AT, 5, List.of(7L, 9L), 4, AT + 300_000));
+        all.put(
+                "ChangeSettings",
+                new ChangeSettings(
+                        AT,
+                        ChangeSettings.Kind.QUEUE,
+                        "nlp",
+                        new TreeMap<>(Map.of("weight", "3", "admission.members", "ada\n@nlp")),
+                        true,
+                        true,
+                        "root"));
         all.put("LoseWorkers", new Command.LoseWorkers(AT, 5, "disk#7", 1_500));
         all.put("LoseNode", new Command.LoseNode(AT, 5, "silent for 10 s"));
         all.put("LoseNode.seen", new Command.LoseNode(AT, 5, "silent for 10 s", "disk#7"));

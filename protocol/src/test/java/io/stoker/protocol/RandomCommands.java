@@ -1,5 +1,6 @@
 package io.stoker.protocol;
 
+import io.stoker.model.ChangeSettings;
 import io.stoker.model.Command;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.Eviction;
@@ -37,7 +38,16 @@ final class RandomCommands extends RandomCluster {
 
     private Command command() {
         long at = number();
-        return switch (draws.below(66)) {
+        return switch (draws.below(67)) {
+            case 66 ->
+                    new ChangeSettings(
+                            at,
+                            one(ChangeSettings.Kind.values()),
+                            text(0, 9),
+                            new TreeMap<>(Map.of(text(0, 9), text(0, 9))),
+                            draws.happens(0.5),
+                            draws.happens(0.5),
+                            text(0, 9));
             case 65 -> new Command.AvoidNode(at, whole(), list(7, this::number), whole(), number());
             case 60 ->
                     new Command.UpdateJob(

@@ -4,7 +4,9 @@ import io.stoker.control.cost.PriceDecisions;
 import io.stoker.control.kubernetes.ForeignUses;
 import io.stoker.control.node.StartRefusals;
 import io.stoker.control.pool.decide.PoolDecisions;
+import io.stoker.control.settings.MergedSettings;
 import io.stoker.control.state.ClusterState;
+import io.stoker.model.ChangeSettings;
 import io.stoker.model.Command;
 import io.stoker.model.DecommissionCommand;
 import io.stoker.model.Event;
@@ -82,6 +84,11 @@ public final class Decider {
             case Command.RemoveNode c -> NodeDecisions.remove(state, c);
             case Command.ReportFault c -> NodeDecisions.fault(state, c);
             case Command.ClearFault c -> NodeDecisions.clearFault(state, c);
+            case ChangeSettings c ->
+                    switch (MergedSettings.of(state, c)) {
+                        case MergedSettings.Whole(Command whole) -> decide(state, whole);
+                        case MergedSettings.Refused(Rejection why) -> Decision.refused(why);
+                    };
             case Command.PutQueue c -> QueueDecisions.put(state, c);
             case Command.DeleteQueue c -> QueueDecisions.delete(state, c);
             case Command.PutSchedule c -> ScheduleDecisions.put(state, c);

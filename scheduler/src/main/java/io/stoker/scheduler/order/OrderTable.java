@@ -1,5 +1,6 @@
 package io.stoker.scheduler.order;
 
+import io.stoker.model.PolicySettings;
 import io.stoker.model.PolicySpec;
 import io.stoker.scheduler.network.Weights;
 import java.util.LinkedHashMap;
@@ -12,7 +13,7 @@ import java.util.function.Function;
 public final class OrderTable {
 
     /// Ageing is capped so that sort keys stay within 64 bits.
-    public static final int MAX_AGEING_PER_HOUR = 1_000_000;
+    public static final int MAX_AGEING_PER_HOUR = PolicySettings.MAX_AGEING_PER_HOUR;
 
     /// Queues take turns by their dominant shares; inside a queue, priority and ageing decide.
     public static final String FAIR = "fair";

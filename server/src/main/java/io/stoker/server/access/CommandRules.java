@@ -3,6 +3,7 @@ package io.stoker.server.access;
 import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
 import io.stoker.model.CarriedJobs;
+import io.stoker.model.ChangeSettings;
 import io.stoker.model.Command;
 import io.stoker.model.DecommissionCommand;
 import io.stoker.model.IssuerUserCommand;
@@ -12,7 +13,6 @@ import io.stoker.model.NodeTestCommand;
 import io.stoker.model.PodCommand;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.PriceCommand;
-import io.stoker.model.QueueSpec;
 import io.stoker.model.RecoveryCommand;
 import io.stoker.model.RightSizeCommand;
 import io.stoker.model.ScheduleImage;
@@ -24,6 +24,7 @@ import io.stoker.model.UserCommand;
 import io.stoker.model.key.TokenScope;
 import io.stoker.server.view.Views;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -78,17 +79,10 @@ final class CommandRules {
             }
             case Command.DeleteSchedule c -> schedule(who, c.name());
             case ServiceCommand c -> service(who, c);
-            case PoolCommand.PutPool _, PoolCommand.DeletePool _ -> {
-                require(
-                        who,
-                        AccessRole.ADMIN,
-                        "change pools, whose commands run on the controller");
-                wholeCluster(who);
-            }
-            case Command.PutQueue c -> queue(who, c.queue());
+            case PoolCommand.PutPool _, PoolCommand.DeletePool _ -> pool(who);
+            case ChangeSettings c -> settings(who, c);
             case Command.CreateToken c -> token(who, c.token());
-            case Command.ChangeKey c ->
-                    views.access().token(c.id()).ifPresent(key -> token(who, key));
+            case Command.ChangeKey c -> key(who, c.id());
             case Command.RevokeToken c -> revoke(who, c.id(), c.at());
             case IssuerUserCommand.UnlinkIssuerUser _,
                     PriceCommand _,
@@ -96,6 +90,7 @@ final class CommandRules {
                     DecommissionCommand _,
                     Command.SetTopology _,
                     NodeTestCommand.RequestNodeTest _,
+                    Command.PutQueue _,
                     Command.DeleteQueue _,
                     Command.DrainNode _,
                     PoolCommand.NumberPoolNodes _,
@@ -334,20 +329,34 @@ final class CommandRules {
                                 && one.spec().withPaused(schedule.paused()).equals(schedule));
     }
 
-    /// An operator of one queue pauses it and lets it go on; its share is not his to change.
-    private void queue(Identity who, QueueSpec queue) {
-        require(who, AccessRole.OPERATOR, "change queues");
-        if (who.everywhere()) {
-            return;
+    private void settings(Identity who, ChangeSettings c) {
+        switch (c.kind()) {
+            case QUEUE -> queue(who, c);
+            case POLICY, GENERATOR -> wholeCluster(who);
+            case POOL -> pool(who);
+            case KEY -> key(who, c.name());
+            case SERVICE -> service(who, c.name());
         }
+    }
+
+    private void key(Identity who, String id) {
+        views.access().token(id).ifPresent(key -> token(who, key));
+    }
+
+    private static void pool(Identity who) {
+        require(who, AccessRole.ADMIN, "change pools, whose commands run on the controller");
+        wholeCluster(who);
+    }
+
+    /// An operator of one queue pauses it and lets it go on; its share is not his to change.
+    private static void queue(Identity who, ChangeSettings c) {
+        require(who, AccessRole.OPERATOR, "change queues");
         boolean onlyPause =
-                who.uses(queue.name())
-                        && views.queues().stream()
-                                .anyMatch(one -> one.withPaused(queue.paused()).equals(queue));
-        if (!onlyPause) {
+                who.uses(c.name()) && !c.create() && c.values().keySet().equals(Set.of("paused"));
+        if (!who.everywhere() && !onlyPause) {
             throw new NotAllowedException(
                     "queue %s: %s, who is bound to %s, may pause and resume what is there"
-                            .formatted(queue.name(), name(who), String.join(", ", who.queues())));
+                            .formatted(c.name(), name(who), String.join(", ", who.queues())));
         }
     }
 

@@ -8,9 +8,12 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.StateImage;
 import io.stoker.model.edge.Duplex;
+import io.stoker.server.change.ChangeScope;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.LeaderLookout;
 import io.stoker.server.port.Members;
+import io.stoker.server.port.ResourceLocks;
+import io.stoker.server.port.ResourceVersions;
 import io.stoker.server.port.TunnelRequest;
 import io.stoker.server.port.WorkerLines;
 import io.stoker.server.view.NotifyRules;
@@ -43,7 +46,7 @@ public final class GuardedController implements Controller {
     /// @throws NotAllowedException when he may not
     @Override
     public CompletableFuture<Outcome> propose(LongFunction<Command> commandAt) {
-        return all.propose(allowed(commandAt));
+        return ChangeScope.propose(all, commandAt.apply(all.now()), () -> allowed(commandAt));
     }
 
     @Override
@@ -76,6 +79,16 @@ public final class GuardedController implements Controller {
         rules.check(who, command);
         groups.refreshFor(CommandRules.asked(who, command));
         return at -> CommandRules.asked(who, commandAt.apply(at));
+    }
+
+    @Override
+    public ResourceVersions versions() {
+        return all.versions();
+    }
+
+    @Override
+    public ResourceLocks locks() {
+        return all.locks();
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.stoker.server.access;
 
 import io.stoker.model.JobImage;
+import io.stoker.server.change.ChangeScope;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.ScriptCommands;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// Answers what batch scripts ask, each as its job's own user.
@@ -28,7 +30,9 @@ public final class GuardedScripts implements ScriptCommands {
                             .formatted(question.command(), Tokens.disabledText(job.spec().user())));
         }
         Identity user = JobIdentities.user(job, all.views().access());
-        return caller.as(user, () -> commands.answer(question));
+        return caller.as(
+                user,
+                () -> ChangeScope.run(all, Optional.empty(), () -> commands.answer(question)));
     }
 
     /// Nobody asks here but for a job.

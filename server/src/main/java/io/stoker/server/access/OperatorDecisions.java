@@ -1,5 +1,6 @@
 package io.stoker.server.access;
 
+import io.stoker.model.ChangeSettings;
 import io.stoker.model.Command;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
@@ -51,6 +52,8 @@ record OperatorDecisions(Views views) {
                             _ -> true,
                             "change its dependencies");
             case Command.PutSchedule c -> schedule(c.schedule());
+            case ChangeSettings c when c.kind() == ChangeSettings.Kind.SERVICE ->
+                    views.service(c.name()).ifPresent(known -> scale(known.spec().scaling(), c));
             case ServiceCommand.ScaleService c -> replicas(c.name(), c.min(), c.max());
             case ServiceCommand.PutService c ->
                     replicas(c.name(), c.spec().scaling().min(), c.spec().scaling().max());
@@ -153,5 +156,9 @@ record OperatorDecisions(Views views) {
                                         max));
             }
         }
+    }
+
+    private void scale(ScalingRules known, ChangeSettings c) {
+        replicas(c.name(), (int) c.number("min", known.min()), (int) c.number("max", known.max()));
     }
 }

@@ -2,6 +2,7 @@ package io.stoker.server.access;
 
 import io.stoker.control.Outcome;
 import io.stoker.model.CarriedJobs;
+import io.stoker.model.ChangeSettings;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.QueueSpec;
@@ -60,7 +61,11 @@ public final class UserGroups {
     /// Reads the Unix groups of the users whom a command concerns.
     void refreshFor(Command command) {
         switch (command) {
-            case Command.PutQueue c when !c.queue().admission().groups().isEmpty() -> {
+            case ChangeSettings c
+                    when c.values()
+                            .getOrDefault("admission.members", "")
+                            .lines()
+                            .anyMatch(member -> member.startsWith("@")) -> {
                 // The group may be new, and no run of a member's schedule may be refused.
                 lookedUpNanos.clear();
                 owners().forEach(this::lookUp);

@@ -3,6 +3,7 @@ package io.stoker.server.http;
 import io.stoker.control.Outcome;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
+import io.stoker.model.Rejection;
 import io.stoker.model.RequiredFeature;
 import io.stoker.raft.api.JournalException;
 import io.stoker.server.port.Controller;
@@ -11,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
 
 /// Asks the controller and waits for its answer, on a request's own virtual thread.
 public final class Asking {
@@ -47,12 +49,23 @@ public final class Asking {
 
     /// Refuses a feature until every controller understands its commands.
     public void requireFeatureLevel(int level, String feature) {
-        if (controller.views().featureLevel() < level) {
+        int reached = controller.views().featureLevel();
+        if (reached < level) {
             throw new ProblemException(
-                    Problem.of(
-                            ProblemCode.NOT_READY,
-                            "%s need feature level %d, and the cluster has %d; upgrade every controller"
-                                    .formatted(feature, level, controller.views().featureLevel())));
+                    Problem.of(new Rejection.FeatureOff(feature, level, reached)));
+        }
+    }
+
+    /// Changes settings. The brain checks the feature level of the result.
+    ///
+    /// @param field where the request's body has the setting that a refusal names
+    public void change(
+            Request request, UnaryOperator<String> field, LongFunction<Command> changeAt) {
+        switch (await(controller.propose(changeAt))) {
+            case Outcome.Refused(Rejection.NothingToDo _) -> {}
+            case Outcome.Refused(Rejection.InvalidSetting invalid) ->
+                    throw Bodies.invalid(request, field, invalid);
+            case Outcome other -> done(other);
         }
     }
 

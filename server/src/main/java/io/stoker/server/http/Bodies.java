@@ -4,13 +4,17 @@ import io.stoker.model.GpuSpec;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Pool;
 import io.stoker.model.PoolSpec;
+import io.stoker.model.Rejection;
 import io.stoker.model.ServiceSpec;
+import io.stoker.model.SettingRow;
 import io.stoker.model.Workflow;
 import io.stoker.server.view.Views;
+import io.stoker.spec.document.FieldMessage;
 import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Format;
 import io.stoker.spec.document.MalformedException;
+import io.stoker.spec.document.Mark;
 import io.stoker.spec.document.Tree;
 import io.stoker.spec.document.Trees;
 import io.stoker.spec.jobfile.JobFile;
@@ -27,6 +31,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// Reads request bodies.
@@ -138,17 +143,35 @@ public final class Bodies {
     /// {@return what `reader` makes of the body's fields; an absent body counts as `{}`}
     public static <T> T fields(Request request, Function<Fields, T> reader) {
         List<FileProblem> problems = new ArrayList<>();
-        Tree tree =
-                request.body().length == 0
-                        ? new Tree.Entries(List.of(), new io.stoker.spec.document.Mark(1, 1))
-                        : tree(request, false);
-        Fields fields = Fields.ofFile(tree, problems);
+        Fields fields = Fields.ofFile(object(request), problems);
         T value = reader.apply(fields);
         fields.finish();
         if (!problems.isEmpty()) {
             throw new ProblemException(Problem.ofFields(problems));
         }
         return value;
+    }
+
+    /// {@return the brain's refusal of a setting, at its place in the body}
+    static ProblemException invalid(
+            Request request, UnaryOperator<String> field, Rejection.InvalidSetting invalid) {
+        FieldMessage wrong = FieldMessage.of(invalid.message());
+        String key = field.apply(wrong.field());
+        List<FileProblem> problems = new ArrayList<>();
+        Fields top = Fields.ofFile(object(request), problems);
+        Fields fields = top.map(SettingRow.groupOf(key)).orElse(top);
+        if (invalid.missing()) {
+            fields.missing(SettingRow.nameOf(key), wrong.text());
+        } else {
+            fields.wrong(SettingRow.nameOf(key), wrong.text());
+        }
+        return new ProblemException(Problem.ofFields(problems));
+    }
+
+    private static Tree object(Request request) {
+        return request.body().length == 0
+                ? new Tree.Entries(List.of(), new Mark(1, 1))
+                : tree(request, false);
     }
 
     private static Tree tree(Request request, boolean yamlToo) {

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the records of the module `api` as JSON, and converts values to the form that they have
@@ -38,6 +39,10 @@ public final class Json {
         } catch (JsonProcessingException bug) {
             throw new IllegalStateException("cannot write a " + value.getClass(), bug);
         }
+    }
+
+    static <T> T convert(Map<String, ?> fields, Class<T> type) {
+        return MAPPER.convertValue(fields, type);
     }
 
     public static JsonNode tree(Object value) {

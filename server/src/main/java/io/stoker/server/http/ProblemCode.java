@@ -171,6 +171,10 @@ public enum ProblemCode {
             "`stoker queue show` prints a queue's rules."),
     SHARE_EXCEEDED(
             409, "The user's share is used up", "The limit applies to each user separately."),
+    PRECONDITION_FAILED(
+            412,
+            "The resource has changed since it was read",
+            "Read it again, and send its new `resourceVersion` in `If-Match`."),
     UPDATE_REFUSED(409, "The change is not possible", "Nothing was changed."),
     UNKNOWN_SECRET(404, "No such secret", "`stoker secret list` lists your secrets."),
     NO_ENCRYPTION_KEY(409, "Secrets cannot be encrypted", "Ask an administrator."),
@@ -301,6 +305,8 @@ public enum ProblemCode {
             case Rejection.DeadlineInfeasible no -> DEADLINE_INFEASIBLE;
             case Rejection.NotAdmitted no -> NOT_ADMITTED;
             case Rejection.ShareExceeded no -> SHARE_EXCEEDED;
+            case Rejection.InvalidSetting no -> no.missing() ? MISSING_FIELD : INVALID_FIELD;
+            case Rejection.FeatureOff no -> NOT_READY;
             case Rejection.UpdateRefused no -> UPDATE_REFUSED;
             case Rejection.NothingToDo no -> NOTHING_TO_DO;
             case Rejection.NotSameIndices no -> NOT_BY_INDEX;

@@ -32,6 +32,10 @@ public interface Controller extends JobSignals {
     /// {@return the job as the present state would store it}
     CompletableFuture<JobSpec> withDefaults(JobSpec job);
 
+    ResourceVersions versions();
+
+    ResourceLocks locks();
+
     /// {@return where notifications may go}
     NotifyRules notifyRules();
 

@@ -11,13 +11,16 @@ import io.stoker.control.replica.Reply;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.StateImage;
+import io.stoker.model.Subject;
 import io.stoker.model.edge.ClockSteps;
 import io.stoker.raft.api.JournalException;
 import io.stoker.scheduler.explain.PlanNotes;
+import io.stoker.server.change.ChangedResource;
 import io.stoker.server.history.Recorder;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.JournalPort;
 import io.stoker.server.port.LeadListener;
+import io.stoker.server.port.ResourceVersions;
 import io.stoker.server.view.ViewStore;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -51,6 +54,7 @@ final class BrainThread {
 
     // Shared with LiveShell, on any thread.
     final ViewStore views;
+    final ResourceVersions versions = new ResourceVersions();
     final List<LeadListener> leadListeners = new CopyOnWriteArrayList<>();
     final CompletableFuture<Throwable> broken = new CompletableFuture<>();
     final PlanRefusals refusals = new PlanRefusals();
@@ -79,6 +83,9 @@ final class BrainThread {
     private final ControllerCore core;
     private final @Nullable Recorder recorder;
     private final HeapRoom heap = HeapRoom.ofThisProcess();
+
+    /// The resource of the command that is being applied.
+    private Optional<Subject> changing = Optional.empty();
 
     BrainThread(
             ShellConfig config,
@@ -226,6 +233,7 @@ final class BrainThread {
             case Message.Entry m -> entry(now, m);
             case Message.Restored m -> {
                 core.restore(m.image());
+                versions.forgetUpTo(m.image().appliedIndex());
                 views.reset(core.state(), m.image());
                 if (recorder != null) {
                     recorder.restored(core.state());
@@ -292,6 +300,7 @@ final class BrainThread {
                 if (recorder != null) {
                     recorder.begin(core.state());
                 }
+                changing = ChangedResource.of(committed.command(), views);
                 core.tell(now, committed);
                 if (committed.command() instanceof Command.StepClock step) {
                     LOG.warn(
@@ -344,6 +353,13 @@ final class BrainThread {
         return read.resultNow();
     }
 
+    private void noteVersion(Effect.Publish e) {
+        changing.ifPresent(resource -> versions.changed(resource, e.index()));
+        if (changing.isPresent() || ChangedResource.isCreation(e.event())) {
+            versions.changed(e.event().subject(), e.index());
+        }
+    }
+
     private final class Host implements ControllerCore.Host {
         @Override
         public long newTimelineId() {
@@ -372,6 +388,7 @@ final class BrainThread {
                 }
                 case Effect.Send e -> core.afterTurn(() -> fleets.send(e.order()));
                 case Effect.Publish e -> {
+                    noteVersion(e);
                     views.publish(e.index(), e.at(), e.event(), core.state());
                     if (recorder != null) {
                         recorder.published(e.event(), core.state());

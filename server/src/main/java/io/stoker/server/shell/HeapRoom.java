@@ -1,6 +1,8 @@
 package io.stoker.server.shell;
 
+import io.stoker.control.settings.MergedSettings;
 import io.stoker.control.state.ClusterState;
+import io.stoker.model.ChangeSettings;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
@@ -101,6 +103,12 @@ final class HeapRoom {
 
     /// @throws OverloadedException for a command that adds jobs while there is no room
     void require(long now, Command command, ClusterState state, boolean dryRun) {
+        if (command instanceof ChangeSettings change
+                && MergedSettings.of(state, change)
+                        instanceof MergedSettings.Whole(Command whole)) {
+            require(now, whole, state, dryRun);
+            return;
+        }
         List<JobSpec> jobs = HeapShares.added(command, state);
         switch (command) {
             case Command.AmendJob amend -> smallWorkers.require(now, amend, state, dryRun);

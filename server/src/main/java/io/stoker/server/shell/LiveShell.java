@@ -20,6 +20,8 @@ import io.stoker.server.port.LeadListener;
 import io.stoker.server.port.LeaderLookout;
 import io.stoker.server.port.Members;
 import io.stoker.server.port.NodeLogs;
+import io.stoker.server.port.ResourceLocks;
+import io.stoker.server.port.ResourceVersions;
 import io.stoker.server.port.TunnelRequest;
 import io.stoker.server.port.WorkerLines;
 import io.stoker.server.view.NotifyRules;
@@ -50,6 +52,7 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     private final InstantSource clock;
     private final Fleets fleets = new Fleets();
     private final BrainThread brain;
+    private final ResourceLocks locks = new ResourceLocks();
     private boolean attached;
 
     /// An election during the opening of the journal. It waits, because a leader appends at once.
@@ -220,6 +223,16 @@ public final class LiveShell implements Controller, FleetInbox, AutoCloseable {
     @Override
     public CompletableFuture<Outcome> propose(LongFunction<Command> commandAt) {
         return brain.enqueue(commandAt, false);
+    }
+
+    @Override
+    public ResourceVersions versions() {
+        return brain.versions;
+    }
+
+    @Override
+    public ResourceLocks locks() {
+        return locks;
     }
 
     @Override

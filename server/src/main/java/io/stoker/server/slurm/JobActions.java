@@ -6,10 +6,13 @@ import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
 import io.stoker.model.Rejection;
 import io.stoker.server.access.NotAllowedException;
+import io.stoker.server.change.ChangeScope;
+import io.stoker.server.change.ConflictException;
 import io.stoker.server.port.Controller;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.port.ScriptCommands.Reply.Answer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -32,14 +35,25 @@ record JobActions(Controller controller, Question question) {
                 if (named.get(i).isEmpty()) {
                     throw SlurmError.unknownJob();
                 }
-                named.get(i).forEach(action);
-            } catch (IllegalArgumentException | NotAllowedException refused) {
+                named.get(i).forEach(job -> onCurrent(job, action));
+            } catch (IllegalArgumentException | NotAllowedException | ConflictException refused) {
                 Answer failure = failure(ids.get(i), refused);
                 errors.append(failure.errors());
                 code = Math.max(code, failure.code());
             }
         }
         return new Answer(code, "", errors.toString());
+    }
+
+    /// Each job has its own scope, so that a repeat leaves the earlier jobs alone.
+    private void onCurrent(JobImage job, Consumer<JobImage> action) {
+        ChangeScope.run(
+                controller,
+                Optional.empty(),
+                () -> {
+                    action.accept(controller.views().job(job.id()).orElse(job));
+                    return job;
+                });
     }
 
     private Answer failure(String id, RuntimeException refused) {

@@ -22,6 +22,7 @@ import io.stoker.server.view.JobProgress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,8 @@ public final class TestCluster implements AutoCloseable {
 
     private final LiveShell shell;
     private final AtomicLong skippedMillis = new AtomicLong();
+    private final List<Runnable> delayed = new ArrayList<>();
+    private boolean stalled;
     private final UnaryOperator<Command> stamp;
     private volatile Members members = Members.ALONE;
     final Map<String, String> logs = new ConcurrentHashMap<>();
@@ -89,6 +92,25 @@ public final class TestCluster implements AutoCloseable {
         shell.leading(leads, 1);
         shell.image().join();
         TestWaits.await().until(() -> shell.views().ready(), ready -> ready == leads);
+    }
+
+    /// While the journal is stalled, it takes entries and commits none.
+    synchronized void stall(boolean on) {
+        stalled = on;
+        delayed.forEach(Runnable::run);
+        delayed.clear();
+    }
+
+    synchronized int uncommitted() {
+        return delayed.size();
+    }
+
+    private synchronized void commit(Runnable entry) {
+        if (stalled) {
+            delayed.add(entry);
+        } else {
+            entry.run();
+        }
     }
 
     /// Adds a node and connects it.
@@ -182,7 +204,9 @@ public final class TestCluster implements AutoCloseable {
 
         @Override
         public CompletableFuture<?> append(List<Command> commands, long[] requestIds) {
-            shell.committed(nextIndex, commands.stream().map(stamp).toList(), requestIds);
+            long index = nextIndex;
+            List<Command> stamped = commands.stream().map(stamp).toList();
+            commit(() -> shell.committed(index, stamped, requestIds));
             nextIndex += commands.size();
             return CompletableFuture.completedFuture(null);
         }

@@ -15,14 +15,14 @@ import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.ListVerb;
 import io.stoker.cli.verb.Servers;
+import io.stoker.cli.verb.SettingOptions;
 import io.stoker.client.Pools;
 import io.stoker.client.Reply;
 import io.stoker.model.HostList;
-import io.stoker.model.PoolSpec;
+import io.stoker.model.PoolSettings;
 import io.stoker.model.reason.Plural;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker pools` and `stoker pool`.
@@ -93,41 +93,7 @@ public final class PoolVerb {
 
     private static void settings(CommandSpec spec) {
         Options.words(spec, "POOL", "Pool name.");
-        Options.text(spec, "N", "Nodes that are always up; default 0.", "--min");
-        Options.text(spec, "N", "Maximum number of nodes.", "--max");
-        Options.text(
-                spec,
-                "CMD",
-                "Starts nodes. Gets a host list as $1 and the names in $STOKER_NODES.",
-                "--resume");
-        Options.text(
-                spec,
-                "CMD",
-                "Command that stops nodes. Gets the same arguments as --resume.",
-                "--suspend");
-        Options.text(spec, "HOSTLIST", "Names of the nodes; default POOL-[1-max].", "--nodes");
-        Options.text(
-                spec,
-                "N",
-                "GPUs of a node. Without it, one node is resumed to find out.",
-                "--gpus");
-        Options.text(spec, "TYPE", "GPU type.", "--gpu-type");
-        Options.text(spec, "N", "Cores of a node.", "--cpus");
-        Options.text(spec, "SIZE", "Memory of a node.", "--memory");
-        Options.text(
-                spec,
-                "TIME",
-                "Suspend a node after it has been idle this long; default 5m.",
-                "--idle");
-        Options.text(
-                spec,
-                "TIME",
-                "Minimum time between growing the pool and suspending a node; default 5m.",
-                "--cooldown");
-        Options.text(
-                spec, "TIME", "Time for a node to join or to stop; default 10m.", "--boot-timeout");
-        Options.text(
-                spec, "TIME", "Kill a command after this time; default 2m.", "--command-timeout");
+        PoolSettings.TABLE.rows().forEach(row -> SettingOptions.declare(spec, row));
         Options.outputAndServer(spec);
     }
 
@@ -136,25 +102,10 @@ public final class PoolVerb {
     }
 
     private static PoolChange change(Arguments arguments) {
-        return new PoolChange(
-                arguments.only("pool"),
-                number(arguments, "--min"),
-                number(arguments, "--max"),
-                arguments.textOrNull("--resume"),
-                arguments.textOrNull("--suspend"),
-                arguments.textOrNull("--nodes"),
-                number(arguments, "--gpus"),
-                arguments.textOrNull("--gpu-type"),
-                arguments.textOrNull("--cpus"),
-                arguments.textOrNull("--memory"),
-                arguments.textOrNull("--idle"),
-                arguments.textOrNull("--cooldown"),
-                arguments.textOrNull("--boot-timeout"),
-                arguments.textOrNull("--command-timeout"));
-    }
-
-    private static @Nullable Integer number(Arguments arguments, String option) {
-        return arguments.whole(option, 0, PoolSpec.MAX_NODES).map(Long::intValue).orElse(null);
+        var body = new SettingOptions();
+        body.put("name", arguments.only("pool"));
+        PoolSettings.TABLE.rows().forEach(row -> body.read(arguments, row));
+        return body.as(PoolChange.class);
     }
 
     private static int create(Arguments arguments, Session session) {

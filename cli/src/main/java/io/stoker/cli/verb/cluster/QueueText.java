@@ -35,7 +35,7 @@ final class QueueText {
                                 limits(spec.maxGpuMilli(), spec.maxJobsRunning()),
                                 limits(spec.maxGpuMilliPerUser(), spec.maxJobsPerUser())));
         if (status.admission() != null) {
-            lines.addAll(AdmissionOptions.lines(status.admission()));
+            lines.addAll(AdmissionText.lines(status.admission()));
         }
         String mode = Boolean.TRUE.equals(spec.hardBudget()) ? " (hard)" : "";
         if (spec.budgetGpuSeconds() > 0) {

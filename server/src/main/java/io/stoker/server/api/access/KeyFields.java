@@ -2,6 +2,7 @@ package io.stoker.server.api.access;
 
 import io.stoker.model.Service;
 import io.stoker.model.key.BudgetPeriod;
+import io.stoker.model.key.KeySettings;
 import io.stoker.model.key.TokenCount;
 import io.stoker.model.key.TokenScope;
 import io.stoker.model.key.UsageLabels;
@@ -12,7 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.UnaryOperator;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -53,19 +54,19 @@ final class KeyFields {
                                                         "no service has the model %.256s; see `stoker services`, or write MODEL@SERVICE if only the engine lists it"
                                                                 .formatted(name))));
         // Without grants the request has a problem, and its value is not used.
-        return limits(fields)
-                .apply(
-                        new TokenScope(
-                                TokenScope.Kind.KEY,
-                                grants.isEmpty() ? List.of(new TokenScope.Grant("", "")) : grants,
-                                0,
-                                0,
-                                0,
-                                BudgetPeriod.TOTAL));
+        return KeySettings.merge(
+                new TokenScope(
+                        TokenScope.Kind.KEY,
+                        grants.isEmpty() ? List.of(new TokenScope.Grant("", "")) : grants,
+                        0,
+                        0,
+                        0,
+                        BudgetPeriod.TOTAL),
+                limits(fields));
     }
 
-    /// {@return what sets the limits that the fields name, and keeps the others}
-    static UnaryOperator<TokenScope> limits(Fields fields) {
+    /// {@return the limits that the fields name}
+    static Map<String, String> limits(Fields fields) {
         Optional<Double> rate =
                 fields.parsed(
                         "rate",
@@ -86,16 +87,13 @@ final class KeyFields {
                                 text.equals(NONE)
                                         ? Optional.of(new Budget(0, BudgetPeriod.TOTAL))
                                         : amount(text).flatMap(KeyFields::budget));
-        return old ->
-                new TokenScope(
-                        old.kind(),
-                        old.grants(),
-                        rate.orElse(old.requestsPerSecond()),
-                        (int) maxOpen.orElse(old.maxOpen()),
-                        budget.map(Budget::tokens).orElse(old.tokens()),
-                        budget.filter(one -> one.tokens() > 0)
-                                .map(Budget::period)
-                                .orElse(old.period()));
+        var values = new TreeMap<String, String>();
+        rate.ifPresent(one -> values.put(KeySettings.RATE, one.toString()));
+        maxOpen.ifPresent(one -> values.put(KeySettings.MAX_OPEN, Long.toString(one)));
+        budget.ifPresent(one -> values.put(KeySettings.TOKENS, Long.toString(one.tokens())));
+        budget.filter(one -> one.tokens() > 0)
+                .ifPresent(one -> values.put(KeySettings.PERIOD, one.period().name()));
+        return values;
     }
 
     private static Optional<TokenScope.Grant> grant(String name, List<Service> services) {

@@ -7,6 +7,7 @@ import io.stoker.api.access.ModelKeyChange;
 import io.stoker.api.access.ModelKeyRequest;
 import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
+import io.stoker.model.ChangeSettings;
 import io.stoker.model.Command;
 import io.stoker.model.key.TokenScope;
 import io.stoker.server.access.Identity;
@@ -30,7 +31,7 @@ import io.stoker.spec.document.Fields;
 import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// `/api/v1/keys`: access tokens that only call models.
@@ -119,11 +120,14 @@ public final class KeyRoutes implements ResourceApi {
     }
 
     private Reply update(Request request) {
-        UnaryOperator<TokenScope> change = Bodies.fields(request, KeyFields::limits);
-        AccessToken key = stored(request);
-        asking.ask(at ->
-                new Command.ChangeKey(
-                        at, key.id(), change.apply(key.scope()), Callers.by(request)));
+        Map<String, String> values = Bodies.fields(request, KeyFields::limits);
+        String id = stored(request).id();
+        asking.change(
+                request,
+                key -> key,
+                at ->
+                        new ChangeSettings(
+                                at, ChangeSettings.Kind.KEY, id, values, Callers.by(request)));
         return Reply.json(named(request));
     }
 

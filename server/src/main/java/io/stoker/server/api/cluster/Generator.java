@@ -6,7 +6,7 @@ import io.stoker.api.cluster.GeneratorSettings;
 import io.stoker.api.cluster.Simulation;
 import io.stoker.api.cluster.SimulationChange;
 import io.stoker.model.AccessRole;
-import io.stoker.model.Command;
+import io.stoker.model.ChangeSettings;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.Realm;
 import io.stoker.server.api.resource.ResourceApi;
@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// `/api/v1/simulation`: the job generator's rate, presets and pause. Soft state: the rate before a
@@ -99,43 +100,51 @@ public final class Generator implements ResourceApi {
     }
 
     private Reply change(Request request) {
-        GeneratorSpec before = views.generator();
-        GeneratorSpec wanted = Bodies.fields(request, fields -> wanted(fields, before));
-        if (!wanted.equals(before)) {
-            if (before.milliJobsPerMinute() > 0 && wanted.milliJobsPerMinute() == 0) {
-                rateBeforePause.set(before.milliJobsPerMinute());
-            }
-            asking.ask(at -> new Command.SetGenerator(at, wanted, Callers.by(request)));
+        int before = views.generator().milliJobsPerMinute();
+        Map<String, String> values = Bodies.fields(request, this::read);
+        asking.change(
+                request,
+                key -> key,
+                at ->
+                        new ChangeSettings(
+                                at,
+                                ChangeSettings.Kind.GENERATOR,
+                                "",
+                                values,
+                                Callers.by(request)));
+        if (before > 0) {
+            rateBeforePause.set(before);
         }
         return Reply.json(json());
     }
 
-    private GeneratorSpec wanted(Fields top, GeneratorSpec before) {
+    private Map<String, String> read(Fields top) {
         Optional<Fields> inner = top.map("spec");
         Fields fields = inner.orElse(top);
-        int rate = before.milliJobsPerMinute();
+        var values = new TreeMap<String, String>();
         OptionalLong typed =
                 fields.thousandths("jobsPerMinute", 0, GeneratorSpec.MAX_MILLI_JOBS_PER_MINUTE);
-        if (typed.isPresent()) {
-            rate = (int) typed.getAsLong();
+        typed.ifPresent(rate -> {
+            values.put("rate", Long.toString(rate));
             if (rate > 0 && rate < LEAST_MILLI) {
                 fields.wrong("jobsPerMinute", "expected 0 or 0.1 to 50, found " + rate / 1000.0);
             }
-        }
+        });
         Optional<Integer> preset = fields.choice("preset", lowerPresets());
-        if (preset.isPresent() && typed.isPresent() && preset.get() != rate) {
+        if (preset.isPresent() && typed.isPresent() && preset.get() != typed.getAsLong()) {
             fields.wrong("preset", "contradicts jobsPerMinute; give one of them");
         }
-        rate = preset.orElse(rate);
+        preset.ifPresent(rate -> values.put("rate", rate.toString()));
         Optional<Boolean> paused = fields.truth("paused");
-        if (paused.isPresent() && paused.get()) {
-            rate = 0;
-        } else if (paused.isPresent() && rate == 0) {
-            rate = rateBeforePause.get();
+        if (paused.orElse(false)) {
+            values.put("rate", "0");
+        } else if (paused.isPresent()) {
+            values.put("rateIfPaused", rateBeforePause.toString());
         }
-        long seed = fields.whole("seed", 0, Long.MAX_VALUE).orElse(before.seed());
+        fields.whole("seed", 0, Long.MAX_VALUE)
+                .ifPresent(seed -> values.put("seed", Long.toString(seed)));
         inner.ifPresent(Fields::finish);
-        return new GeneratorSpec(rate, seed);
+        return values;
     }
 
     private static Map<String, Integer> lowerPresets() {

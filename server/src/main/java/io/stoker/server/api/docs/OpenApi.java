@@ -99,6 +99,18 @@ final class OpenApi {
                             .put("description", "makes a repeat of this request safe");
             key.putObject("schema").put("type", "string").put("maxLength", 255);
         }
+        if (!route.method().equals("GET")
+                && (!route.method().equals("POST") || !route.pathNames().isEmpty())) {
+            parameters
+                    .addObject()
+                    .put("name", "If-Match")
+                    .put("in", "header")
+                    .put(
+                            "description",
+                            "a resourceVersion; 412 if the stored resource has changed since")
+                    .putObject("schema")
+                    .put("type", "string");
+        }
         route.body()
                 .ifPresent(body -> {
                     ObjectNode content = node.putObject("requestBody").putObject("content");

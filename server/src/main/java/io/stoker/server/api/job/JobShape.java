@@ -24,6 +24,7 @@ import io.stoker.model.Roster;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.WorkerImage;
 import io.stoker.server.api.resource.Names;
+import io.stoker.server.change.ChangeScope;
 import io.stoker.server.cost.Costs;
 import io.stoker.server.history.JobTimes;
 import io.stoker.server.http.Json;
@@ -52,7 +53,7 @@ public final class JobShape {
         this.views = views;
         this.now = now;
         this.costs = new Costs(views, now);
-        this.version = Long.toString(views.index());
+        this.version = ChangeScope.version(views);
     }
 
     /// {@return the whole job}

@@ -16,6 +16,7 @@ import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.change.ChangeScope;
 import io.stoker.server.http.AdmittedCommand;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
@@ -259,7 +260,7 @@ public final class ScheduleRoutes implements ResourceApi {
         return new Schedule(
                 V1,
                 "Schedule",
-                new NamedMetadata(schedule.name(), Long.toString(views.index())),
+                new NamedMetadata(schedule.name(), ChangeScope.version(views)),
                 new Schedule.Spec(
                         schedule.cron().expression(),
                         schedule.cron().zone(),

@@ -8,6 +8,7 @@ import io.stoker.api.service.ServiceRollback;
 import io.stoker.api.service.ServiceScale;
 import io.stoker.api.service.ServiceSubmission;
 import io.stoker.model.AccessRole;
+import io.stoker.model.ChangeSettings;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Rejection;
@@ -38,9 +39,11 @@ import io.stoker.spec.document.Fields;
 import io.stoker.spec.document.Tree;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -298,29 +301,33 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
     }
 
     private Reply scale(Request request) {
-        Service service = known(request);
-        ScalingRules rules =
-                Bodies.fields(request, fields -> bounds(fields, service.spec().scaling()));
-        asking.ask(at ->
-                new ServiceCommand.ScaleService(
-                        at, service.name(), rules.min(), rules.max(), Callers.by(request)));
+        String name = known(request).name();
+        Map<String, String> values = Bodies.fields(request, ServiceRoutes::bounds);
+        asking.change(
+                request,
+                _ -> "min",
+                at ->
+                        new ChangeSettings(
+                                at,
+                                ChangeSettings.Kind.SERVICE,
+                                name,
+                                values,
+                                Callers.by(request)));
         return Reply.json(shape().of(known(request)));
     }
 
-    private static ScalingRules bounds(Fields fields, ScalingRules before) {
+    private static Map<String, String> bounds(Fields fields) {
         OptionalLong replicas = fields.whole("replicas", 0, ScalingRules.MAX_REPLICAS);
-        OptionalLong min = fields.whole("min", 0, ScalingRules.MAX_REPLICAS);
-        OptionalLong max = fields.whole("max", 0, ScalingRules.MAX_REPLICAS);
+        var values = new TreeMap<String, String>();
+        for (String key : List.of("min", "max")) {
+            OptionalLong own = fields.whole(key, 0, ScalingRules.MAX_REPLICAS);
+            (replicas.isPresent() ? replicas : own)
+                    .ifPresent(count -> values.put(key, Long.toString(count)));
+        }
         if (fields.has("replicas") == (fields.has("min") || fields.has("max"))) {
             fields.wrong("replicas", "expected either replicas, or min and max");
         }
-        return fields.made(
-                "min",
-                before,
-                () ->
-                        before.withBounds(
-                                (int) replicas.orElse(min.orElse(before.min())),
-                                (int) replicas.orElse(max.orElse(before.max()))));
+        return values;
     }
 
     private Reply rollback(Request request) {

@@ -18,6 +18,7 @@ import io.stoker.model.ServiceStatus.Replica;
 import io.stoker.model.reason.ReplicaProblem;
 import io.stoker.model.route.RouteOptions;
 import io.stoker.server.api.resource.Names;
+import io.stoker.server.change.ChangeScope;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.Views;
 import java.util.List;
@@ -36,7 +37,7 @@ record ServiceShape(Views views, long now) {
         return new InferenceService(
                 V1,
                 "Service",
-                new NamedMetadata(service.name(), Long.toString(views.index())),
+                new NamedMetadata(service.name(), ChangeScope.version(views)),
                 spec(service.spec()),
                 status(service),
                 replaced,

@@ -20,6 +20,7 @@ import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.api.resource.ResourceApi;
 import io.stoker.server.api.resource.Topic;
+import io.stoker.server.change.ChangeScope;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Callers;
@@ -286,7 +287,7 @@ public final class FaultRoutes implements ResourceApi {
                 V1,
                 "Fault",
                 new Fault.Metadata(
-                        fault.id(), Json.time(fault.openedAt()), Long.toString(views.index())),
+                        fault.id(), Json.time(fault.openedAt()), ChangeScope.version(views)),
                 new Fault.Spec(
                         report.kind().name(),
                         nodeName(fault),

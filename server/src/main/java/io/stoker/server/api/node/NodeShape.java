@@ -14,6 +14,7 @@ import io.stoker.model.SuspendedNode;
 import io.stoker.model.feature.NodeHardware;
 import io.stoker.model.reason.NotReady;
 import io.stoker.model.reason.Plural;
+import io.stoker.server.change.ChangeScope;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.Views.GpuReading;
@@ -38,7 +39,7 @@ public final class NodeShape {
         this.views = views;
         this.places = places;
         this.now = now;
-        this.version = Long.toString(views.index());
+        this.version = ChangeScope.version(views);
     }
 
     /// Where a GPU stands. The order of the constants is the code in the heatmap.

@@ -4,14 +4,11 @@ import io.stoker.api.pool.AutoscalerStatus;
 import io.stoker.api.pool.NodePool;
 import io.stoker.api.pool.PoolChange;
 import io.stoker.model.AccessRole;
-import io.stoker.model.ClusterFeature;
-import io.stoker.model.GpuRequest;
-import io.stoker.model.HostList;
+import io.stoker.model.ChangeSettings;
 import io.stoker.model.Pool;
 import io.stoker.model.PoolCommand;
 import io.stoker.model.PoolEvent;
-import io.stoker.model.PoolSpec;
-import io.stoker.model.Realm;
+import io.stoker.model.PoolSettings;
 import io.stoker.model.Rejection;
 import io.stoker.server.access.Caller;
 import io.stoker.server.api.resource.EventFamily;
@@ -26,14 +23,11 @@ import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
+import io.stoker.server.http.SettingFields;
 import io.stoker.server.view.Views;
-import io.stoker.spec.document.FieldMessage;
-import io.stoker.spec.document.Fields;
-import io.stoker.spec.document.Quantities;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// `/api/v1/pools` and `/api/v1/autoscaler`.
 public record PoolRoutes(Asking asking, Caller caller) implements ResourceApi {
@@ -129,8 +123,8 @@ public record PoolRoutes(Asking asking, Caller caller) implements ResourceApi {
     }
 
     private Reply create(Request request) {
-        asking.require(ClusterFeature.NODE_POOLS);
-        PoolSpec spec =
+        var values = new TreeMap<String, String>();
+        String name =
                 Bodies.fields(
                         request,
                         fields -> {
@@ -140,111 +134,46 @@ public record PoolRoutes(Asking asking, Caller caller) implements ResourceApi {
                                             key, "a new pool needs name, max, resume and suspend");
                                 }
                             }
-                            return read(
-                                    fields,
-                                    new PoolSpec(
-                                            "new",
-                                            Realm.REAL,
-                                            0,
-                                            PoolSpec.MAX_NODES,
-                                            List.of(),
-                                            "true",
-                                            "true",
-                                            Optional.empty(),
-                                            PoolSpec.Times.DEFAULT));
+                            values.putAll(SettingFields.read(PoolSettings.TABLE, "", fields));
+                            return fields.text("name").orElse("");
                         });
-        asking.ask(at -> new PoolCommand.PutPool(at, spec, true, Callers.by(request)));
-        return Reply.json(201, shape().of(known(spec.name())))
-                .with("Location", PATH + "/" + spec.name());
+        asking.change(
+                request,
+                key -> key,
+                at ->
+                        new ChangeSettings(
+                                at,
+                                ChangeSettings.Kind.POOL,
+                                name,
+                                values,
+                                true,
+                                false,
+                                Callers.by(request)));
+        return Reply.json(201, shape().of(known(name))).with("Location", PATH + "/" + name);
     }
 
     private Reply update(Request request) {
-        PoolSpec before = known(request.pathValue("name")).spec();
-        PoolSpec spec =
+        String name = known(request.pathValue("name")).name();
+        Map<String, String> values =
                 Bodies.fields(
                         request,
                         fields -> {
-                            PoolSpec changed = read(fields, before);
-                            if (!changed.name().equals(before.name())) {
+                            String given = fields.text("name").orElse(name);
+                            if (!given.equals(name)) {
                                 fields.wrong(
                                         "name",
                                         "expected %s as in the path, found %s"
-                                                .formatted(before.name(), changed.name()));
+                                                .formatted(name, given));
                             }
-                            return changed;
+                            return SettingFields.read(PoolSettings.TABLE, "", fields);
                         });
-        asking.ask(at -> new PoolCommand.PutPool(at, spec, false, Callers.by(request)));
-        return Reply.json(shape().of(known(spec.name())));
-    }
-
-    private static PoolSpec read(Fields fields, PoolSpec was) {
-        String name = fields.text("name").orElse(was.name());
-        int min = (int) fields.whole("min", 0, PoolSpec.MAX_NODES).orElse(was.min());
-        int max = (int) fields.whole("max", 0, PoolSpec.MAX_NODES).orElse(was.max());
-        String resume = fields.text("resume").orElse(was.resume());
-        String suspend = fields.text("suspend").orElse(was.suspend());
-        Optional<String> nodes = fields.text("nodes");
-        List<String> names =
-                fields.made(
-                        "nodes", was.names(), () -> nodes.map(HostList::names).orElse(was.names()));
-        Optional<PoolSpec.Shape> shape = shape(fields, was.shape());
-        long idle = fields.durationMillis("idle").orElse(was.times().idleMillis());
-        long cooldown = fields.durationMillis("cooldown").orElse(was.times().cooldownMillis());
-        long boot = fields.durationMillis("bootTimeout").orElse(was.times().bootTimeoutMillis());
-        long command =
-                fields.durationMillis("commandTimeout").orElse(was.times().commandTimeoutMillis());
-        return made(
-                fields,
-                was,
-                () ->
-                        new PoolSpec(
-                                name,
-                                was.realm(),
-                                min,
-                                max,
-                                names,
-                                resume,
-                                suspend,
-                                shape,
-                                new PoolSpec.Times(idle, cooldown, boot, command)));
-    }
-
-    private static Optional<PoolSpec.Shape> shape(Fields fields, Optional<PoolSpec.Shape> before) {
-        PoolSpec.Shape was = before.orElse(new PoolSpec.Shape(0, "", 0, 0));
-        int gpus = (int) fields.whole("gpus", 0, GpuRequest.MAX_PER_NODE).orElse(was.gpus());
-        String type = fields.text("gpuType").orElse(was.gpuType());
-        long cpu =
-                fields.quantity("cpus", "a number of cores such as 64", Quantities::cpuMilli)
-                        .orElse(was.cpuMilli());
-        long memory =
-                fields.quantity("memory", "a size such as 512Gi", Quantities::memoryMib)
-                        .orElse(was.memoryMib());
-        if (Stream.of("gpus", "gpuType", "cpus", "memory").noneMatch(fields::has)) {
-            return before;
-        }
-        if (before.isEmpty() && !fields.has("gpus")) {
-            fields.missing("gpus", "a node's shape needs its number of GPUs; give 0 for none");
-        }
-        return made(
-                fields,
-                before,
-                () ->
-                        Optional.of(
-                                new PoolSpec.Shape(
-                                        gpus,
-                                        type,
-                                        Math.clamp(cpu, 0, Integer.MAX_VALUE),
-                                        memory)));
-    }
-
-    private static <T> T made(Fields fields, T otherwise, Supplier<T> maker) {
-        try {
-            return maker.get();
-        } catch (IllegalArgumentException refused) {
-            FieldMessage wrong = FieldMessage.of(refused);
-            fields.wrong(wrong.field(), wrong.text());
-            return otherwise;
-        }
+        asking.change(
+                request,
+                key -> key,
+                at ->
+                        new ChangeSettings(
+                                at, ChangeSettings.Kind.POOL, name, values, Callers.by(request)));
+        return Reply.json(shape().of(known(name)));
     }
 
     private Reply delete(Request request) {

@@ -12,6 +12,7 @@ import io.stoker.model.Pool;
 import io.stoker.model.PoolSpec;
 import io.stoker.model.PoolStatus;
 import io.stoker.model.PoolStatus.Phase;
+import io.stoker.server.change.ChangeScope;
 import io.stoker.server.http.Json;
 import io.stoker.server.view.Views;
 import java.util.Comparator;
@@ -32,7 +33,7 @@ record PoolShape(Views views, boolean administrator) {
         return new NodePool(
                 V1,
                 "NodePool",
-                new NamedMetadata(pool.name(), Long.toString(views.index())),
+                new NamedMetadata(pool.name(), ChangeScope.version(views)),
                 new NodePool.Spec(
                         spec.min(),
                         spec.max(),

@@ -6,20 +6,21 @@ import io.stoker.api.NamedMetadata;
 import io.stoker.api.policy.Queue;
 import io.stoker.api.policy.QueueChange;
 import io.stoker.model.AccessRole;
+import io.stoker.model.ChangeSettings;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
+import io.stoker.model.QueueSettings;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.Rejection;
-import io.stoker.model.cost.QueueLimits;
 import io.stoker.scheduler.running.QueueUse;
 import io.stoker.server.access.IssuerConfig;
 import io.stoker.server.api.job.JobShape;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.change.ChangeScope;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Callers;
@@ -31,15 +32,14 @@ import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
 import io.stoker.server.http.Request;
 import io.stoker.server.http.Route;
+import io.stoker.server.http.SettingFields;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
-import io.stoker.spec.document.FieldMessage;
-import io.stoker.spec.document.Fields;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.function.LongFunction;
 
 /// `/api/v1/queues`.
 public final class QueueRoutes implements ResourceApi {
@@ -142,119 +142,27 @@ public final class QueueRoutes implements ResourceApi {
     }
 
     private Reply put(Request request) {
-        String name = request.pathValue("name");
-        QueueSpec known =
-                views.queues().stream()
-                        .filter(queue -> queue.name().equals(name))
-                        .findFirst()
-                        .orElseGet(() -> named(name));
-        return change(
-                request,
+        String name = named(request.pathValue("name")).name();
+        LongFunction<Command> change =
                 Bodies.fields(
                         request,
                         fields -> {
-                            QueueSpec wanted =
-                                    admission.changed(
-                                            withBudgetMode(known, changed(known, fields), fields),
-                                            fields);
-                            requireAboveUse(fields, known, wanted);
-                            return wanted;
-                        }));
-    }
-
-    /// A queue's first budget is hard by default. One from an earlier release stays soft.
-    private QueueSpec withBudgetMode(QueueSpec known, QueueSpec wanted, Fields fields) {
-        boolean usual =
-                hasAnyBudget(known)
-                        ? known.limits().hardBudget()
-                        : views.featureLevel() >= FeatureLevel.RELEASE_0_3;
-        Optional<Boolean> given = fields.truth("hardBudget");
-        if (given.isPresent() && !hasAnyBudget(wanted)) {
-            fields.wrong(
-                    "hardBudget", "expected a queue with a budget, found none; set both together");
-        }
-        boolean hard = hasAnyBudget(wanted) && given.orElse(usual);
-        return wanted.toBuilder().limits(wanted.limits().withHardBudget(hard)).build();
-    }
-
-    private static boolean hasAnyBudget(QueueSpec queue) {
-        return queue.hasBudget() || queue.limits().hasBudget();
-    }
-
-    private void requireAboveUse(Fields fields, QueueSpec known, QueueSpec wanted) {
-        Map<String, Load> loads = Load.byQueue(views);
-        Load own = loads.getOrDefault(known.name(), new Load());
-        long below = quotaWithin(known.name()) - known.quotaGpuMilli();
-        BelowUse.check(
-                fields,
-                known,
-                wanted,
-                own.heldGpuMilli,
-                heldWithin(known.name(), loads) - below,
-                own.scheduled + own.running);
-    }
-
-    /// Fields that the body leaves out stay as they are.
-    private static QueueSpec changed(QueueSpec known, Fields fields) {
-        QueueSpec.Builder wanted =
-                known.toBuilder()
-                        .paused(fields.truth("paused").orElse(known.paused()))
-                        .weight(
-                                (int)
-                                        fields.whole("weight", 1, QueueSpec.MAX_WEIGHT)
-                                                .orElse(known.weight()))
-                        .quotaGpuMilli(gpus(fields, "quotaGpuMilli", known.quotaGpuMilli()))
-                        .borrowGpuMilli(limit(fields, "borrowGpuMilli", known.borrowGpuMilli()))
-                        .lendGpuMilli(limit(fields, "lendGpuMilli", known.lendGpuMilli()))
-                        .maxGpuMilli(gpus(fields, "maxGpuMilli", known.maxGpuMilli()))
-                        .maxJobsRunning(jobs(fields, "maxJobsRunning", known.maxJobsRunning()))
-                        .maxGpuMilliPerUser(
-                                gpus(fields, "maxGpuMilliPerUser", known.maxGpuMilliPerUser()))
-                        .maxJobsPerUser(jobs(fields, "maxJobsPerUser", known.maxJobsPerUser()));
-        wanted.budgetGpuMillis(
-                        fields.thousandths("budgetGpuSeconds", 0, QueueSpec.MAX_BUDGET_GPU_MILLIS)
-                                .orElse(known.budgetGpuMillis()))
-                .budgetWindowMillis(
-                        fields.thousandths("budgetWindowSeconds", 0, QueueSpec.MAX_WINDOW_MILLIS)
-                                .orElse(known.budgetWindowMillis()))
-                .order(fields.text("order").orElse(known.order()))
-                .place(fields.text("place").orElse(known.place()));
-        try {
-            return wanted.limits(limits(known.limits(), fields)).build();
-        } catch (IllegalArgumentException contradiction) {
-            FieldMessage wrong = FieldMessage.of(contradiction);
-            fields.wrong(wrong.field().substring("queue.".length()), wrong.text());
-            return known;
-        }
-    }
-
-    private static QueueLimits limits(QueueLimits known, Fields fields) {
-        OptionalLong milliDollars =
-                fields.thousandths("budgetDollars", 0, QueueLimits.MAX_MICRO_DOLLARS / 1_000);
-        return new QueueLimits(
-                milliDollars.isPresent()
-                        ? milliDollars.getAsLong() * 1_000
-                        : known.budgetMicroDollars(),
-                fields.thousandths("dollarWindowSeconds", 0, QueueLimits.MAX_WINDOW_MILLIS)
-                        .orElse(known.budgetWindowMillis()),
-                fields.whole("maxMemoryMib", 0, QueueLimits.MAX_AMOUNT)
-                        .orElse(known.maxMemoryMib()),
-                fields.whole("maxNetworkMbps", 0, QueueLimits.MAX_AMOUNT)
-                        .orElse(known.maxNetworkMbps()),
-                fields.whole("maxStorageMib", 0, QueueLimits.MAX_AMOUNT)
-                        .orElse(known.maxStorageMib()));
-    }
-
-    private static long limit(Fields fields, String name, long known) {
-        return fields.whole(name, QueueSpec.UNLIMITED, QueueSpec.MAX_GPU_MILLI).orElse(known);
-    }
-
-    private static long gpus(Fields fields, String name, long known) {
-        return fields.whole(name, 0, QueueSpec.MAX_GPU_MILLI).orElse(known);
-    }
-
-    private static int jobs(Fields fields, String name, int known) {
-        return (int) fields.whole(name, 0, QueueSpec.MAX_JOBS).orElse(known);
+                            var values = SettingFields.read(QueueSettings.TABLE, "", fields);
+                            fields.map("admission")
+                                    .ifPresent(inner -> values.putAll(admission.read(name, inner)));
+                            boolean belowUse = fields.truth("belowUse").orElse(false);
+                            return at ->
+                                    new ChangeSettings(
+                                            at,
+                                            ChangeSettings.Kind.QUEUE,
+                                            name,
+                                            values,
+                                            true,
+                                            belowUse,
+                                            Callers.by(request));
+                        });
+        asking.change(request, key -> key, change);
+        return reply(queue(name));
     }
 
     private static QueueSpec named(String name) {
@@ -268,7 +176,15 @@ public final class QueueRoutes implements ResourceApi {
     }
 
     private Reply pause(Request request, boolean paused) {
-        return change(request, queue(request).withPaused(paused));
+        String name = queue(request).name();
+        var values = Map.of("paused", Boolean.toString(paused));
+        asking.change(
+                request,
+                key -> key,
+                at ->
+                        new ChangeSettings(
+                                at, ChangeSettings.Kind.QUEUE, name, values, Callers.by(request)));
+        return reply(queue(name));
     }
 
     private Reply delete(Request request) {
@@ -278,54 +194,16 @@ public final class QueueRoutes implements ResourceApi {
         return last;
     }
 
-    private Reply change(Request request, QueueSpec queue) {
-        if (!queue.admission().isOpen()) {
-            asking.requireFeatureLevel(
-                    queue.admission().needsRelease03()
-                            ? FeatureLevel.RELEASE_0_3
-                            : FeatureLevel.TEAMS,
-                    "admission rules of queues");
-        }
-        if (queue.limits().hardBudget()) {
-            asking.requireFeatureLevel(FeatureLevel.RELEASE_0_3, "hard budgets");
-        }
-        if (queue.limits().any()) {
-            asking.requireFeatureLevel(
-                    FeatureLevel.SIXTH,
-                    "budgets in dollars and limits on memory, network and storage");
-        }
-        asking.ask(at -> new Command.PutQueue(at, queue, Callers.by(request)));
-        return reply(queue(queue.name()));
-    }
-
     private Queue shape(QueueSpec queue, Map<String, Load> loads) {
+        Map<String, ?> rules =
+                queue.admission().isOpen()
+                        ? Map.of()
+                        : Map.of("admission", AdmissionFields.shown(queue));
         return new Queue(
                 V1,
                 "Queue",
-                new NamedMetadata(queue.name(), Long.toString(views.index())),
-                new Queue.Spec(
-                        queue.paused(),
-                        queue.weight(),
-                        queue.quotaGpuMilli(),
-                        queue.borrowGpuMilli(),
-                        queue.lendGpuMilli(),
-                        queue.maxGpuMilli(),
-                        queue.maxJobsRunning(),
-                        queue.maxGpuMilliPerUser(),
-                        queue.maxJobsPerUser(),
-                        queue.budgetGpuMillis() / 1000.0,
-                        queue.budgetWindowMillis() / 1000.0,
-                        queue.order(),
-                        queue.place(),
-                        queue.limits().budgetMicroDollars() / 1e6,
-                        queue.limits().budgetWindowMillis() / 1000.0,
-                        queue.limits().maxMemoryMib(),
-                        queue.limits().maxNetworkMbps(),
-                        queue.limits().maxStorageMib(),
-                        queue.admission().isOpen()
-                                ? null
-                                : AdmissionFields.shown(queue.admission()),
-                        queue.limits().hardBudget() ? Boolean.TRUE : null),
+                new NamedMetadata(queue.name(), ChangeScope.version(views)),
+                SettingFields.show(QueueSettings.TABLE, "", queue, rules, Queue.Spec.class),
                 status(queue, loads));
     }
 
@@ -355,7 +233,8 @@ public final class QueueRoutes implements ResourceApi {
                 use.map(QueueUse::memoryMib).orElse(0L),
                 use.map(QueueUse::networkMbps).orElse(0L),
                 use.map(QueueUse::storageMib).orElse(0L),
-                AdmissionFields.shown(views.admission(queue.name())));
+                AdmissionFields.shown(
+                        queue.toBuilder().admission(views.admission(queue.name())).build()));
     }
 
     /// {@return what a queue and those below it hold beyond their quotas}

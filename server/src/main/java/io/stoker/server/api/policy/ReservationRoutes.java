@@ -18,6 +18,7 @@ import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventText;
 import io.stoker.server.api.resource.Names;
 import io.stoker.server.api.resource.ResourceApi;
+import io.stoker.server.change.ChangeScope;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Callers;
@@ -171,7 +172,7 @@ public final class ReservationRoutes implements ResourceApi {
         return new Reservation(
                 V1,
                 "Reservation",
-                new NamedMetadata(spec.name(), Long.toString(views.index())),
+                new NamedMetadata(spec.name(), ChangeScope.version(views)),
                 new Reservation.Spec(
                         kind(spec),
                         Json.time(spec.startAt()),

@@ -1,6 +1,7 @@
 package io.stoker.server.http.pipeline;
 
 import io.stoker.server.access.NotAllowedException;
+import io.stoker.server.change.ConflictException;
 import io.stoker.server.history.HistoryUnavailableException;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemCode;
@@ -51,6 +52,13 @@ final class ErrorFilter implements Filter {
                     Optional.of(
                             Problem.of(
                                     ProblemCode.HISTORY_UNAVAILABLE,
+                                    String.valueOf(e.getMessage())));
+            case ConflictException e ->
+                    Optional.of(
+                            Problem.of(
+                                    e.isPrecondition()
+                                            ? ProblemCode.PRECONDITION_FAILED
+                                            : ProblemCode.OVERLOADED,
                                     String.valueOf(e.getMessage())));
             case NotAllowedException e ->
                     Optional.of(Problem.of(ProblemCode.FORBIDDEN, String.valueOf(e.getMessage())));

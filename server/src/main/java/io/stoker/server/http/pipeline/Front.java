@@ -54,7 +54,8 @@ public final class Front implements AutoCloseable {
                                 // The leader checks the token again: a relayed request carries no
                                 // identity.
                                 relay,
-                                new IdempotencyFilter(metrics)));
+                                new IdempotencyFilter(metrics),
+                                new ChangeFilter(whole)));
     }
 
     private static Route.Handler chain(List<Filter> filters) {

@@ -73,6 +73,7 @@ final class Relay implements Filter, AutoCloseable {
                     "authorization",
                     "content-type",
                     KEY,
+                    "if-match",
                     "if-none-match",
                     "last-event-id",
                     CONSISTENT,

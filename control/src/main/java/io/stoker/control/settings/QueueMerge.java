@@ -1,0 +1,95 @@
+package io.stoker.control.settings;
+
+import io.stoker.control.state.ClusterState;
+import io.stoker.model.ChangeSettings;
+import io.stoker.model.Command;
+import io.stoker.model.QueueAdmission;
+import io.stoker.model.QueueSettings;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.Rejection;
+import io.stoker.model.TimeRules;
+import io.stoker.scheduler.running.Tenants;
+import java.util.Optional;
+
+/// A change of a queue, with the checks that need other queues or its jobs.
+record QueueMerge(ClusterState state, ChangeSettings change) {
+    private static final String DEFAULT_TIME = "admission.defaultTimeSeconds";
+
+    MergedSettings merge() {
+        QueueSpec stored = state.queues().get(change.name());
+        if (stored == null && !change.create()) {
+            return new MergedSettings.Refused(new Rejection.UnknownQueue(change.name()));
+        }
+        QueueSpec known = stored == null ? new QueueSpec(change.name(), false) : stored;
+        Optional<Rejection> refusal = defaultAboveMaximum(known);
+        if (refusal.isPresent()) {
+            return new MergedSettings.Refused(refusal.get());
+        }
+        QueueSpec wanted = QueueSettings.merge(known, change.values(), state.featureLevel());
+        refusal = stored == null || change.belowUse() ? Optional.empty() : belowUse(known, wanted);
+        return refusal.isPresent()
+                ? new MergedSettings.Refused(refusal.get())
+                : new MergedSettings.Whole(new Command.PutQueue(change.at(), wanted, change.by()));
+    }
+
+    private Optional<Rejection> defaultAboveMaximum(QueueSpec known) {
+        long defaultMillis = change.number(DEFAULT_TIME, known.admission().defaultTimeMillis());
+        long maxMillis =
+                change.number("admission.maxTimeSeconds", known.admission().maxTimeMillis());
+        int slash = known.name().lastIndexOf('/');
+        if (maxMillis == 0 && slash > 0 && change.values().containsKey(DEFAULT_TIME)) {
+            maxMillis =
+                    QueueAdmission.of(known.name().substring(0, slash), state.queues()::get)
+                            .maxTimeMillis();
+        }
+        if (maxMillis == 0 || defaultMillis <= maxMillis) {
+            return Optional.empty();
+        }
+        return invalid(
+                DEFAULT_TIME,
+                "expected at most the maximum time of %s, found %s; lower the default or raise the maximum"
+                        .formatted(
+                                TimeRules.limitText(maxMillis),
+                                TimeRules.limitText(defaultMillis)));
+    }
+
+    /// A mistyped number could get running jobs preempted.
+    private Optional<Rejection> belowUse(QueueSpec known, QueueSpec wanted) {
+        Tenants tenants = state.scheduling().running().tenants();
+        var own = tenants.held(known.name());
+        long usedQuota = own.gpuMilli();
+        for (QueueSpec other : state.queues().values()) {
+            if (other.name().startsWith(known.name() + "/")) {
+                usedQuota += tenants.held(other.name()).gpuMilli() - other.quotaGpuMilli();
+            }
+        }
+        usedQuota = Math.min(usedQuota, known.quotaGpuMilli());
+        if (wanted.quotaGpuMilli() < usedQuota) {
+            return tooLow("quotaGpuMilli", usedQuota, wanted.quotaGpuMilli());
+        }
+        return limit("maxGpuMilli", known.maxGpuMilli(), wanted.maxGpuMilli(), own.gpuMilli())
+                .or(() ->
+                        limit(
+                                "maxJobsRunning",
+                                known.maxJobsRunning(),
+                                wanted.maxJobsRunning(),
+                                own.jobs()));
+    }
+
+    /// 0 stands for no limit.
+    private static Optional<Rejection> limit(String key, long known, long wanted, long used) {
+        boolean lowered = wanted != 0 && (known == 0 || wanted < known);
+        return lowered && wanted < used ? tooLow(key, used, wanted) : Optional.empty();
+    }
+
+    private static Optional<Rejection> tooLow(String key, long used, long wanted) {
+        return invalid(
+                key,
+                "expected at least %d, which its jobs use now, found %d; with belowUse (--below-use) it is set anyway: running jobs continue, and no more start"
+                        .formatted(used, wanted));
+    }
+
+    private static Optional<Rejection> invalid(String key, String why) {
+        return Optional.of(new Rejection.InvalidSetting(key + ": " + why, false));
+    }
+}

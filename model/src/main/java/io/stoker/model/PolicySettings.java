@@ -1,0 +1,76 @@
+package io.stoker.model;
+
+import static io.stoker.model.SettingUnit.COUNT;
+import static io.stoker.model.SettingUnit.DURATION;
+import static io.stoker.model.SettingUnit.TEXT;
+
+/// The cluster's policies.
+public final class PolicySettings {
+    public static final int MAX_AGEING_PER_HOUR = 1_000_000;
+    public static final SettingTable<PolicySpec> TABLE = table();
+
+    private static final long MAX_MILLIS = 365 * 86_400_000L;
+
+    private PolicySettings() {}
+
+    private static SettingTable<PolicySpec> table() {
+        var rows =
+                new SettingTable.Rows<PolicySpec, PolicySpecBuilder>(
+                        PolicySpecBuilder::builder, PolicySpecBuilder::build);
+        rows.text("order", TEXT, PolicySpec::order, PolicySpecBuilder::order);
+        rows.text("place", TEXT, PolicySpec::place, PolicySpecBuilder::place);
+        rows.text("backfill", TEXT, PolicySpec::backfill, PolicySpecBuilder::backfill);
+        rows.integer(
+                        "backfillDepth",
+                        COUNT,
+                        PolicySpec::backfillDepth,
+                        PolicySpecBuilder::backfillDepth)
+                .max(PolicySpec.MAX_BACKFILL_DEPTH)
+                .feature(ClusterFeature.BACKFILL_DEPTHS);
+        rows.text("weights", TEXT, PolicySpec::weights, PolicySpecBuilder::weights)
+                .feature(ClusterFeature.LEARNED_ORDERS)
+                .inPlan(false);
+        rows.text("preemption", TEXT, PolicySpec::preemption, PolicySpecBuilder::preemption);
+        rows.text("defragment", TEXT, PolicySpec::defragment, PolicySpecBuilder::defragment);
+        rows.text("health", TEXT, PolicySpec::health, PolicySpecBuilder::health)
+                .feature(ClusterFeature.HEALTH_MODES);
+        rows.text("recovery", TEXT, PolicySpec::recovery, PolicySpecBuilder::recovery)
+                .feature(ClusterFeature.RECOVERY_STRATEGIES);
+        rows.bool("elastic", PolicySpec::elastic, PolicySpecBuilder::elastic);
+        rows.bool("strict", PolicySpec::strict, PolicySpecBuilder::strict);
+        rows.integer(
+                        "ageingPerHour",
+                        COUNT,
+                        PolicySpec::ageingPerHour,
+                        PolicySpecBuilder::ageingPerHour)
+                .max(MAX_AGEING_PER_HOUR);
+        rows.number(
+                        "reserveAfterSeconds",
+                        DURATION,
+                        PolicySpec::reserveAfterMillis,
+                        PolicySpecBuilder::reserveAfterMillis)
+                .max(MAX_MILLIS)
+                .experimentKey("reserveAfter");
+        rows.number(
+                        "usageHalfLifeSeconds",
+                        DURATION,
+                        PolicySpec::usageHalfLifeMillis,
+                        PolicySpecBuilder::usageHalfLifeMillis)
+                .max(MAX_MILLIS)
+                .experimentKey("usageHalfLife");
+        // These two concern real programs only.
+        rows.number(
+                        "lostAfter",
+                        DURATION,
+                        PolicySpec::lostAfterMillis,
+                        PolicySpecBuilder::lostAfterMillis)
+                .max(LostAfter.MAX_MILLIS)
+                .textInApi(true)
+                .feature(ClusterFeature.STALL_POLICIES)
+                .experimentKey("");
+        rows.bool("privateShm", PolicySpec::privateShm, PolicySpecBuilder::privateShm)
+                .feature(ClusterFeature.STALL_POLICIES)
+                .experimentKey("");
+        return new SettingTable<>(PolicySpec.DEFAULT, rows);
+    }
+}
