@@ -5,6 +5,7 @@ queues:
   a:
     budget: 10
     budgetWindow: 1h
+    budgetMode: soft
   b:
     order: sjf
 #> 1758 pause b 900

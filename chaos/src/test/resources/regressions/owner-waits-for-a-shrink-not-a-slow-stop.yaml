@@ -5,7 +5,7 @@ elastic: true
 stop: 24h
 queues:
   greedy: {quota: 8}
-  team: {quota: 24, budget: 10, budgetWindow: 24h}
+  team: {quota: 24, budget: 10, budgetWindow: 24h, budgetMode: soft}
 reservations:
   - {name: paper, start: 150m, duration: 30m, nodes: [node-00000]}
 #> 44 submit g0 workload: {executor: compute, duration_ms: 20000000}; queue: greedy; gpus: 8; checkpoint: {grace: 24h}

@@ -6,6 +6,7 @@ queues:
   b:
     budget: 10
     budgetWindow: 1h
+    budgetMode: soft
 reservations:
   - {name: kept, start: 0m, duration: 20m, nodes: ["node-00000:1-2"]}
 #> 0 mig node-00000 2

@@ -5,4 +5,5 @@ queues:
   a:
     budget: 10
     budgetWindow: 1h
+    budgetMode: soft
 #> 355 submit j4 run: [train]; queue: a; workers: 3; gpus: 8; time: {expected: 1500s}

@@ -78,6 +78,7 @@ final class OperatorSteps {
             case "unreserve" ->
                     client.send(at -> new Command.DeleteReservation(at, step.word(1), BY));
             case "policy" -> policy(step);
+            case "set" -> new SettingSteps(client, step).run();
             case "restrict",
                     "hard-budget",
                     "partition",

@@ -116,6 +116,7 @@ final class ClusterDraw {
         if (draw.uses(Feature.BUDGETS, 0.4)) {
             lines.add("    " + draw.oneOf("budget: 10", "budgetDollars: 35"));
             lines.add("    budgetWindow: 1h");
+            lines.add("    budgetMode: soft");
         }
         add(draw.uses(Feature.QUEUES, 0.15), "    order: " + draw.oneOf("fifo", "sjf"));
         add(draw.uses(Feature.QUEUES, 0.15), "    place: spread");

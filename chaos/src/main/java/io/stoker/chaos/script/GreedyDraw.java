@@ -45,9 +45,9 @@ final class GreedyDraw {
                                         .formatted(
                                                 preempts ? "" : ", borrow: 0",
                                                 limited || hard
-                                                        ? ", budget: 60, budgetWindow: 24h"
+                                                        ? ", budget: 60, budgetWindow: 24h, budgetMode: soft"
                                                         : ""),
-                                "  team: {quota: 24, budget: 10, budgetWindow: 24h}",
+                                "  team: {quota: 24, budget: 10, budgetWindow: 24h, budgetMode: soft}",
                                 "reservations:",
                                 "  - {name: paper, start: 150m, duration: 30m, nodes: [node-00000]}"));
         steps.add(new Step(0, "plan-on-demand"));

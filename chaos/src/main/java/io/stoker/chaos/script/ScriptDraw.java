@@ -59,6 +59,9 @@ public final class ScriptDraw {
             script.add(Feature.FAILOVERS, 1, "notification");
             script.add(Feature.SERVICES, 1, "pause-gateway chat");
         }
+        if (seed % 7 == 4) {
+            script.steps.addAll(new SettingDraw(script.draw).steps());
+        }
         if (seed % BULKY_EVERY == 0) {
             script.steps.add(new Step(SPAN_SECONDS / 2, "bulky big held: true; run: x"));
         }

@@ -1,14 +1,15 @@
 package io.stoker.simulator.whatif;
 
+import io.stoker.model.PolicySettings;
 import io.stoker.model.PolicySpec;
-import io.stoker.scheduler.state.Policies;
-import java.math.BigDecimal;
+import io.stoker.model.SettingRow;
+import io.stoker.spec.document.SettingText;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// The keys of `stoker policy`, with their values as text.
 final class PolicyKeys {
-
-    private static final long MOST_SECONDS = 31_536_000;
 
     private PolicyKeys() {}
 
@@ -17,69 +18,28 @@ final class PolicyKeys {
     ///
     /// @throws IllegalArgumentException for a key that there is not, or a value of a wrong kind
     static PolicySpec changed(PolicySpec policy, Map<String, String> values) {
-        PolicySpec.Builder changed = policy.toBuilder();
-        values.forEach((key, value) -> set(changed, key, value));
-        return changed.build();
+        var parsed = new TreeMap<String, String>();
+        values.forEach((key, text) -> parsed.put(key, parse(key, text)));
+        return PolicySettings.TABLE.with(policy, parsed);
     }
 
-    private static void set(PolicySpec.Builder policy, String key, String value) {
-        switch (key) {
-            case "order" -> policy.order(value);
-            case "place" -> policy.place(value);
-            case "backfill" -> policy.backfill(value);
-            case "backfillDepth" ->
-                    policy.backfillDepth(whole(key, value, PolicySpec.MAX_BACKFILL_DEPTH));
-            case "weights" -> policy.weights(value);
-            case "preemption" -> policy.preemption(value);
-            case "defragment" -> policy.defragment(value);
-            case "health" -> policy.health(value);
-            case "recovery" -> policy.recovery(value);
-            case "elastic" -> policy.elastic(truth(key, value));
-            case "strict" -> policy.strict(truth(key, value));
-            case "ageingPerHour" ->
-                    policy.ageingPerHour(
-                            (int) (thousandths(key, value, Policies.MOST_AGEING_PER_HOUR) / 1_000));
-            case "reserveAfterSeconds" ->
-                    policy.reserveAfterMillis(thousandths(key, value, MOST_SECONDS));
-            case "usageHalfLifeSeconds" ->
-                    policy.usageHalfLifeMillis(thousandths(key, value, MOST_SECONDS));
-            default ->
-                    throw new IllegalArgumentException(
-                            ("--set: there is no policy \"%s\"; there is order, place, backfill, backfillDepth, preemption, defragment,"
-                                            + " health, recovery, elastic, strict, ageingPerHour, reserveAfterSeconds, usageHalfLifeSeconds, weights")
-                                    .formatted(key));
-        }
-    }
-
-    private static boolean truth(String key, String value) {
-        return switch (value) {
-            case "on", "true" -> true;
-            case "off", "false" -> false;
-            default ->
-                    throw new IllegalArgumentException(
-                            "--set %s: expected on or off, found %s".formatted(key, value));
-        };
-    }
-
-    private static int whole(String key, String value, int maximum) {
-        if (!value.matches("[0-9]{1,9}") || Integer.parseInt(value) > maximum) {
+    private static String parse(String key, String text) {
+        List<String> keys = PolicySettings.TABLE.rows().stream().map(SettingRow::key).toList();
+        if (!keys.contains(key)) {
             throw new IllegalArgumentException(
-                    "--set %s: expected a whole number from 0 to %d, found %s"
-                            .formatted(key, maximum, value));
+                    "--set: there is no policy \"%s\"; there is %s"
+                            .formatted(key, String.join(", ", keys)));
         }
-        return Integer.parseInt(value);
-    }
-
-    private static long thousandths(String key, String value, long most) {
-        try {
-            BigDecimal number = new BigDecimal(value);
-            if (number.signum() >= 0 && number.compareTo(BigDecimal.valueOf(most)) <= 0) {
-                return number.movePointRight(3).longValue();
-            }
-        } catch (NumberFormatException notANumber) {
-            // Answered below.
+        SettingRow row = PolicySettings.TABLE.row(key);
+        if (row.experimentKey().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "--set %s: this policy has no effect in a simulation; leave it out"
+                            .formatted(key));
         }
-        throw new IllegalArgumentException(
-                "--set %s: expected a number from 0 to %d, found %s".formatted(key, most, value));
+        return SettingText.parse(row, text)
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "--set %s: expected %s, found %s"
+                                        .formatted(key, SettingText.expected(row), text)));
     }
 }

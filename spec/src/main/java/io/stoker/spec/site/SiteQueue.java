@@ -1,6 +1,7 @@
 package io.stoker.spec.site;
 
 import io.stoker.model.QueueAdmission;
+import io.stoker.model.QueueSettings;
 import io.stoker.model.QueueSpec;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.json.JsonWriter;
@@ -11,31 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// A queue to be made, as the options of `stoker queue create`.
 final class SiteQueue {
     private static final String BUDGET_NOTE =
             "only GPUs count, and the budget begins anew every 30 days";
-    private static final Map<String, String> EXPERIMENT_KEYS =
-            Map.of(
-                    "--nodes",
-                    "nodeSelector",
-                    "--weight",
-                    "weight",
-                    "--priority",
-                    "priority",
-                    "--quota",
-                    "quota",
-                    "--borrow",
-                    "borrow",
-                    "--max-gpus",
-                    "maxGpus",
-                    "--max-jobs",
-                    "maxJobs",
-                    "--max-gpus-per-user",
-                    "maxGpusPerUser",
-                    "--max-jobs-per-user",
-                    "maxJobsPerUser");
 
     private final Map<String, String> options = new LinkedHashMap<>();
     private long maxMinutes = Long.MAX_VALUE;
@@ -176,13 +158,19 @@ final class SiteQueue {
     /// {@return what an experiment can say of it, as the inside of a YAML map}
     String experimentKeys() {
         return options.entrySet().stream()
-                .filter(option -> EXPERIMENT_KEYS.containsKey(option.getKey()))
-                .map(option ->
-                        EXPERIMENT_KEYS.get(option.getKey())
-                                + ": "
-                                + (option.getKey().equals("--nodes")
-                                        ? JsonWriter.quoted("hostname=" + option.getValue())
-                                        : option.getValue()))
+                .flatMap(option -> experimentKeys(option.getKey(), option.getValue()))
                 .collect(Collectors.joining(", "));
+    }
+
+    /// Recorded jobs were accepted already, but they get their priority from the queue.
+    private static Stream<String> experimentKeys(String option, String value) {
+        if (option.equals("--nodes")) {
+            return Stream.of("nodeSelector: " + JsonWriter.quoted("hostname=" + value));
+        }
+        return QueueSettings.TABLE.rows().stream()
+                .filter(row ->
+                        row.option().equals(option)
+                                && (row.inPlan() || option.equals("--priority")))
+                .map(row -> row.experimentKey() + ": " + value.replace("/", ", budgetWindow: "));
     }
 }

@@ -2,6 +2,7 @@ package io.stoker.simulator.edge.experiment;
 
 import io.stoker.model.CheckpointRules;
 import io.stoker.model.NodeSpec;
+import io.stoker.model.PolicySettings;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.cost.Prices;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Reads experiment files.
@@ -81,24 +83,10 @@ public final class Experiments {
                     "services",
                     "pools",
                     "queues",
-                    "order",
-                    "weights",
-                    "place",
-                    "strict",
-                    "ageingPerHour",
-                    "reserveAfter",
-                    "backfill",
-                    "backfillDepth",
-                    "preemption",
-                    "defragment",
-                    "health",
-                    "recovery",
                     "retries",
                     "checkpoint",
                     "saveOnRequest",
                     "restart",
-                    "elastic",
-                    "usageHalfLife",
                     "failures",
                     "reservations",
                     "seed",
@@ -113,7 +101,10 @@ public final class Experiments {
                     "slack");
 
     private static final List<String> KEYS =
-            Stream.concat(OWN_KEYS.stream(), PhysicsReader.KEYS.stream()).toList();
+            Stream.concat(
+                            OWN_KEYS.stream(),
+                            SettingKeys.of(PolicySettings.TABLE, PhysicsReader.KEYS).stream())
+                    .toList();
 
     /// Words that the contracts name and this release does not know yet.
     private static final Map<String, List<String>> NOT_YET =
@@ -227,7 +218,7 @@ public final class Experiments {
                         .stream()
                         .map(node -> node.withLease(failures.leaseMillis()))
                         .toList();
-        PolicySpec policy = policy(fields).withWeights(weights(fields, folder));
+        PolicySpec policy = policy(fields, folder);
         var replay =
                 new Replay(
                         nodes,
@@ -365,31 +356,19 @@ public final class Experiments {
         return Optional.of(new CheckpointRules(true, onNotice, every, restart));
     }
 
-    private static PolicySpec policy(Section fields) {
-        PolicySpec normal = PolicySpec.DEFAULT;
-        return normal.withOrder(word(fields, "order", Policies.orderNames()).orElse("fifo"))
-                .withPlace(word(fields, "place", Policies.placementNames()).orElse("best-fit"))
-                .withBackfill(
-                        word(fields, "backfill", Policies.backfillNames())
-                                .orElse(normal.backfill()))
-                .withBackfillDepth(
-                        (int)
-                                fields.whole("backfillDepth", 0, PolicySpec.MAX_BACKFILL_DEPTH)
-                                        .orElse(0))
-                .withPreemption(preemption(fields))
-                .withDefragment(defragment(fields))
-                .withHealth(health(fields))
-                .withRecovery(recovery(fields))
-                .withElastic(flag(fields, "elastic", normal.elastic()))
-                .withStrict(flag(fields, "strict", normal.strict()))
-                .withAgeingPerHour(
-                        (int)
-                                fields.whole("ageingPerHour", 0, Policies.MOST_AGEING_PER_HOUR)
-                                        .orElse(normal.ageingPerHour()))
-                .withReserveAfterMillis(
-                        fields.duration("reserveAfter").orElse(normal.reserveAfterMillis()))
-                .withUsageHalfLifeMillis(
-                        fields.duration("usageHalfLife").orElse(normal.usageHalfLifeMillis()));
+    private static PolicySpec policy(Section fields, Path folder) {
+        var names = new TreeMap<String, String>();
+        names.put("order", word(fields, "order", Policies.orderNames()).orElse("fifo"));
+        word(fields, "place", Policies.placementNames()).ifPresent(one -> names.put("place", one));
+        word(fields, "backfill", Policies.backfillNames())
+                .ifPresent(one -> names.put("backfill", one));
+        names.put("preemption", preemption(fields));
+        names.put("defragment", defragment(fields));
+        names.put("health", health(fields));
+        names.put("recovery", recovery(fields));
+        names.put("weights", weights(fields, folder));
+        return PolicySettings.TABLE.with(
+                PolicySpec.DEFAULT, SettingKeys.read(PolicySettings.TABLE, fields, names));
     }
 
     private static String weights(Section fields, Path folder) {

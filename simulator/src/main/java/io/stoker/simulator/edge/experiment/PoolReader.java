@@ -1,32 +1,25 @@
 package io.stoker.simulator.edge.experiment;
 
+import static io.stoker.model.PoolSettings.TABLE;
+
 import io.stoker.model.GpuRequest;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.Pool;
+import io.stoker.model.PoolSettings;
 import io.stoker.model.PoolSpec;
 import io.stoker.model.Realm;
 import io.stoker.simulator.pool.SimulatedPool;
 import io.stoker.spec.document.Tree;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Reads `pools`: for each name the settings of a pool, its nodes' shape, and how they boot.
 final class PoolReader {
     private static final List<String> KEYS =
-            List.of(
-                    "min",
-                    "max",
-                    "gpus",
-                    "type",
-                    "cpus",
-                    "memory",
-                    "resources",
-                    "boot",
-                    "bootFailures",
-                    "idle",
-                    "cooldown",
-                    "bootTimeout");
+            SettingKeys.of(TABLE, List.of("resources", "boot", "bootFailures"));
     private static final long DEFAULT_BOOT_MILLIS = 180_000;
 
     private PoolReader() {}
@@ -112,13 +105,11 @@ final class PoolReader {
                             "simulated",
                             "simulated",
                             Optional.of(shape(fields)),
-                            new PoolSpec.Times(
-                                    fields.duration("idle").orElse(times.idleMillis()),
-                                    fields.duration("cooldown").orElse(times.cooldownMillis()),
-                                    timeout,
-                                    times.commandTimeoutMillis()));
+                            times);
+            var known = new TreeMap<>(Map.of("bootTimeout", Long.toString(timeout)));
+            PoolSettings.SHAPE.forEach(key -> known.put(key, TABLE.get(spec, TABLE.row(key))));
             return new SimulatedPool(
-                    spec,
+                    TABLE.with(spec, SettingKeys.read(TABLE, fields, known)),
                     boot,
                     fields.number("bootFailures", 0, 1).orElse(0),
                     ClusterReader.resources(fields));

@@ -1,18 +1,16 @@
 package io.stoker.simulator.edge.experiment;
 
-import io.stoker.model.JobSpec;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
-import io.stoker.model.QueueAdmission;
+import io.stoker.model.QueueSettings;
 import io.stoker.model.QueueSpec;
-import io.stoker.model.cost.QueueLimits;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.spec.document.Tree;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /// Reads the `queues` of an experiment: names with what each is allowed, and how many of the jobs
 /// go there.
@@ -24,28 +22,11 @@ import java.util.OptionalInt;
 ///   research/vision: {budget: 500, budgetWindow: 7d, order: sjf, place: spread}      # GPU-hours
 /// ```
 ///
-/// Further keys: `budgetDollars`, `maxGpus`, `maxJobs`, `maxGpusPerUser`. Each job without a
-/// recorded queue goes to a queue that the seed draws; one with `jobs: 0` gets none.
+/// [QueueSettings] has the other keys. Each job without a recorded queue goes to a queue that the
+/// seed draws; one with `jobs: 0` gets none.
 final class QueueReader {
 
-    private static final List<String> KEYS =
-            List.of(
-                    "weight",
-                    "quota",
-                    "borrow",
-                    "lend",
-                    "maxGpus",
-                    "maxJobs",
-                    "maxGpusPerUser",
-                    "maxJobsPerUser",
-                    "budget",
-                    "budgetWindow",
-                    "budgetDollars",
-                    "order",
-                    "place",
-                    "nodeSelector",
-                    "priority",
-                    "jobs");
+    private static final List<String> KEYS = SettingKeys.of(QueueSettings.TABLE, List.of("jobs"));
 
     private static final int MOST_LOTS = 1_000;
 
@@ -97,80 +78,45 @@ final class QueueReader {
     }
 
     private static QueueSpec queue(String name, Section fields) {
-        long microDollars = 1_000 * gpus(fields, "budgetDollars", 0);
-        long window = fields.duration("budgetWindow").orElse(0);
-        if (microDollars > 0 && window == 0) {
-            throw new ExperimentException(
-                    fields.at("budgetDollars"),
-                    "budgetDollars: expected budgetWindow beside it, such as 7d");
-        }
+        var policies =
+                Map.of(
+                        "order",
+                        fields.oneOf("order", Policies.ownOrderNames()).orElse(""),
+                        "place",
+                        fields.oneOf("place", Policies.placementNames()).orElse(""));
         try {
-            return new QueueSpec(name, false)
-                    .toBuilder()
-                            .weight((int) fields.whole("weight", 1, QueueSpec.MAX_WEIGHT).orElse(1))
-                            .quotaGpuMilli(gpus(fields, "quota", 0))
-                            .borrowGpuMilli(gpus(fields, "borrow", QueueSpec.UNLIMITED))
-                            .lendGpuMilli(gpus(fields, "lend", QueueSpec.UNLIMITED))
-                            .maxGpuMilli(gpus(fields, "maxGpus", 0))
-                            .maxJobsRunning(
-                                    (int) fields.whole("maxJobs", 0, QueueSpec.MAX_JOBS).orElse(0))
-                            .maxGpuMilliPerUser(gpus(fields, "maxGpusPerUser", 0))
-                            .maxJobsPerUser(
-                                    (int)
-                                            fields.whole("maxJobsPerUser", 0, QueueSpec.MAX_JOBS)
-                                                    .orElse(0))
-                            .budgetGpuMillis(3_600 * gpus(fields, "budget", 0))
-                            .budgetWindowMillis(
-                                    microDollars > 0 && fields.text("budget").isEmpty()
-                                            ? 0
-                                            : window)
-                            .limits(
-                                    QueueLimits.NONE.withBudget(
-                                            microDollars, microDollars > 0 ? window : 0))
-                            .admission(admission(fields))
-                            .order(fields.oneOf("order", Policies.ownOrderNames()).orElse(""))
-                            .place(fields.oneOf("place", Policies.placementNames()).orElse(""))
-                            .build();
+            Map<String, String> values = SettingKeys.read(QueueSettings.TABLE, fields, policies);
+            shareWindow(fields, values);
+            QueueSpec queue =
+                    QueueSettings.merge(new QueueSpec(name, false), values, FeatureLevel.NEWEST);
+            if (!queue.admission().groups().isEmpty()) {
+                throw new ExperimentException(
+                        fields.at("members"),
+                        "members: expected users, found @%s; a simulation has no groups"
+                                .formatted(queue.admission().groups().getFirst()));
+            }
+            return queue;
         } catch (IllegalArgumentException contradiction) {
             throw new ExperimentException(fields.mark(), "queues: " + contradiction.getMessage());
         }
     }
 
-    /// {@return the number under the key in thousandths; `otherwise` when it is absent}
-    private static long gpus(Section fields, String key, long otherwise) {
-        Optional<String> text = fields.text(key);
-        if (text.isEmpty() || text.get().equals("any") && otherwise < 0) {
-            return otherwise;
+    /// Without `dollarWindow`, `budgetWindow` serves a budget in dollars too.
+    private static void shareWindow(Section fields, Map<String, String> values) {
+        if (values.getOrDefault("budgetDollars", "0").equals("0")
+                || values.containsKey("dollarWindowSeconds")) {
+            return;
         }
-        try {
-            BigDecimal milli = new BigDecimal(text.get()).movePointRight(3);
-            if (milli.signum() >= 0
-                    && milli.compareTo(BigDecimal.valueOf(QueueSpec.MAX_GPU_MILLI)) <= 0) {
-                return milli.longValueExact();
-            }
-        } catch (ArithmeticException notAThousandth) {
-            // Said below.
-        } catch (NumberFormatException notANumber) {
-            // Said below.
+        String window = values.getOrDefault("budgetWindowSeconds", "0");
+        if (window.equals("0")) {
+            throw new ExperimentException(
+                    fields.at("budgetDollars"),
+                    "budgetDollars: expected budgetWindow beside it, such as 7d");
         }
-        throw fields.wrong(key, "a number such as 8 or 0.5");
-    }
-
-    private static QueueAdmission admission(Section fields) {
-        String nodes = fields.text("nodeSelector").orElse("");
-        if (!nodes.isEmpty()) {
-            NodeSelector.parse(nodes);
+        values.put("dollarWindowSeconds", window);
+        if (!values.containsKey("budgetGpuSeconds")) {
+            values.remove("budgetWindowSeconds");
         }
-        OptionalInt priority =
-                fields.whole("priority", -JobSpec.MAX_PRIORITY, JobSpec.MAX_PRIORITY).stream()
-                        .mapToInt(Math::toIntExact)
-                        .findAny();
-        return admission(nodes, priority);
-    }
-
-    static QueueAdmission admission(String nodes, OptionalInt priority) {
-        return new QueueAdmission(
-                List.of(), OptionalInt.empty(), 0, 0, 0, 0, 0, 0, nodes, priority);
     }
 
     static void requireNodes(Section experiment, List<QueueSpec> queues, List<NodeSpec> nodes) {

@@ -4,6 +4,7 @@ import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeSelector;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.QueueAdmission;
+import io.stoker.model.QueueSettings;
 import io.stoker.model.QueueSpec;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -41,9 +42,8 @@ public record Resizing(String kind, int nodes) {
                     QueueAdmission rules = queue.admission();
                     return rules.nodes().isEmpty()
                             ? queue
-                            : queue.toBuilder()
-                                    .admission(QueueReader.admission(MEMBER + i, rules.priority()))
-                                    .build();
+                            : QueueSettings.TABLE.with(
+                                    queue, Map.of("admission.nodeSelector", MEMBER + i));
                 })
                 .toList();
     }

@@ -6,10 +6,13 @@ import io.stoker.control.forecast.RunTimeHistory;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeSpec;
-import io.stoker.model.PolicySpec;
+import io.stoker.model.PolicySettings;
+import io.stoker.model.QueueSettings;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.RateImage;
 import io.stoker.model.Realm;
+import io.stoker.model.SettingRow;
+import io.stoker.model.SettingTable;
 import io.stoker.model.StateImage;
 import io.stoker.model.cost.Prices;
 import io.stoker.simulator.edge.experiment.Experiment;
@@ -27,7 +30,7 @@ import io.stoker.simulator.physics.Tariff;
 import io.stoker.simulator.recorded.Stall;
 import io.stoker.simulator.workload.PlainRow;
 import io.stoker.spec.document.GpuNames;
-import java.math.BigDecimal;
+import io.stoker.spec.document.SettingText;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -131,7 +134,7 @@ public record PlanSource(
                         new ArrayThrottles()
                                 .applyTo(ran).stream().map(row -> row.earlier(firstAt)).toList(),
                         List.of());
-        Map<String, Object> keys = policy(state.policy());
+        Map<String, Object> keys = keys(PolicySettings.TABLE, state.policy());
         keys.put("workload", Map.of());
         keys.put(
                 "queues",
@@ -156,7 +159,7 @@ public record PlanSource(
                                                                 .isEmpty())
                                                 .mapToLong(JobImage::waitingCount)
                                                 .sum()),
-                        "All known nodes are up, under today's queues and policies, without reservations, pools, learned weights, and limits on power, dollars, memory, network and storage."));
+                        "All known nodes are up, under today's queues and policies, without reservations, pools, learned weights, limits on power, and the queues' pauses and rules for submission."));
     }
 
     /// A simulation has its own calendar, so each GPU type gets its mean price of the coming month.
@@ -181,75 +184,24 @@ public record PlanSource(
                         .toList());
     }
 
-    private static Map<String, Object> policy(PolicySpec policy) {
-        var keys =
-                new TreeMap<String, Object>(
-                        Map.of(
-                                "order",
-                                policy.order(),
-                                "place",
-                                policy.place(),
-                                "backfill",
-                                policy.backfill(),
-                                "backfillDepth",
-                                policy.backfillDepth(),
-                                "preemption",
-                                policy.preemption(),
-                                "defragment",
-                                policy.defragment()));
-        keys.putAll(
-                Map.of(
-                        "elastic",
-                        policy.elastic(),
-                        "strict",
-                        policy.strict(),
-                        "ageingPerHour",
-                        policy.ageingPerHour(),
-                        "reserveAfter",
-                        policy.reserveAfterMillis() + "ms",
-                        "usageHalfLife",
-                        policy.usageHalfLifeMillis() + "ms"));
+    /// {@return the experiment's keys for those settings that plans take}
+    private static <R> Map<String, Object> keys(SettingTable<R> table, R resource) {
+        var keys = new TreeMap<String, Object>();
+        for (SettingRow row : table.rows()) {
+            String value = table.get(resource, row);
+            if (row.inPlan() && !row.experimentKey().isEmpty() && !value.isEmpty()) {
+                keys.put(row.experimentKey(), SettingText.format(row, value));
+            }
+        }
         return keys;
     }
 
     private static Map<String, Object> queue(QueueSpec queue) {
-        var keys =
-                new TreeMap<String, Object>(
-                        Map.of(
-                                "weight",
-                                queue.weight(),
-                                "quota",
-                                gpus(queue.quotaGpuMilli()),
-                                "borrow",
-                                gpus(queue.borrowGpuMilli()),
-                                "lend",
-                                gpus(queue.lendGpuMilli()),
-                                "maxGpus",
-                                gpus(queue.maxGpuMilli()),
-                                "maxJobs",
-                                queue.maxJobsRunning(),
-                                "maxGpusPerUser",
-                                gpus(queue.maxGpuMilliPerUser()),
-                                "maxJobsPerUser",
-                                queue.maxJobsPerUser()));
-        keys.putAll(
-                Map.of(
-                        "budget",
-                        gpus(Math.ceilDiv(queue.budgetGpuMillis(), 3_600)),
-                        "budgetWindow",
-                        queue.budgetWindowMillis() + "ms",
-                        "order",
-                        queue.order(),
-                        "place",
-                        queue.place(),
-                        "nodeSelector",
-                        queue.admission().nodes()));
-        keys.values().removeIf(""::equals);
+        Map<String, Object> keys = keys(QueueSettings.TABLE, queue);
+        if (!QueueSettings.hasBudget(queue)) {
+            keys.remove("budgetMode");
+        }
         return keys;
-    }
-
-    private static String gpus(long milli) {
-        return milli < 0 ? "any" : BigDecimal.valueOf(milli, 3).toPlainString();
     }
 
     private static PlanSource made(

@@ -39,7 +39,7 @@ class QueueReaderTest {
                         queues:
                           prod: {weight: 3, quota: 8, borrow: any, lend: 2.5, jobs: 0}
                           lab: {maxGpus: 6, maxJobs: 5, maxGpusPerUser: 4, maxJobsPerUser: 3,
-                                budget: 10, budgetWindow: 1d, order: sjf, place: spread}
+                                budget: 10, budgetWindow: 1d, budgetMode: soft, order: sjf, place: spread}
                         """);
 
         assertThat(read.world().queues())
@@ -82,12 +82,41 @@ class QueueReaderTest {
         Result free = Simulation.run(load("queues: {a: {}, b: {}}\n"), ProgressListener.NONE);
         Result limited =
                 Simulation.run(
-                        load("queues: {a: {maxJobs: 1}, b: {budget: 2, budgetWindow: 2h}}\n"),
+                        load(
+                                "queues: {a: {maxJobs: 1}, b: {budget: 2, budgetWindow: 2h, budgetMode: soft}}\n"),
                         ProgressListener.NONE);
 
         assertThat(free.numbers().get("jobsCompleted")).hasValue(60);
         assertThat(limited.numbers().get("jobsCompleted")).hasValue(60);
         assertThat(limited.numbers().get("waitSeconds.mean").orElseThrow())
                 .isGreaterThan(2 * free.numbers().get("waitSeconds.mean").orElseThrow() + 60);
+    }
+
+    @Test
+    void aBudgetStopsAJobWithoutADeclaredRunTimeUnlessItIsSoft() throws IOException {
+        assertThat(completedUnder("budget: 2, budgetWindow: 1d")).isZero();
+        assertThat(completedUnder("budgetDollars: 2, budgetWindow: 1d")).isZero();
+        assertThat(completedUnder("budget: 2, budgetWindow: 1d, budgetMode: soft")).isOne();
+    }
+
+    /// Without a horizon, so the run must end by itself.
+    private double completedUnder(String budget) throws IOException {
+        Files.writeString(
+                folder.resolve("long.swf"), "1 0 0 20000 4 -1 -1 4 -1 -1 1 1 1 -1 -1 -1 -1 -1\n");
+        Path file =
+                Files.writeString(
+                        folder.resolve("long.yaml"),
+                        """
+                        cluster: {nodes: 1, gpus: 4}
+                        workload: {trace: long.swf, format: swf, estimate: none}
+                        queues: {a: {%s}}
+                        """
+                                .formatted(budget));
+        Experiment experiment =
+                new Experiments(new TraceFolder(Optional.empty(), folder)).load(file, Map.of());
+        return Simulation.run(experiment, ProgressListener.NONE)
+                .numbers()
+                .get("jobsCompleted")
+                .orElseThrow();
     }
 }
