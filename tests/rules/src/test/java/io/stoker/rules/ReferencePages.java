@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 final class ReferencePages {
 
     static final String MADE =
-            "<!-- Made from the code: mvn -pl rules -am test -Dtest=ReferencePagesTest"
+            "<!-- Made from the code: mvn -pl tests/rules -am test -Dtest=ReferencePagesTest"
                     + " -Dsurefire.failIfNoSpecifiedTests=false -Dstoker.docs.write=true -->";
 
     private ReferencePages() {}
