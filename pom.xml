@@ -255,6 +255,9 @@
             <arg>-Werror</arg>
           </compilerArgs>
         </configuration>
+        <executions>
+          <execution><id>default-testCompile</id><configuration><proc>none</proc></configuration></execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version>
@@ -389,7 +392,6 @@
               <execution>
                 <id>default-testCompile</id>
                 <configuration>
-                  <proc>none</proc>
                   <compilerArgs combine.self="override"><arg>-Xlint:all,-path,-processing,-serial,-classfile,-requires-automatic,-restricted,-missing-explicit-ctor,-exports</arg><arg>-Werror</arg><arg>-J-XX:TieredStopAtLevel=1</arg><arg>-J-XX:+UseSerialGC</arg></compilerArgs>
                   <annotationProcessorPaths combine.self="override"/>
                 </configuration>

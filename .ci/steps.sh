@@ -3,6 +3,9 @@
 # `failure: TEXT` and `total: PASSED FAILED SKIPPED`, and exits with 77 when it left out everything.
 
 skipped=() failed=() passed_steps=0
+# Lines of step, tab and reason, for what steps left out.
+skipped_in_steps=()
+progress_seconds=30
 # By process id, for each running step.
 declare -A step_name=() step_began=()
 outputs=${log%.log}
@@ -16,9 +19,18 @@ start() {
   step_name[$!]=$1 step_began[$!]=$SECONDS
 }
 
+print_progress() {
+  local pid classes running=""
+  for pid in "${!step_name[@]}"; do
+    classes=$(grep -ac '^time: [^#]*$' "$(output_of "${step_name[$pid]}")") || classes=""
+    running+="${running:+, }${step_name[$pid]} ($((SECONDS - step_began[$pid])) s${classes:+, $classes classes done})"
+  done
+  echo "running $running${queued_steps:+; $queued_steps more to start}"
+}
+
 # Waits until a step ends, and sets $name, $code and $seconds.
 await_step() {
-  local pid
+  local pid printed_at=$SECONDS
   while :; do
     for pid in "${!step_name[@]}"; do
       kill -0 "$pid" 2>/dev/null && continue
@@ -28,6 +40,10 @@ await_step() {
       { printf '\n== %s\n' "$name" && cat "$(output_of "$name")"; } >>"$log"
       return
     done
+    if ((SECONDS - printed_at >= progress_seconds)); then
+      print_progress
+      printed_at=$SECONDS
+    fi
     sleep 0.2
   done
 }
@@ -38,7 +54,7 @@ timed_out() { ((code == 124 || code == 137)); }
 report_step() {
   local output reason result=ok
   output=$(output_of "$name")
-  while IFS= read -r reason; do skipped+=("$name: $reason"); done < <(sed -n 's/^skipped: //p' "$output" | uniq)
+  while IFS= read -r reason; do skipped_in_steps+=("$name"$'\t'"$reason"); done < <(sed -n 's/^skipped: //p' "$output" | uniq)
   if ((code == 0)); then
     passed_steps=$((passed_steps + 1))
   elif ((code == 77)) && [[ -z ${CI:-} ]]; then
@@ -101,13 +117,27 @@ provide() {
   done <<<"$1"
 }
 
+# Prints the four reasons for which steps skipped most, and counts the others. JUnit's end in `(COUNT in CLASSES)`.
+summarize_skips() {
+  printf '%s\n' "${skipped_in_steps[@]}" | awk -F '\t' 'NF {
+      reason = $2; count = 1
+      if (match(reason, / \([0-9]+ in [^()]*\)$/)) { count = substr(reason, RSTART + 2) + 0; reason = substr(reason, 1, RSTART - 1) }
+      if (!seen[reason, $1]++) steps[reason] = steps[reason] ", " $1
+      counts[reason] += count
+    }
+    END { for (reason in counts) print counts[reason] " in " substr(steps[reason], 3) ": " reason }' |
+    sort -rn | awk -v file="$log" 'NR <= 4 { print "skipped " substr($0, 1, 160); next } { others += $1 }
+      END { if (others) print "skipped " others " for " (NR - 4) " more reasons: grep ^skipped: " file }'
+}
+
 # Failures come last, because a CI service may show only the end of the output. Fails when a step did.
 summarize() {
   local what result=green
   if grep -qa '^time: ' "$log"; then
     what=$(sed -n 's/^time: /  /p' "$log" | sort -rn | head -n 30)
-    printf '\nslowest test classes:\n%s\n' "$what" >>"$log"
+    printf '\nslowest tests:\n%s\n' "$what" >>"$log"
   fi
+  summarize_skips
   for what in "${skipped[@]}"; do echo "skipped $what"; done
   for what in "${failed[@]}"; do
     echo "FAILED  $what"

@@ -50,6 +50,26 @@ jobs:
           name: logs
           path: target/verify*.log
 
+  # No other job needs this one: a new advisory fails it without any change.
+  vulnerabilities:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          environment-name: scan
+          create-args: -c conda-forge osv-scanner=2
+      - name: Look up the shipped libraries in the OSV database
+        run: micromamba run -n scan .ci/vulnerabilities
+
   package:
     needs: test
     strategy:

@@ -4,7 +4,7 @@
   <parent><groupId>io.stoker</groupId><artifactId>stoker-parent</artifactId><version>${revision}</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>stoker-testing</artifactId>
   <properties>
-    <slow.tests>SuitesTest</slow.tests>
+    <slow.tests>ChecksTest, SuitesTest</slow.tests>
   </properties>
   <dependencies>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId></dependency>

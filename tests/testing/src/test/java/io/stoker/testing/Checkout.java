@@ -24,6 +24,7 @@ final class Checkout {
                 List.of(
                         "verify",
                         ".ci/run",
+                        ".ci/checks.sh",
                         ".ci/steps.sh",
                         ".ci/suites.sh",
                         "tests/system/lib.sh")) {

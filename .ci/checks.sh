@@ -1,0 +1,112 @@
+# shellcheck shell=bash disable=SC2154 # ./verify and .ci/steps.sh set the variables.
+# Chooses and runs the checks of ./verify. $mode is quick, full, or remainder: what full adds to quick.
+
+# Checks that start servers and wait for them, and checks that only compute.
+waiting=() computing=()
+
+# Starts a module's tests, Slurm's recorded calls, a page of the docs, or the linters: start_check NAME NICENESS
+start_check() {
+  local command=(.ci/junit "$1" "--$mode")
+  # Agents check that a gang's port is free, and pages of the docs bind such ports.
+  local ports=(flock -so target/gang-ports.lock)
+  case $1 in
+    lint)
+      command=(.ci/lint)
+      [[ $install = yes ]] || command+=(--no-install)
+      ;;
+    slurm-calls) command=("${ports[@]}" python3 -B tests/system/slurm/compare.py stoker) ;;
+    *.md) command=(docs/check/page "$1") ;;
+    dist) command=(bash -c '.ci/build --caches && exec "$@"' - "${ports[@]}" "${command[@]}") ;;
+    agent | bench) command=("${ports[@]}" "${command[@]}") ;;
+    # It gets little CPU until the servers' tests end, so a test's timeout would measure those.
+    chaos) command+=(-Djunit.jupiter.execution.timeout.mode=disabled) ;;
+  esac
+  start "$1" 1h nice -n "$2" "${command[@]}"
+}
+
+# Runs one check for each core. While some wait for servers, one more computes in the time that they leave.
+run_checks() {
+  local -A lane=()
+  local busy=0 live=0 cores
+  cores=$(nproc)
+  while queued_steps=$((${#waiting[@]} + ${#computing[@]})) && ((queued_steps + live + busy)); do
+    if ((${#waiting[@]} && live < cores)); then
+      start_check "${waiting[0]}" 0
+      lane[${waiting[0]}]=live live=$((live + 1)) waiting=("${waiting[@]:1}")
+    elif ((${#computing[@]} && busy < cores && live + busy <= cores)); then
+      start_check "${computing[0]}" 10
+      lane[${computing[0]}]=busy busy=$((busy + 1)) computing=("${computing[@]:1}")
+    else
+      await_step
+      report_step
+      ((${lane[$name]}--))
+    fi
+  done
+}
+
+# Prints the modules that have tests for this mode, the slowest first.
+test_modules() {
+  local tests
+  for tests in {dist,server,agent,raft,simulator,chaos,tests/rules,scheduler,control}/src/test {,tests/}*/src/test; do
+    [[ -d $tests ]] || continue
+    [[ $mode != remainder ]] || grep -rqE '^ *@(io\.stoker\.testing\.)?(Seeded|Slow)' "$tests" || continue
+    basename "${tests%/src/test}"
+  done | awk '!seen[$0]++'
+}
+
+queue_modules() {
+  local module
+  for module in $(test_modules); do
+    case $module in
+      dist | server | agent | raft | gateway | bench) waiting+=("$module") ;;
+      *) computing+=("$module") ;;
+    esac
+  done
+  [[ $mode = quick ]] || waiting+=(slurm-calls)
+}
+
+queue_pages() {
+  # First, because it would wait for the gangs' ports until the longest modules end.
+  [[ $mode = remainder ]] || waiting=(README.md "${waiting[@]}")
+  [[ $mode = quick ]] ||
+    mapfile -t -O "${#waiting[@]}" waiting < <(grep -rlE --include='*.md' '^ *<!-- run[a-z=0-9 ]* -->' docs | sort)
+}
+
+test_with_maven() {
+  local options=(-B -T 1C --fail-at-end -Dstoker.report=true)
+  case $mode in
+    quick) options+=(-Dstoker.quick=true) ;;
+    remainder) options+=('-Dgroups=seeded|slow') ;;
+  esac
+  step "tests" mvn "${options[@]}" verify "${arguments[@]}"
+}
+
+verify_checkout() {
+  local tools="gcc gcc tests of GPU telemetry against a stub driver
+python3 python3-minimal jobs of the tutorials that run Python
+curl curl curl commands of the docs
+jq jq scripts that read JSON
+torchrun python3-torch
+bindfs bindfs hung file systems
+mkfs.ext4 e2fsprogs full disks"
+  if [[ $mode = quick ]]; then
+    skipped+=("lint, slow tests, most seeds, the bug bank, tutorials and Slurm's calls: ./verify --full runs them")
+  else
+    computing=(lint) tools+=$'\nshellcheck shellcheck\nnpm npm'
+  fi
+  provide "$tools"
+  if ((${#arguments[@]})); then
+    test_with_maven
+  elif step "build" .ci/build; then
+    queue_modules
+  fi
+  if [[ $docs = no ]]; then
+    skipped+=("commands of README and tutorials: --no-docs")
+  elif ((code != 0)); then
+    skipped+=("commands of README and tutorials: the build failed")
+  else
+    queue_pages
+  fi
+  run_checks
+  skipped+=("the suites in tests/system/: ./verify --system runs them")
+}
