@@ -53,7 +53,9 @@ public final class QueueSettings {
             return wanted;
         }
         boolean hard = hasBudget(wanted) && ClusterFeature.HARD_BUDGETS.isOn(featureLevel);
-        return TABLE.with(wanted, Map.of("hardBudget", Boolean.toString(hard)));
+        return QueueSpecBuilder.builder(wanted)
+                .limits(wanted.limits().withHardBudget(hard))
+                .build();
     }
 
     public static boolean hasBudget(QueueSpec queue) {

@@ -30,7 +30,9 @@ public final class DigestText {
             String name = component.getKey();
             added |= name.equals(firstAdded);
             Optional<?> shown =
-                    added ? ifSet(component.getValue()) : Optional.of(component.getValue());
+                    added
+                            ? ifSet(component.getValue())
+                            : Optional.of(String.valueOf(component.getValue()));
             shown.ifPresent(value -> parts.put(name, name + "=" + value));
         }
         if (!added) {
@@ -44,6 +46,7 @@ public final class DigestText {
         }
         boolean unset =
                 switch (value) {
+                    case null -> true;
                     case Number number -> number.doubleValue() == 0;
                     case Boolean flag -> !flag;
                     case Collection<?> items -> items.isEmpty();
