@@ -1,17 +1,20 @@
 """What `stoker.warm` does without PyTorch: imports, exit codes, bad input, and the meeting of many ranks."""
 
+import ast
 import json
 import os
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict
+from graphlib import TopologicalSorter
 from pathlib import Path
 from unittest.mock import patch
 
 import stoker
 from gangs import GangTest
-from stoker.warm._meeting import Coordinator, Entry, digest
+from stoker.warm._meeting import Coordinator, digest
+from stoker.warm._messages import Entry
 
 NAMES_IMPORTER = "import os; pid, value = os.getpid(), os.environ.get('OPTION')\n"
 REPORTS = "import library, os; print(library.pid == os.getppid(), library.value)\n"
@@ -49,6 +52,19 @@ class SupervisorTest(GangTest):
         for code in (0, 3, 75):
             result = self.warm({"a b.py": script}, "a b.py", str(code), "--help")
             self.assertEqual((result.returncode, result.stdout), (code, f"__main__ a b.py {code} --help\n"))
+
+    def test_marks_do_nothing_outside_a_job(self):
+        (self.folder / "train.py").write_text("from stoker import warm; warm.mark(1, {}, None); print(warm.resumed)")
+        command = [sys.executable, "-B", "-m", "stoker.warm", self.folder / "train.py"]
+        variables = {"PYTHONPATH": str(Path(stoker.__file__).parents[1])}
+        self.assertEqual(subprocess.check_output(command, env=variables, text=True, timeout=60), "None\n")
+
+    def test_the_modules_have_no_import_cycle(self):
+        imports = {}
+        for file in Path(stoker.__file__).parent.glob("warm/*.py"):
+            nodes = ast.walk(ast.parse(file.read_text()))
+            imports[file.stem] = [node.module for node in nodes if isinstance(node, ast.ImportFrom) and node.level == 1]
+        self.assertIn("_rank", list(TopologicalSorter(imports).static_order()))
 
     def test_bad_input(self):
         self.assertIn("expected a Python file or -m MODULE, found none.py", self.warm({}, "none.py").stderr)

@@ -16,7 +16,7 @@ __all__ = ["mark", "resumed"]
 resumed: Any
 """The last marked state, or None at the first start. Read it once the data is set up."""
 
-_rank: Any = None
+_running_rank: Any = None
 
 
 def mark(step: int, state: object, model: Any, *models: Any) -> None:
@@ -24,11 +24,11 @@ def mark(step: int, state: object, model: Any, *models: Any) -> None:
 
     Tensors are not copied, except for the models' buffers: until the next call only an optimizer may change them.
     """
-    if _rank:
-        _rank.mark_state(int(step), state, [model, *models])
+    if _running_rank:
+        _running_rank.mark_state(int(step), state, [model, *models])
 
 
 def __getattr__(name: str) -> Any:
     if name != "resumed":
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    return _rank.resume_loop() if _rank else None
+    return _running_rank.resume_loop() if _running_rank else None

@@ -14,7 +14,7 @@ import socket
 import sys
 import threading
 from collections.abc import Callable, Iterator
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import torch
 from torch.utils.data import DataLoader
@@ -23,11 +23,9 @@ from torch.utils.data.dataloader import _BaseDataLoaderIter
 from .. import worker
 from .._ranks import log
 from .._rpc import Interrupted, request
+from ._link import SupervisorLink
 from ._script import AfterImport
 from ._store import RECORD_HEADER
-
-if TYPE_CHECKING:
-    from ._rank import Rank
 
 _MARSHAL_VERSION = 2  # Later ones encode equal values differently, by their reference counts.
 _MT19937_BYTES = 625 * 4
@@ -128,22 +126,22 @@ class _Pass:
 
 
 class Generators:
-    def __init__(self, rank: Rank, key: str) -> None:
+    def __init__(self, link: SupervisorLink, key: str) -> None:
         self._recent: dict[int, bytes] = {}
         self._read: _Pass | None = None
         self._training: _Pass | None = None
-        self._saved = _choose(rank.rank, rank.records) if rank.plan.snapshot[0] else {}
+        self._saved = _choose(link.rank, link.records) if link.plan.snapshot[0] else {}
         self._armed = self._repeats_pass = False
         self.may_read = threading.Event()
         self.may_read.set()
         self._backup: socket.socket | None = None
         with contextlib.suppress(Interrupted):
-            with request(worker.Peer(*rank.plan.backup), key, "keep", {"rank": rank.rank}) as connection:
+            with request(worker.Peer(*link.plan.backup), key, "keep", {"rank": link.rank}) as connection:
                 self._backup = connection.dup()
             self._backup.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             self._backup.settimeout(10)
         if self._saved:
-            self._send(rank.plan.snapshot[0], self._saved)
+            self._send(link.plan.snapshot[0], self._saved)
         self._follow(DataLoader)
         AfterImport({"torchdata.stateful_dataloader": lambda module: self._follow(module.StatefulDataLoader)})
         read = _BaseDataLoaderIter.__next__

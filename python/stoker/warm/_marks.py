@@ -8,7 +8,7 @@ import os
 import threading
 from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import torch
 from torch.optim.optimizer import register_optimizer_step_pre_hook
@@ -19,12 +19,10 @@ from .._ranks import Progress, log, ranks_of_worker
 from .._replicas import CHECK_EVERY_STEPS
 from .._rpc import Interrupted, call
 from ._generators import Generators
+from ._link import SupervisorLink
 from ._meeting import Membership, attempt_key
 from ._model import Model, copy_containers, loading_flags
 from ._store import Snapshots, deadline
-
-if TYPE_CHECKING:
-    from ._rank import Rank
 
 _UPDATE_SECONDS = 30
 _GRADIENT_SECONDS = 0.5
@@ -33,10 +31,10 @@ _STEP = "the step"
 
 
 class Marks:
-    def __init__(self, rank: Rank) -> None:
-        self._rank, self._snapshots, self._key = rank, Snapshots(), attempt_key()
-        self._first = self._serial = rank.plan.snapshot[0]
-        self._step = _hang.step = rank.plan.snapshot[1]
+    def __init__(self, link: SupervisorLink) -> None:
+        self._link, self._snapshots, self._key = link, Snapshots(), attempt_key()
+        self._first = self._serial = link.plan.snapshot[0]
+        self._step = _hang.step = link.plan.snapshot[1]
         self._gate, self._turn = threading.Lock(), threading.Lock()
         self.updating = self._halves = self._begun = self._finished = self._resumed = False
         self._updates = 0
@@ -46,7 +44,7 @@ class Marks:
         self._state: Callable[[], object] | None = None
         self._loaded: dict[str, Any] = {}
         self.model: Model | None = None
-        self.generators = Generators(rank, self._key)
+        self.generators = Generators(link, self._key)
         self._progress = Progress(*ranks_of_worker())
         self._resuming = contextlib.ExitStack()
         register_optimizer_step_pre_hook(self._before_step)
@@ -56,7 +54,7 @@ class Marks:
         def before_backward(*arguments: Any, **options: Any) -> Any:
             self._resuming.close()
             self._refuse_graph()
-            if not rank.refusal:
+            if not link.refusal:
                 self._settled.clear()
                 self._halves |= self.updating
                 self.generators.before_backward(self._serial + 1)
@@ -72,13 +70,13 @@ class Marks:
 
         @functools.wraps(method)
         def timed(*arguments: Any, **options: Any) -> Any:
-            with self.model.waiting() if self.model and not self._rank.refusal else contextlib.nullcontext():
+            with self.model.waiting() if self.model and not self._link.refusal else contextlib.nullcontext():
                 return method(*arguments, **options)
 
         setattr(owner, name, torch.compiler.disable(timed))
 
     def refuse(self, reason: str) -> None:
-        self._rank.refuse(reason)
+        self._link.refuse(reason)
         self._state = None
         self._release()
 
@@ -93,12 +91,12 @@ class Marks:
         if refusal or self._begun:
             self.refuse(refusal or "it is the script's second one")
         self._begun = True
-        return not self._rank.refusal
+        return not self._link.refusal
 
     def load(self) -> Any:
         """Returns the state that this round continues from, or None."""
         if self._first and not self._resumed:
-            path = str(self._snapshots.path(self._rank.plan.snapshot))
+            path = str(self._snapshots.path(self._link.plan.snapshot))
             self._loaded = torch.load(path, map_location="cpu", weights_only=False, mmap=True)  # The job wrote it.
             self._resumed = True
             if self._loaded["compiled"]:
@@ -120,7 +118,7 @@ class Marks:
     def tell_lost(self, marked: dict[str, float], restored: dict[str, float]) -> None:
         """They are not carried, because they may belong to one rank, or to an open file."""
         lost = [name for name, value in marked.items() if restored.get(name, value) != value]
-        if lost and self._loaded["rank"] == self._rank.rank:
+        if lost and self._loaded["rank"] == self._link.rank:
             log(f"no checkpoint has {', '.join(lost)}, which start anew; add them to a callback's state_dict")
 
     def watch(self, modules: list[Any]) -> Model:
@@ -144,7 +142,7 @@ class Marks:
     @torch.compiler.disable  # type: ignore[untyped-decorator, unused-ignore]
     def _update(self, optimizer: Any) -> None:
         self._refuse_graph()
-        if self._rank.refusal:
+        if self._link.refusal:
             return
         self._optimizers[id(optimizer)] = optimizer
         self._updates += 1
@@ -172,7 +170,7 @@ class Marks:
     def mark_state(self, step: int, state: object, modules: list[Any]) -> None:
         if self._serial == self._first > 0 and (not self._resumed or step < self._step):
             self._stop(f"expected step {self._step + 1}, found {step}; the script must continue from warm.resumed")
-        if not self._rank.refusal:
+        if not self._link.refusal:
             tensors: list[Any] = []
             state = copy_containers(state, self.watch(modules).buffer_addresses(), tensors)
             self.mark(step, lambda: state, tensors=tensors)
@@ -186,7 +184,7 @@ class Marks:
         tensors: list[Any] | None = None,
     ) -> None:
         """`state` is called only if the state is needed, in another thread and before the next update."""
-        if self._rank.refusal or not self.model:
+        if self._link.refusal or not self.model:
             return
         self._acquire()
         first = self._serial == self._first
@@ -201,19 +199,19 @@ class Marks:
         self._release()
         if first:
             self._loaded = {}
-            if self._halves and self._rank.rank == 0:
+            if self._halves and self._link.rank == 0:
                 log("a step has several updates; a fault between them restarts the job from its checkpoint")
-            self._rank.report(trained=True, marked=True)
+            self._link.report(trained=True, marked=True)
         if first or self._serial % CHECK_EVERY_STEPS == 0:
             self._compare(self.model)
         if self._progress.due() or step == total:
-            self._progress.report(step, total, metrics() if self._rank.rank == 0 else {})
+            self._progress.report(step, total, metrics() if self._link.rank == 0 else {})
 
     def _compare(self, model: Model) -> None:
         if os.environ.get("WORLD_SIZE", "1") == "1":
             return
         sums = {_STEP: self._step} | model.checksums(self._optimizers.values())
-        fields = {"moment": f"{self._rank.plan.round}/{self._serial}", "rank": self._rank.rank, "checksums": sums}
+        fields = {"moment": f"{self._link.plan.round}/{self._serial}", "rank": self._link.rank, "checksums": sums}
         try:
             found = call(Membership().host, deadline(2), "compare", self._key, step=self._step, **fields)
         except Interrupted:
@@ -239,7 +237,7 @@ class Marks:
         """Writes the last state, because the script may now change or free its model, and a rank may still fail."""
         if self.updating:
             self.abandon()
-        if self._state and self.model and not self._rank.refusal and not self.model.changed():
+        if self._state and self.model and not self._link.refusal and not self.model.changed():
             if self._serial > self._first + 1:
                 self._compare(self.model)
             with self.written():
@@ -267,8 +265,8 @@ class Marks:
             except Exception as failed:
                 problem = str(failed) or repr(failed)
             if problem:
-                log(f"rank {self._rank.rank} cannot keep step {self._step}: {problem}")
-            self._rank.report(records=self.generators.recent())
+                log(f"rank {self._link.rank} cannot keep step {self._step}: {problem}")
+            self._link.report(records=self.generators.recent())
             yield problem or ("" if self._snapshots.newest()[0] else "no step has finished")
         finally:
             if held:
@@ -283,6 +281,6 @@ class Marks:
             compiled = torch.compiler.save_cache_artifacts()[0]
         with model.copy_stream():
             if not (name := model.changed()):
-                torch.save({"state": state(), "compiled": compiled, "rank": self._rank.rank} | model.flags(), path)
+                torch.save({"state": state(), "compiled": compiled, "rank": self._link.rank} | model.flags(), path)
             if name := name or model.changed():
                 raise StokerError(f"{name} was changed outside an optimizer's step")

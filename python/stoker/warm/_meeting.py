@@ -11,55 +11,18 @@ import os
 import threading
 import time
 import uuid
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict
 from typing import Any
 
 from .. import worker
 from .._rendezvous import members, peers
 from .._rpc import attempt
+from ._messages import Action, Entry, Outcome, Plan
+from ._rounds import GangState, LastRound
 
-KILLED, FAILED, DONE, STOPPED = "killed", "failed", "done", "stopped"
 SAVE_AFTER_SECONDS = 3
 _HOLD_SECONDS = 0.5
 _WATCH_SECONDS = 5
-_MAX_FAULTS = 3
-
-
-@dataclass
-class Entry:
-    """A waiting supervisor. Its number is `member * ranks per worker + index in the worker`."""
-
-    process: int
-    store: list[Any]  # The fields of the Peer that serves its snapshot and records.
-    master_port: int = 0
-    view: str = ""
-    round: str = ""  # The last one that it ran in, and how its script ended there.
-    round_view: str = ""
-    outcome: str = ""
-    began: int = 0  # The serial of the snapshot that this round began with, and the faults in a row since.
-    faults: int = 0
-    snapshot: list[int] = field(default_factory=lambda: [0, 0, 0])  # Serial, step and bytes. Serial 0 is none.
-    records: list[int] = field(default_factory=list)  # The ranks whose generators it has.
-    needs_state: bool = False  # A start from the top of the script would lose work.
-    refusal: str = ""
-    stopping: bool = False
-    saved: int = 0
-
-
-@dataclass
-class Plan:
-    """What one supervisor does next. The action is `wait`, `save`, `exit`, `fail`, `finish` or `run`."""
-
-    action: str
-    reason: str = ""
-    round: str = ""
-    faults: int = 0
-    master: list[Any] = field(default_factory=list)
-    snapshot: list[int] = field(default_factory=lambda: [0, 0, 0])
-    source: list[Any] = field(default_factory=list)
-    stores: list[list[Any]] = field(default_factory=list)  # Those to ask for generators.
-    backup: list[Any] = field(default_factory=list)  # The store on another node that gets this rank's generators.
-    everyone: list[list[Any]] = field(default_factory=list)  # All stores, for the rank that saves checkpoints.
 
 
 def attempt_key() -> str:
@@ -144,14 +107,14 @@ class Coordinator:
     def join(self, **fields: Any) -> dict[str, Any]:
         entry = Entry(**fields)
         entry.refusal = entry.refusal or self._difference
-        if entry.round and entry.outcome != DONE:
+        if entry.round and entry.outcome is not Outcome.DONE:
             self.end(entry.round, entry.process)
         with self._changed:
             if self._now.changed():
                 self._waiting.clear()
-                self._plans = {process: plan for process, plan in self._plans.items() if plan.action == "finish"}
+                self._plans = {process: plan for process, plan in self._plans.items() if plan.action is Action.FINISH}
             if entry.view != self._now.view:
-                return asdict(Plan("wait", "the coordinator to see the same workers"))
+                return asdict(Plan(Action.WAIT, "the coordinator to see the same workers"))
             if not self._plan(entry):
                 self._plans.pop(entry.process, None)
                 news, self._waiting[entry.process] = self._waiting.get(entry.process) != entry, entry
@@ -163,51 +126,47 @@ class Coordinator:
                     if plans:
                         self._changed.notify_all()
             plan = self._changed.wait_for(lambda: self._plan(entry), _HOLD_SECONDS)
-        return asdict(plan or Plan("wait", "the other workers"))
+        return asdict(plan or Plan(Action.WAIT, "the other workers"))
 
     def _plan(self, entry: Entry) -> Plan | None:
         """A plan stays until its supervisor shows that it got it, because a reply may be lost."""
         plan = self._plans.get(entry.process)
-        if plan and plan.action == "save":
+        if plan and plan.action is Action.SAVE:
             return plan if entry.saved < entry.snapshot[0] else None
-        return plan if plan and (plan.action != "run" or plan.round != entry.round) else None
+        return plan if plan and (plan.action is not Action.RUN or plan.round != entry.round) else None
 
     def _decide(self, complete: bool) -> dict[int, Plan]:
-        entries = [self._waiting[process] for process in sorted(self._waiting)]
-        ran = [entry for entry in entries if entry.round]
-        whole = complete and len(self._now.trainers) == self._workers
-        view = digest(self._now.trainers)
-        same = [entry for entry in ran if entry.round_view == view] if whole else []
-        same = same if len(same) == self._workers * self._ranks else []
-        if same and all(entry.outcome == DONE for entry in same):
-            return dict.fromkeys(self._waiting, Plan("finish"))
-        if not whole and all(entry.outcome == DONE and entry.round_view == view for entry in ran):
+        last = LastRound(
+            [self._waiting[process] for process in sorted(self._waiting)],
+            complete=complete,
+            whole=complete and len(self._now.trainers) == self._workers,
+            size=self._workers * self._ranks,
+            view=digest(self._now.trainers),
+            ended=self._ended,
+        )
+        self._failure = self._failure or last.failure()
+        state = last.state(failed=bool(self._failure))
+        if state is GangState.FINISHED:
+            return dict.fromkeys(self._waiting, Plan(Action.FINISH))
+        if state is GangState.FINISHING:
             return {}
-        best = max(entries, key=lambda entry: entry.snapshot[0])
-        faults = max((entry.faults for entry in ran if entry.began == best.snapshot[0]), default=0)
-        culprit = self._culprit(same)
-        if complete or any(entry.refusal for entry in entries):
-            self._failure = self._failure or _failure(entries, best, culprit, faults)
-        stopping = any(entry.stopping for entry in entries)
-        if whole and not stopping and not self._failure:
-            if culprit and (culprit.outcome == FAILED or faults):
-                return {culprit.process: Plan("exit", "its script failed" + (" again" if faults else ""))}
-            failed = any(entry.outcome in (KILLED, FAILED) or entry.round_view != view for entry in ran)
-            return self._run(entries, best, faults + failed)
+        if state is GangState.REPLACING:
+            assert last.culprit
+            return {last.culprit.process: Plan(Action.EXIT, "its script failed" + (" again" if last.faults else ""))}
+        if state is GangState.READY:
+            return self._run(last.entries, last.newest, last.faults + last.had_fault())
         self._waits_since = self._waits_since or time.monotonic()
-        overdue = time.monotonic() - self._waits_since > (1 if stopping else SAVE_AFTER_SECONDS)
-        if best.snapshot[0] > max(entry.saved for entry in entries) and not any(entry.refusal for entry in entries):
-            due = overdue or complete and (stopping or self._failure)
-            return {best.process: Plan("save", everyone=[entry.store for entry in entries])} if due else {}
-        if self._failure or stopping and (complete or best.saved):
-            return {e.process: Plan("fail", self._failure) for e in entries if self._failure or e.stopping}
+        if state is GangState.UNSAVED and self._save_is_due(last):
+            return {last.newest.process: Plan(Action.SAVE, everyone=[entry.store for entry in last.entries])}
+        if state is GangState.ENDING:
+            ending = [entry for entry in last.entries if self._failure or entry.stopping]
+            return {entry.process: Plan(Action.FAIL, self._failure) for entry in ending}
         return {}
 
-    def _culprit(self, entries: list[Entry]) -> Entry | None:
-        """The other ranks fail too, in their next collective."""
-        killed = [entry for entry in entries if entry.outcome == KILLED]
-        first = [e for e in entries if e.outcome == FAILED and self._ended.get(e.round) == e.process]
-        return next(iter(killed + first), None)
+    def _save_is_due(self, last: LastRound) -> bool:
+        if last.complete and (last.stopping or self._failure):
+            return True
+        return time.monotonic() - self._waits_since > (1 if last.stopping else SAVE_AFTER_SECONDS)
 
     def _run(self, entries: list[Entry], best: Entry, faults: int) -> dict[int, Plan]:
         name, chosen, ranks = uuid.uuid4().hex, self._now.trainers, self._ranks
@@ -223,21 +182,9 @@ class Coordinator:
             # Neighbors tend to share a node or a group, and to fail together.
             backup = running[(rank + max(1, self._workers // 2 * ranks)) % len(running)].store
             asked = [*stores.get(rank, ()), source.store]
-            plan = Plan("run", "", name, faults, master, source.snapshot, source.store, asked, backup)
+            plan = Plan(Action.RUN, "", name, faults, master, source.snapshot, source.store, asked, backup)
             plans[entry.process] = plan
         plans[running[0].process].everyone = [entry.store for entry in running]
         self._waiting.clear()
         self._waits_since = 0
         return plans
-
-
-def _failure(entries: list[Entry], best: Entry, culprit: Entry | None, faults: int) -> str:
-    """Returns why the attempt cannot go on, if it cannot."""
-    if refusal := next((entry.refusal for entry in entries if entry.refusal), ""):
-        return refusal
-    informed = [entry for entry in entries if entry.round] or entries[:1]
-    if not best.snapshot[0] and any(entry.needs_state for entry in informed):
-        return "no living rank has the training state"
-    if culprit and not best.snapshot[0] and culprit.outcome == FAILED:
-        return "the script failed before its first step"
-    return f"the script failed {_MAX_FAULTS} times at one step" if culprit and faults + 1 >= _MAX_FAULTS else ""

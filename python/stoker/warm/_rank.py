@@ -9,7 +9,6 @@ import contextlib
 import ctypes
 import faulthandler
 import importlib
-import json
 import os
 import signal
 import socket
@@ -22,15 +21,14 @@ from typing import TYPE_CHECKING, Any, NoReturn
 
 from .. import _hang, warm
 from .._ranks import log
-from ._child import CONTINUE, REFUSE, SAVE
-from ._meeting import Plan
+from ._child import CONTINUE, SAVE
+from ._link import SupervisorLink
 from ._script import AfterImport, Script
 
 if TYPE_CHECKING:
     from ._marks import Marks
 
 _PR_SET_PDEATHSIG = 1
-_OTHER_RANK = "another rank differs"
 _ADAPTERS = {
     "transformers.trainer": "_transformers",
     "lightning.pytorch": "_lightning",
@@ -39,26 +37,22 @@ _ADAPTERS = {
 
 
 class Rank:
-    def __init__(
-        self, script: Script, plan: Plan, rank: int, index: int, records: dict[str, str], channel: socket.socket
-    ) -> None:
-        self.plan, self.rank, self.index, self.records = plan, rank, index, records
-        self._script, self._channel = script, channel
-        self._sending = threading.Lock()
+    def __init__(self, script: Script, link: SupervisorLink, index: int) -> None:
+        self._script, self._link, self._index = script, link, index
         self._marks: Marks | None = None
-        self.refusal = ""
 
     def run(self) -> None:
         self._detach()
-        os.environ.update(MASTER_ADDR=self.plan.master[0], MASTER_PORT=str(self.plan.master[1]))
+        plan = self._link.plan
+        os.environ.update(MASTER_ADDR=plan.master[0], MASTER_PORT=str(plan.master[1]))
         # Modes 1 and 2 abort a collective, whose garbage then reaches the optimizer. Mode 3 only ends the process,
         # perhaps before its state is written, but without retries.hangTimeout nothing else would end a hang.
         os.environ["TORCH_NCCL_ASYNC_ERROR_HANDLING"] = "0" if os.environ.get("STOKER_RANK_STATE_DIR") else "3"
-        warm._rank = self
+        warm._running_rank = self
         threading.Thread(target=self._obey, daemon=True).start()
-        _hang.publish(self.index, partial(_hang.process_groups, self.plan.round[:8]))
-        if self.plan.snapshot[0]:
-            log(f"rank {self.rank} continues after step {self.plan.snapshot[1]}")
+        _hang.publish(self._index, partial(_hang.process_groups, plan.round[:8]))
+        if plan.snapshot[0]:
+            log(f"rank {self._link.rank} continues after step {plan.snapshot[1]}")
         pid = os.getpid()
         try:
             AfterImport({"torch": self._start} | {name: partial(self._adapt, one) for name, one in _ADAPTERS.items()})
@@ -75,7 +69,7 @@ class Rank:
             self._fail()
         if self._marks:
             self._marks.finish()
-        self.report(done=True)
+        self._link.report(done=True)
 
     def _detach(self) -> None:
         ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
@@ -87,11 +81,11 @@ class Rank:
 
     def _start(self, torch: Any) -> None:
         if torch.__version__ < "2.1":
-            self.refuse(f"expected PyTorch 2.1 or later, found {torch.__version__}")
+            self._link.refuse(f"expected PyTorch 2.1 or later, found {torch.__version__}")
             return
-        from ._marks import Marks
+        from ._marks import Marks  # Only now, because it imports torch.
 
-        self._marks = Marks(self)
+        self._marks = Marks(self._link)
         if rendezvous := sys.modules.get("torch.distributed.rendezvous"):
             vars(rendezvous)["_create_c10d_store"] = partial(_create_store, rendezvous._create_c10d_store)
 
@@ -107,41 +101,24 @@ class Rank:
         importlib.import_module("torch")
         return self._marks.resume_loop() if self._marks else None
 
-    def report(self, **fields: object) -> None:
-        with self._sending:
-            self._channel.sendall(json.dumps(fields).encode() + b"\n")
-
-    def refuse(self, reason: str) -> None:
-        if self.refusal in ("", _OTHER_RANK):  # The supervisor may have heard of this rank's difference first.
-            self.refusal = reason
-            self.report(refusal=reason)
-            log(
-                f"stoker.warm cannot rescue this training: {reason}. After a fault the job restarts from its checkpoint"
-            )
-
     def _fail(self, code: int = 1) -> NoReturn:
         """The error may only say that another rank has died, so the supervisor decides whether to print it all."""
         text = traceback.format_exc()
-        log(f"rank {self.rank} was interrupted: {text.splitlines()[-1][:200]}")
+        log(f"rank {self._link.rank} was interrupted: {text.splitlines()[-1][:200]}")
         if self._marks:
             self._marks.abandon()
-        self.report(failed=text, code=code)
+        self._link.report(failed=text, code=code)
         while True:
             time.sleep(60)
 
-    def _command(self) -> bytes:
-        while (command := self._channel.recv(1)) == REFUSE:
-            self.refusal = self.refusal or _OTHER_RANK
-        return command
-
     def _obey(self) -> None:
         try:
-            while command := self._command():
-                marks = None if self.refusal else self._marks
+            while command := self._link.next_command():
+                marks = None if self._link.refusal else self._marks
                 with marks.written() if marks else contextlib.nullcontext("it has no state") as problem:
                     if command == SAVE:
-                        self.report(paused=problem)
-                    if command != SAVE or self._command() != CONTINUE:
+                        self._link.report(paused=problem)
+                    if command != SAVE or self._link.next_command() != CONTINUE:
                         _exit()
         finally:
             _exit()

@@ -21,8 +21,11 @@ from .._ranks import log, ranks_of_worker
 from .._rendezvous import peers
 from .._rpc import POLL_SECONDS, Interrupted, Server, call
 from ._child import CONTINUE, EXIT, REFUSE, SAVE, Child
-from ._meeting import DONE, FAILED, KILLED, STOPPED, Coordinator, Entry, Membership, Plan, attempt_key, digest
+from ._link import SupervisorLink
+from ._meeting import Coordinator, Membership, attempt_key, digest
+from ._messages import Action, Entry, Outcome, Plan
 from ._rank import Rank
+from ._rounds import SupervisorState, supervisor_state
 from ._script import Script, fork
 from ._store import Store, deadline
 
@@ -66,24 +69,15 @@ class Supervisor:
             with _reserved_port() as reserved:
                 entry.master_port = reserved.getsockname()[1]
                 plan = self._meet()
-                first, entry.round, entry.round_view = not entry.round, plan.round, digest(self._trainers)
-                entry.began, entry.faults = plan.snapshot[0], plan.faults
-                entry.needs_state = bool(entry.began or worker.resume_from())
-                self._store.forget_after(entry.began)
-                try:
-                    self._store.fetch(plan.source, plan.snapshot, partial(self._check_members, plan))
-                except Interrupted as reason:
-                    log(f"did not get the state: {reason}")
-                    entry.outcome = FAILED
+                if not self._enter_round(plan):
+                    entry.outcome = Outcome.FAILED
                     continue
-                if first and self._index == 0:
-                    worker.joined()
                 records = self._store.records(plan.stores, entry.began, self._rank) if entry.began else {}
                 here, there = socket.socketpair()
                 if not (pid := fork()):
                     for inherited in (here, *self._sockets):
                         inherited.close()
-                    return Rank(self._script, plan, self._rank, self._index, records, there)
+                    return Rank(self._script, SupervisorLink(plan, self._rank, records, there), self._index)
                 there.close()
                 self._child = Child(pid, here)
                 with contextlib.closing(self._child):
@@ -94,40 +88,69 @@ class Supervisor:
         return call(self._now.host, check, name, self._key, **arguments)
 
     def _meet(self) -> Plan:
+        """Returns the plan of the next round, or ends this process."""
         entry, answered_at, log_at = self._entry, time.monotonic(), time.monotonic() + 10
         while True:
             self._poll()
-            if entry.outcome == DONE and (entry.refusal or self._now.gang.finishing):
-                self._exit(0)
-            if self._now.gang.finishing:
-                self._fail("the other workers have finished")
-            if len(self._now.trainers) > self._workers:
-                entry.refusal = "the job has grown; remove `elastic`, or use stoker.torch"
-            self._trainers: list[int] = self._now.trainers  # A plan is for the view of its request.
-            entry.view, entry.snapshot = self._now.view, self._store.snapshots.newest()
-            entry.records, entry.stopping = self._store.ranks(), worker.should_stop()
+            self._exit_if_finished()
+            self._update_entry()
             try:
                 plan = Plan(**self._call("join", self._unchanged(deadline(1)), **asdict(entry)))
                 answered_at = time.monotonic()
             except Interrupted as reason:
-                plan = Plan("wait", str(reason))
-            if plan.action == "run":
+                plan = Plan(Action.WAIT, str(reason))
+            state = supervisor_state(entry, plan, coordinator_silent=time.monotonic() - answered_at > 1)
+            if state is SupervisorState.STARTING:
                 return plan
-            alone = entry.stopping and time.monotonic() - answered_at > 1
-            if entry.saved < entry.snapshot[0] and not entry.refusal and (alone or plan.action == "save"):
-                worker.should_save()
-                self._store.save(entry.snapshot, self._store.records(plan.everyone, entry.snapshot[0]))
-                entry.saved, self._saved_at = entry.snapshot[0], time.monotonic()
-            elif plan.action == "finish":
+            if state is SupervisorState.SAVING:
+                self._save_waiting(plan)
+            elif state is SupervisorState.FINISHED:
                 self._exit(0)
-            elif entry.stopping and (alone or plan.action == "fail" or not entry.round):
+            elif state is SupervisorState.REQUEUING:
                 self._exit(worker.REQUEUE)
-            elif plan.action in ("exit", "fail"):
-                self._fail(plan.reason + ("; the job restarts from its checkpoint" if plan.action == "fail" else ""))
-            if time.monotonic() > log_at and entry.outcome != DONE:
+            elif state is SupervisorState.FAILED:
+                consequence = "; the job restarts from its checkpoint" if plan.action is Action.FAIL else ""
+                self._fail(plan.reason + consequence)
+            if time.monotonic() > log_at and entry.outcome is not Outcome.DONE:
                 log(f"waits for {plan.reason}")
                 log_at = math.inf  # More lines would count as signs of life for retries.hangTimeout.
             time.sleep(POLL_SECONDS / 2)
+
+    def _exit_if_finished(self) -> None:
+        if self._entry.outcome is Outcome.DONE and (self._entry.refusal or self._now.gang.finishing):
+            self._exit(0)
+        if self._now.gang.finishing:
+            self._fail("the other workers have finished")
+
+    def _update_entry(self) -> None:
+        entry = self._entry
+        if len(self._now.trainers) > self._workers:
+            entry.refusal = "the job has grown; remove `elastic`, or use stoker.torch"
+        self._trainers: list[int] = self._now.trainers  # A plan is for the view of its request.
+        entry.view, entry.snapshot = self._now.view, self._store.snapshots.newest()
+        entry.records, entry.stopping = self._store.ranks(), worker.should_stop()
+
+    def _save_waiting(self, plan: Plan) -> None:
+        snapshot = self._entry.snapshot
+        worker.should_save()
+        self._store.save(snapshot, self._store.records(plan.everyone, snapshot[0]))
+        self._entry.saved, self._saved_at = snapshot[0], time.monotonic()
+
+    def _enter_round(self, plan: Plan) -> bool:
+        """Returns whether this rank got the snapshot that the round begins with."""
+        entry = self._entry
+        first, entry.round, entry.round_view = not entry.round, plan.round, digest(self._trainers)
+        entry.began, entry.faults = plan.snapshot[0], plan.faults
+        entry.needs_state = bool(entry.began or worker.resume_from())
+        self._store.forget_after(entry.began)
+        try:
+            self._store.fetch(plan.source, plan.snapshot, partial(self._check_members, plan))
+        except Interrupted as reason:
+            log(f"did not get the state: {reason}")
+            return False
+        if first and self._index == 0:
+            worker.joined()
+        return True
 
     def _watch(self, plan: Plan, child: Child) -> None:
         """Returns when the round is over for this rank."""
@@ -185,7 +208,7 @@ class Supervisor:
         self._saving = threading.Thread(target=self._store.save, args=(snapshot, records))
         self._saving.start()
 
-    def _end(self, child: Child) -> str:
+    def _end(self, child: Child) -> Outcome:
         """Lets the child write its state, and returns how its script ended."""
         child.poll()
         failed, died = "failed" in child.reports, child.code is not None
@@ -208,14 +231,14 @@ class Supervisor:
         if self._saving:
             self._saving.join()
         if not died or failed:
-            return FAILED if failed else STOPPED
+            return Outcome.FAILED if failed else Outcome.STOPPED
         # Gloo's threads may abort an interpreter that is exiting.
         if not child.code or "done" in child.reports and child.code == -signal.SIGABRT:
-            return DONE
+            return Outcome.DONE
         if child.code > 0:
             self._exit(child.code)
         log(f"the script of rank {self._rank} was ended by signal {-child.code}")
-        return KILLED
+        return Outcome.KILLED
 
     def _keep_records(self, child: Child) -> None:
         for serial, record in child.reports.pop("records", {}).items():
@@ -269,7 +292,7 @@ class Supervisor:
     def _fail(self, reason: str) -> NoReturn:
         """The traceback comes last, because the agent finds the cause of a failure at the end of the log."""
         log(reason)
-        code = self._child.code if self._child and self._entry.outcome == KILLED else None
+        code = self._child.code if self._child and self._entry.outcome is Outcome.KILLED else None
         reports = self._child.reports if self._child else {}
         sys.stderr.write(reports.get("failed", ""))
         self._exit(128 - code if code else reports.get("code", 1))

@@ -22,9 +22,9 @@ public final class PythonPackage {
                     _discovery _errors _exchange _git _gradients _hang _job _login _membership
                     _objects _process _ranks _regrouping _rendezvous _replicas _rotation _rpc _shards _state
                     _inference _inference_calls _inference_files _map _structure _transport torch worker
-                    warm/_child warm/_generators warm/_lightning warm/_marks warm/_meeting
-                    warm/_model warm/_rank warm/_script warm/_store warm/_supervisor
-                    warm/_transformers warm/__main__ warm/__init__ __init__
+                    warm/_child warm/_generators warm/_lightning warm/_link warm/_marks warm/_meeting
+                    warm/_messages warm/_model warm/_rank warm/_rounds warm/_script warm/_store
+                    warm/_supervisor warm/_transformers warm/__main__ warm/__init__ __init__
                     """
                             .split("\\s+"));
 
