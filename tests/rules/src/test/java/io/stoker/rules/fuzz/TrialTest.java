@@ -26,7 +26,8 @@ class TrialTest {
                         "sized",
                         text -> new byte[Math.clamp(Long.parseLong(text), 0, 300 << 20)],
                         NumberFormatException.class);
-        assertThat(trial.run(1, 500, HONEST)).anyMatch(wrong -> wrong.contains("memory"));
+        // With little free heap the allocation fails, which is a finding too.
+assertThat(trial.run(1, 500, HONEST)).anyMatch(wrong -> wrong.contains("memory") || wrong.contains("OutOfMemoryError"));
     }
 
     @Test
