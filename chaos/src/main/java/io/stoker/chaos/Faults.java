@@ -45,6 +45,7 @@ final class Faults {
         long millis = it.millis();
         switch (it.kind()) {
             case SUBMIT -> people.submit(world.trial().seed());
+            case UPGRADE -> people.upgrade();
             case READ -> people.look(who);
             case CANCEL -> people.cancel(who);
             case REQUEUE -> forJob(who, job -> at -> new Command.RequeueJob(at, job, "chaos", ""));

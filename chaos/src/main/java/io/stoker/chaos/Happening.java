@@ -47,6 +47,7 @@ public record Happening(long at, Kind kind, int who, int other, long millis) {
         AGENT_STOPPED("the agent of node %1$d gets TERM, back after %3$d ms"),
         CONTROLLERS_AWAY("all controllers are away for %3$d ms: killed, frozen or cut off (%2$d)"),
         EXTEND("somebody gives job %1$d a time limit of %3$d ms"),
+        UPGRADE("the cluster, which started at feature level %1$d, is upgraded"),
         HARDWARE(
                 "the hardware of node %1$d differs for %3$d ms (%2$d); a boot or a missing driver hits all nodes");
 

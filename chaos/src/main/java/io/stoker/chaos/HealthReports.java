@@ -3,6 +3,7 @@ package io.stoker.chaos;
 import io.stoker.control.node.HardwareChanges;
 import io.stoker.control.repair.Quarantine;
 import io.stoker.control.replica.AgentProtocol;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.WorkerState;
@@ -43,7 +44,10 @@ final class HealthReports {
         long index = leader.state().appliedIndex();
         List<Object> wanted = List.of(broken, machine, stuck);
         int step = index > lastIndex && leader.leading() ? 1 : 0; // A stalled journal is excused.
-        boolean drainObeyed = drainObeyed(leader, node, broken, stuck);
+        // Older levels drain for fewer reasons.
+        boolean drainObeyed =
+                !leader.state().has(ClusterFeature.STUCK_WORKERS)
+                        || drainObeyed(leader, node, broken, stuck);
         boolean busy =
                 leader.state().node(node.id()) instanceof io.stoker.control.state.Node live
                         && !live.holders().isEmpty();

@@ -7,6 +7,7 @@ import io.stoker.chaos.world.Timeline;
 import io.stoker.control.Outcome;
 import io.stoker.model.Command;
 import io.stoker.model.Draws;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
@@ -43,6 +44,10 @@ final class People {
     private final List<String> queues = new ArrayList<>();
     private int submitted;
     private int waiting;
+    private int featureLevel;
+
+    /// Requests that the server would refuse before the upgrade.
+    private final List<Runnable> postponed = new ArrayList<>();
 
     /// @param replicas who runs as a controller now
     People(
@@ -61,6 +66,21 @@ final class People {
     /// What one question led to; nothing for one whose outcome is not known.
     private interface Witness {
         void saw(long askedAt, Optional<Outcome> outcome);
+    }
+
+    void startAt(int level) {
+        featureLevel = level;
+        ask(at -> new Command.RaiseFeatureLevel(at, level), _ -> {});
+    }
+
+    void upgrade() {
+        ask(
+                at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST),
+                _ -> {
+                    featureLevel = FeatureLevel.NEWEST;
+                    postponed.forEach(Runnable::run);
+                    postponed.clear();
+                });
     }
 
     /// Makes a queue. Jobs go there once it is known to have its limits.
@@ -193,6 +213,10 @@ final class People {
     }
 
     private void ask(LongFunction<Command> commandAt, Witness witness, Consumer<Outcome> then) {
+        if (FeatureLevel.of(List.of(commandAt.apply(0))) > featureLevel) {
+            postponed.add(() -> ask(commandAt, witness, then));
+            return;
+        }
         waiting++;
         attempt(
                 commandAt,

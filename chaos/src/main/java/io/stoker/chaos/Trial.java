@@ -3,7 +3,9 @@ package io.stoker.chaos;
 import static io.stoker.chaos.Happening.Kind.*;
 
 import io.stoker.chaos.Happening.Kind;
+import io.stoker.chaos.script.UpgradeDraw;
 import io.stoker.model.Draws;
+import io.stoker.model.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -101,7 +103,22 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
                             && draws.happens(0.04);
             happenings.add(changes ? draw(draws, Kind.HARDWARE, at, controllers, nodes) : next);
         }
+        int level = UpgradeDraw.firstLevel(seed);
+        if (level != FeatureLevel.NEWEST) {
+            int step = STEPS / 4 + draws.below(STEPS / 2);
+            happenings.set(
+                    step, new Happening(happenings.get(step).at(), Kind.UPGRADE, level, 0, 0));
+        }
         return new Trial(seed, controllers, nodes, happenings);
+    }
+
+    /// {@return the feature level at which the cluster starts}
+    int firstLevel() {
+        return happenings.stream()
+                .filter(one -> one.kind() == Kind.UPGRADE)
+                .mapToInt(Happening::who)
+                .findFirst()
+                .orElse(FeatureLevel.NEWEST);
     }
 
     /// {@return the same cluster with other happenings}
@@ -131,6 +148,7 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
         int small = draws.below(8);
         return switch (kind) {
             case SUBMIT, READ, CANCEL, REQUEUE, SAVE -> new Happening(at, kind, job, 0, 0);
+            case UPGRADE -> throw new IllegalArgumentException("an upgrade has no share");
             case EXTEND -> new Happening(at, kind, job, 0, millis);
             case SCALE -> new Happening(at, kind, job, small, 0);
             case PRIORITY -> new Happening(at, kind, job, 125 * small, 0);

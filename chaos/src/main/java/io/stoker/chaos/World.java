@@ -1,5 +1,6 @@
 package io.stoker.chaos;
 
+import io.stoker.chaos.check.LevelCheck;
 import io.stoker.chaos.history.JobModel;
 import io.stoker.chaos.history.Linearizability;
 import io.stoker.chaos.history.Watched;
@@ -13,7 +14,6 @@ import io.stoker.control.Effect;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
 import io.stoker.model.Draws;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.JobImage;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeState;
@@ -39,6 +39,7 @@ public final class World implements Replica.Listener {
     private static final long HEALED_MILLIS = 600_000;
 
     private final Trial trial;
+    private final int firstLevel;
     private final Timeline time = new Timeline();
     private final Network network;
     private final Group group;
@@ -55,6 +56,7 @@ public final class World implements Replica.Listener {
 
     private World(Trial trial, Optional<Consumer<String>> reader) {
         this.trial = trial;
+        this.firstLevel = trial.firstLevel();
         this.diary = reader.map(one -> Diary.readBy(time, one)).orElseGet(() -> Diary.unread(time));
         this.truth = new Truth(diary, time);
         int hosts = trial.controllers() + trial.nodes();
@@ -117,7 +119,7 @@ public final class World implements Replica.Listener {
     }
 
     private void run() {
-        people.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST), _ -> {});
+        people.startAt(firstLevel);
         people.ask(
                 at -> new Command.SetPolicy(at, Wishes.policy(trial.seed()), "chaos"),
                 People::requireAccepted);
@@ -299,6 +301,7 @@ public final class World implements Replica.Listener {
     @Override
     public void applied(
             Replica replica, Watched.Entry entry, Command command, List<Effect.Publish> events) {
+        LevelCheck.requireReadable(command, Math.max(firstLevel, replica.state().featureLevel()));
         commands.committed(command);
         if (!events.isEmpty()) {
             commands.tookEffect();

@@ -16,9 +16,13 @@ public interface Check {
 
     long MINUTE = 60_000;
 
-    static List<Check> all(World world, ClusterState state) {
+    static List<Check> ofEveryLevel(ClusterState state) {
+        return List.of(new ReplayCheck(state), new LevelCheck());
+    }
+
+    /// Older feature levels keep their old decisions, so these checks begin with the upgrade.
+    static List<Check> ofNewestLevel(World world) {
         return List.of(
-                new ReplayCheck(state),
                 new PlanCheck(),
                 new PlacementCheck(),
                 new HardwareCheck(),

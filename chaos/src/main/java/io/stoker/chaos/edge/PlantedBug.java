@@ -4,6 +4,7 @@ import static io.stoker.chaos.edge.Edit.gives;
 import static io.stoker.chaos.edge.Edit.givesNothing;
 import static io.stoker.chaos.edge.Edit.skips;
 
+import java.lang.constant.ConstantDescs;
 import java.util.List;
 
 /// Bugs that the trials must find, each a slip that has been made somewhere. A harness that does
@@ -274,6 +275,17 @@ public enum PlantedBug {
             3,
             "a new name of a node's GPUs stops its workers",
             gives("control.node.HardwareChanges", "accepted", "sameDevices", 0)),
+    NEW_FIELD_BEFORE_UPGRADE(
+            11,
+            "an exit is journalled with a field that older controllers cannot read",
+            gives("control.replica.AgentProtocol", "exitAgoMillis", "isOn", 1)),
+
+    CHANGE_RESETS_QUEUE(
+            4,
+            "a change of one setting resets the other settings of its queue",
+            "settings-not-merged",
+            gives("control.settings.QueueMerge", "merge", "get", ConstantDescs.NULL),
+            gives("control.settings.QueueMerge", "merge", "create", 1)),
     PLANNER_SKIPS_A_RULE(
             2,
             "the planner skips the limits that the commit checks",

@@ -1,9 +1,13 @@
 package io.stoker.chaos.feature;
 
+import io.stoker.chaos.check.LevelCheck;
 import io.stoker.control.Outcome;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
+import io.stoker.model.Rejection;
 import io.stoker.simulator.shell.SimulatedCluster;
+import java.util.List;
 import java.util.function.LongFunction;
 
 /// Sends the commands of steps. The cluster may refuse them, as it may refuse a user's.
@@ -15,8 +19,15 @@ record Client(SimulatedCluster cluster, Agenda agenda) {
         return cluster.state();
     }
 
-    Outcome send(LongFunction<Command> command) {
-        return cluster.ask(command.apply(cluster.now()));
+    Outcome send(LongFunction<Command> commandAt) {
+        Command command = commandAt.apply(cluster.now());
+        int needed = FeatureLevel.of(List.of(command));
+        // The server refuses these before they reach the brain.
+        if (LevelCheck.awaitsUpgrade(state()) && needed > state().featureLevel()) {
+            return new Outcome.Refused(
+                    new Rejection.FeatureOff("such steps", needed, state().featureLevel()));
+        }
+        return cluster.ask(command);
     }
 
     /// Sends one command now, and the one that undoes it later.

@@ -10,13 +10,17 @@ import io.stoker.chaos.script.Step;
 import io.stoker.control.Effect;
 import io.stoker.control.Input;
 import io.stoker.control.state.Forks;
+import io.stoker.model.ClusterFeature;
+import io.stoker.model.Command;
 import io.stoker.model.Event;
+import io.stoker.model.FeatureLevel;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.simulator.shell.Observer;
 import io.stoker.simulator.shell.Scenario;
 import io.stoker.simulator.shell.SimulatedCluster;
 import io.stoker.simulator.shell.World;
 import io.stoker.simulator.workload.ArrivalSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +47,7 @@ public final class FeatureTrial implements Observer {
     private final CommandKinds commands = new CommandKinds();
     private final Agenda agenda = new Agenda();
     private final Agents agents = new Agents(agenda);
-    private List<Check> checks = List.of();
+    private final List<Check> checks = new ArrayList<>();
     private @Nullable SimulatedCluster cluster;
     private long jobEventAt = START_AT;
     private int inputs;
@@ -68,10 +72,20 @@ public final class FeatureTrial implements Observer {
     }
 
     private void play(Scenario scenario, List<Step> steps) {
-        var running = new SimulatedCluster(scenario, this);
+        Optional<Step> upgrade =
+                steps.stream().filter(step -> step.word(0).equals("upgrade-from")).findFirst();
+        int level = upgrade.map(FeatureTrial::releasedLevel).orElse(FeatureLevel.NEWEST);
+        var running = new SimulatedCluster(scenario, this, level);
         Forks.setLive(running.state(), true);
         cluster = running;
-        checks = Check.all(scenario.world(), running.state());
+        checks.addAll(Check.ofEveryLevel(running.state()));
+        if (upgrade.isPresent()) {
+            agenda.add(
+                    START_AT + 1_000 * upgrade.get().seconds(),
+                    () -> upgrade(running, scenario.world()));
+        } else {
+            checks.addAll(Check.ofNewestLevel(scenario.world()));
+        }
         var operator = new OperatorSteps(new Client(running, agenda), agents, scenario);
         steps.forEach(
                 step -> agenda.add(START_AT + 1_000 * step.seconds(), () -> operator.run(step)));
@@ -87,6 +101,18 @@ public final class FeatureTrial implements Observer {
             }
         }
         checks.forEach(check -> check.end(running.now(), running.state()));
+    }
+
+    private static int releasedLevel(Step upgrade) {
+        if (!ClusterFeature.RELEASED_LEVELS.contains(upgrade.number(1))) {
+            throw upgrade.invalid("one of the levels " + ClusterFeature.RELEASED_LEVELS);
+        }
+        return upgrade.number(1);
+    }
+
+    private void upgrade(SimulatedCluster running, World world) {
+        running.ask(new Command.RaiseFeatureLevel(running.now(), FeatureLevel.NEWEST));
+        checks.addAll(Check.ofNewestLevel(world));
     }
 
     private long inspectionGap(long now) {

@@ -89,6 +89,7 @@ final class OperatorSteps {
                     new TeamSteps(client).run(step);
             case "access" -> access(step);
             case "failover" -> failOver();
+            case "upgrade-from" -> {} // FeatureTrial runs it, since it adds checks.
             case "deferred-drain" -> new FailoverSteps(client, this::failOver).deferredDrain();
             case "notification" -> new FailoverSteps(client, this::failOver).notification();
             case "witnesses" ->

@@ -1,5 +1,6 @@
 package io.stoker.chaos.script;
 
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Draws;
 import java.util.EnumSet;
 import java.util.List;
@@ -14,6 +15,7 @@ final class Choices {
 
     final int nodes;
     final int gpus;
+    final int firstLevel;
 
     /// Short jobs with time limits keep coming, so that a large job can starve.
     final boolean busy;
@@ -25,6 +27,8 @@ final class Choices {
         gpus = busy ? 4 : oneOf(4, 8);
         double share = busy ? 0.15 : oneOf(0.25, 0.45, 0.65);
         Stream.of(Feature.values()).filter(_ -> chance(share)).forEach(features::add);
+        firstLevel = UpgradeDraw.firstLevel(seed);
+        features.removeIf(feature -> !startsWith(feature.setUpNeeds));
         // Capabilities matter in the real realm only, and an experiment's pools and services are
         // simulated.
         if (has(Feature.POOLS) || has(Feature.SERVICES)) {
@@ -34,6 +38,10 @@ final class Choices {
 
     boolean has(Feature feature) {
         return features.contains(feature);
+    }
+
+    boolean startsWith(ClusterFeature feature) {
+        return feature.isOn(firstLevel);
     }
 
     boolean uses(Feature feature, double probability) {

@@ -1,6 +1,9 @@
 package io.stoker.chaos.script;
 
+import io.stoker.model.ClusterFeature;
+
 /// What a seed may use. Each seed leaves about half out, so that one bug does not hide the others.
+
 enum Feature {
     QUEUES,
     QUOTAS,
@@ -8,10 +11,10 @@ enum Feature {
     BUDGETS,
     RESERVATIONS,
     MAINTENANCE,
-    POOLS,
+    POOLS(ClusterFeature.NODE_POOLS),
     POWER,
-    PRICES,
-    SERVICES,
+    PRICES(ClusterFeature.PRICES),
+    SERVICES(ClusterFeature.SERVICES),
     SELECTORS,
     DEADLINES,
     ELASTIC,
@@ -21,7 +24,7 @@ enum Feature {
     MIG,
     ROLES,
     HOST_RESOURCES,
-    NAMED_RESOURCES,
+    NAMED_RESOURCES(ClusterFeature.NAMED_RESOURCES),
     CHECKPOINTS,
     PROTECTED_JOBS,
     DEPENDENCIES,
@@ -29,11 +32,22 @@ enum Feature {
     FAILING_JOBS,
     RIGHT_SIZING,
     IMAGES,
-    CAPABILITIES,
+    CAPABILITIES(ClusterFeature.NODE_CAPABILITIES),
     JOB_CONTROL,
     NODE_CONTROL,
     FAULTS,
     FAILOVERS,
     POLICY_CHANGES,
-    ADMINISTRATION
+    ADMINISTRATION;
+
+    /// What the cluster must have from its start. Later steps are simply refused.
+    final ClusterFeature setUpNeeds;
+
+    Feature() {
+        this(ClusterFeature.BASE);
+    }
+
+    Feature(ClusterFeature setUpNeeds) {
+        this.setUpNeeds = setUpNeeds;
+    }
 }

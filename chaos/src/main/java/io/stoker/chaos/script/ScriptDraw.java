@@ -65,6 +65,7 @@ public final class ScriptDraw {
         if (seed % BULKY_EVERY == 0) {
             script.steps.add(new Step(SPAN_SECONDS / 2, "bulky big held: true; run: x"));
         }
+        UpgradeDraw.addTo(script.steps, script.draw);
         script.steps.stream()
                 .sorted(Comparator.comparingLong(Step::seconds))
                 .map(Step::line)

@@ -4,7 +4,6 @@ import io.stoker.control.Effect;
 import io.stoker.control.Input;
 import io.stoker.control.Outcome;
 import io.stoker.model.Command;
-import io.stoker.model.FeatureLevel;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.PowerBudget;
 import io.stoker.model.PriceCommand;
@@ -32,10 +31,10 @@ final class SetUp {
                 : world.policy();
     }
 
-    static void beforeNodes(World world, long now, Collection<Input> inbox) {
+    static void beforeNodes(World world, int featureLevel, long now, Collection<Input> inbox) {
 
         inbox.add(request("policy", new Command.SetPolicy(now, policy(world), BY)));
-        inbox.add(new Input.Request(0, new Command.RaiseFeatureLevel(now, FeatureLevel.NEWEST)));
+        inbox.add(new Input.Request(0, new Command.RaiseFeatureLevel(now, featureLevel)));
         for (Rate rate : world.rates()) {
             for (Rate.Period period : rate.periods()) {
                 inbox.add(

@@ -8,6 +8,7 @@ import io.stoker.control.health.HealthStatus;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Forks;
 import io.stoker.model.Command;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeCondition;
 import io.stoker.model.PoolEvent;
 import io.stoker.model.StateImage;
@@ -101,7 +102,12 @@ public final class SimulatedCluster {
 
     /// Makes a cluster whose nodes are powered on and whose policies are set, before the first job.
     public SimulatedCluster(Scenario scenario, Observer observer) {
-        this(scenario, observer, beats(scenario));
+        this(scenario, observer, FeatureLevel.NEWEST);
+    }
+
+    /// Makes a cluster that stays at this feature level until the caller raises it.
+    public SimulatedCluster(Scenario scenario, Observer observer, int featureLevel) {
+        this(scenario, observer, beats(scenario), featureLevel);
     }
 
     /// Makes the same cluster; the run is the same with and without heartbeats, which
@@ -109,10 +115,10 @@ public final class SimulatedCluster {
     ///
     /// @param heartbeats whether nodes with a lease send every heartbeat. They must where the time
     ///   between two is long enough for a suspicion
-    SimulatedCluster(Scenario scenario, Observer observer, boolean heartbeats) {
+    SimulatedCluster(Scenario scenario, Observer observer, boolean heartbeats, int featureLevel) {
         this(scenario, observer, heartbeats, new ClusterState(), START_AT, false);
         inbox.add(new Input.Lead());
-        SetUp.beforeNodes(world, now, inbox);
+        SetUp.beforeNodes(world, featureLevel, now, inbox);
         if (SetUp.policy(world).recordsHealth()
                 && !world.fleet().failures().equals(FailureProfile.NONE)) {
             queue.add(now + FINDINGS_MILLIS, FINDINGS);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.control.BrainConfig;
 import io.stoker.model.Draws;
 import io.stoker.model.FaultKind;
+import io.stoker.model.FeatureLevel;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.simulator.failure.ComponentFailures;
@@ -209,7 +210,10 @@ class SimulatedClusterTest {
         Scenario scenario = new Scenario(world, MIXED.arrivals(seed, 0), BrainConfig.DEFAULT);
         SimulatedCluster cluster =
                 new SimulatedCluster(
-                        scenario, new RunTally(SimulatedCluster.START_AT, 60_000), heartbeats);
+                        scenario,
+                        new RunTally(SimulatedCluster.START_AT, 60_000),
+                        heartbeats,
+                        FeatureLevel.NEWEST);
         Draws draws = Draws.stream(seed, "test/faults");
         int next = 1;
         while (cluster.step()) {
