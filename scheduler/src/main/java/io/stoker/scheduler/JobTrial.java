@@ -20,6 +20,7 @@ import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.rule.Exclusions;
 import io.stoker.scheduler.rule.RuleView;
 import io.stoker.scheduler.rule.Run;
+import io.stoker.scheduler.running.Held;
 import io.stoker.scheduler.running.Tenants;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -178,7 +179,7 @@ final class JobTrial {
 
         shape.setLimitedAt(cycle.state.running().tenants().version(head.job().spec()));
         rest(demand, shape, reason, Shape.Rest.LIMITED);
-        Optional<Tenants.Held> full = heldAtLimit(head.job(), reason);
+        Optional<Held> full = heldAtLimit(head.job(), reason);
         // A learned order, or a queue's own, ranks by all shapes in line.
         if (full.isPresent()
                 && shape.placed().passed() == 0
@@ -192,9 +193,9 @@ final class JobTrial {
 
     /// {@return the use that must change before the job can start} Empty when the refusal counts
     /// planned runs, or preemption might lift it.
-    private Optional<Tenants.Held> heldAtLimit(PendingJob job, PendingReason reason) {
+    private Optional<Held> heldAtLimit(PendingJob job, PendingReason reason) {
         Tenants tenants = cycle.state.running().tenants();
-        Optional<Tenants.Held> full =
+        Optional<Held> full =
                 switch (reason) {
                     case PendingReason.UserLimit limit ->
                             ifHolds(
@@ -210,7 +211,7 @@ final class JobTrial {
                 _ -> cycle.preemption.filter(by -> by.mayLiftLimit(job, ofUser)).isEmpty());
     }
 
-    private static Optional<Tenants.Held> ifHolds(Tenants.Held held, int jobs, long gpuMilli) {
+    private static Optional<Held> ifHolds(Held held, int jobs, long gpuMilli) {
         return jobs > 0 && held.jobs() == jobs && held.gpuMilli() == gpuMilli
                 ? Optional.of(held)
                 : Optional.empty();

@@ -6,6 +6,7 @@ import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.capacity.Shortage;
 import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.running.Held;
 import io.stoker.scheduler.running.Tenants;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -240,7 +241,7 @@ public final class Demand extends IndexedHeap.Item<Demand> {
     }
 
     /// Keeps a limited shape out of all cycles until `held` or its first job changes.
-    public void park(Shape shape, Tenants.Held held, Lanes lanes) {
+    public void park(Shape shape, Held held, Lanes lanes) {
         remove(shape);
         parked.add(shape, new ParkedShapes.Watch(held, () -> unpark(shape), lanes));
     }

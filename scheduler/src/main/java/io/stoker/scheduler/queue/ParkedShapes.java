@@ -1,6 +1,6 @@
 package io.stoker.scheduler.queue;
 
-import io.stoker.scheduler.running.Tenants;
+import io.stoker.scheduler.running.Held;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -8,7 +8,7 @@ import java.util.Set;
 /// The shapes of one demand whose user or queue is at its limit of jobs or GPUs. They are in no
 /// heap and no lane, so cycles spend nothing on them until that user's or queue's use changes.
 final class ParkedShapes {
-    record Watch(Tenants.Held held, Runnable onChange, Lanes lanes) {}
+    record Watch(Held held, Runnable onChange, Lanes lanes) {}
 
     private final Set<Shape> shapes = new LinkedHashSet<>();
 

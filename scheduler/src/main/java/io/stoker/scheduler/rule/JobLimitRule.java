@@ -5,7 +5,7 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.feature.JobQueues;
 import io.stoker.scheduler.job.RunningGang;
-import io.stoker.scheduler.running.Tenants;
+import io.stoker.scheduler.running.Held;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -58,8 +58,7 @@ final class JobLimitRule implements Rule {
         }
         String name = queue.name();
         String user = run.spec().user();
-        Tenants.Held held =
-                perUser ? context.tenants().held(name, user) : context.tenants().held(name);
+        Held held = perUser ? context.tenants().held(name, user) : context.tenants().held(name);
         Planned more = planned(name, run.spec());
         long gpus =
                 held.gpuMilli()

@@ -1,7 +1,6 @@
 package io.stoker.scheduler.running;
 
 import io.stoker.model.Allocation;
-import io.stoker.model.JobSpec;
 import io.stoker.model.Realm;
 import io.stoker.model.Roster;
 import io.stoker.model.WorkerRequest;
@@ -12,16 +11,12 @@ import io.stoker.scheduler.job.Endings;
 import io.stoker.scheduler.job.GangOrder;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.RunningGang;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -37,63 +32,36 @@ public final class RunningJobs {
 
     private final Tenants tenants = new Tenants();
     private final GangTable byEpoch = new GangTable();
-
-    /// Kept once [#ofJob] was asked.
-    private final GangTable liveByJob = new GangTable();
-
-    private boolean keepsJobs;
-    private long earlyEnds;
-
-    /// Kept once [#on] was asked for, or a gang grew: only who stops or moves gangs looks at nodes.
-    private final List<List<Holding>> byNode = new ArrayList<>();
-
-    private boolean keepsNodes;
-    private int nodeLimit;
-    private long entered;
     private final ElasticGangs elastic = new ElasticGangs();
-
-    /// Kept once [#byExpectedEnd] was asked for: most policies never look ahead.
-    private final TreeSet<RunningGang> byEnd = new TreeSet<>(GangOrder.FIRST_TO_END);
-
-    private boolean keepsEnds;
-
-    /// By epoch; few at any time.
-    private final List<RunningGang> stopping = new ArrayList<>();
-
-    /// Kept once [#lowestPriority] was asked for.
-    private final TreeMap<Integer, Integer> liveByPriority = new TreeMap<>();
-
-    private boolean keepsPriorities;
-    private long version;
+    private final StoppingGangs stopping = new StoppingGangs();
 
     /// The nodes where somebody came, left or changed. Kept once [#holders] was asked for.
     private final ChangeLog moved = new ChangeLog(16_384);
 
-    private Optional<HolderTable> holders = Optional.empty();
-
-    private record Kind(Realm realm, WorkerRequest worker) {}
-
-    /// How many gangs have each kind of worker. Kept once [#allWant] was asked.
-    private final Map<Kind, Integer> kinds = new LinkedHashMap<>();
-
-    private boolean keepsKinds;
-
+    private long earlyEnds;
+    private int nodeLimit;
+    private long entered;
+    private long version;
     private int liveProtected;
 
-    /// Kept once [#ofQueue] or [#longestGraceMillis] was asked.
+    // Each index is built on its first use, because most policies need few of them.
+    private @Nullable GangTable liveByJob;
+    private @Nullable HoldingsByNode byNode;
+    private @Nullable TreeSet<RunningGang> byEnd;
+    private @Nullable LivePriorities priorities;
+    private @Nullable WorkerKinds kinds;
     private @Nullable GangGroups groups;
-
-    /// Kept once [#unusable] was asked.
     private @Nullable UnusableGpus unusable;
+    private Optional<HolderTable> holders = Optional.empty();
 
     /// A gang got its place.
     public void placed(PendingJob job, long epoch, long at, List<Allocation> workers) {
         RunningGang gang = new RunningGang(job, epoch, at, List.copyOf(workers), ++entered);
         byEpoch.put(epoch, gang);
-        if (keepsJobs) {
+        if (liveByJob != null) {
             liveByJob.put(job.jobId(), gang);
         }
-        if (keepsEnds) {
+        if (byEnd != null) {
             byEnd.add(gang);
         }
         rank(gang, 1);
@@ -120,10 +88,8 @@ public final class RunningJobs {
         if (gang == null) {
             return;
         }
-        int place = stoppingAt(epoch);
-        if (place < 0) {
+        if (stopping.add(gang)) {
             rank(gang, -1);
-            stopping.add(-1 - place, gang);
             tenants.stopping();
         }
         earlyEnds += gang.expectedEndAt() > at ? 1 : 0;
@@ -133,37 +99,16 @@ public final class RunningJobs {
     }
 
     private void forgetJob(RunningGang gang) {
-        if (keepsJobs) {
+        if (liveByJob != null) {
             liveByJob.remove(gang.jobId(), gang);
         }
-    }
-
-    /// {@return the place of an attempt among those that stop, or -1 less the place where it would
-    /// stand}
-    private int stoppingAt(long epoch) {
-        int low = 0;
-        int high = stopping.size() - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            long found = stopping.get(middle).epoch();
-            if (found == epoch) {
-                return middle;
-            }
-            if (found < epoch) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return -1 - low;
     }
 
     /// Counts a live gang under its priority, or does so no more.
     private void rank(RunningGang gang, int change) {
         liveProtected += PodJob.isProtected(gang.job().spec()) ? change : 0;
-        if (keepsPriorities
-                && liveByPriority.merge(gang.job().priority(), change, Integer::sum) == 0) {
-            liveByPriority.remove(gang.job().priority());
+        if (priorities != null) {
+            priorities.count(gang, change);
         }
     }
 
@@ -193,7 +138,7 @@ public final class RunningJobs {
     /// Workers joined it.
     public void grown(long epoch, long at, List<Allocation> joining) {
         // Who came later stands behind, which nobody could tell afterwards.
-        keepNodes();
+        byNode();
         change(
                 epoch,
                 gang -> {
@@ -208,11 +153,11 @@ public final class RunningJobs {
 
     /// One of its workers holds another place.
     public void relocated(long epoch, Allocation from, Allocation to) {
-        keepNodes();
+        HoldingsByNode nodes = byNode();
         change(
                 epoch,
                 gang -> {
-                    drop(byNode.get(from.nodeId()), gang, from.rank());
+                    nodes.remove(gang, from);
                     moved(from);
                     gang.relocate(from, to);
                     if (from.nodeId() == to.nodeId()) {
@@ -220,7 +165,7 @@ public final class RunningJobs {
                         tenants.hold(gang.job().spec(), to);
                     }
                     nodeLimit = Math.max(nodeLimit, to.nodeId() + 1);
-                    stand(gang, to);
+                    nodes.add(gang, to);
                 });
     }
 
@@ -287,8 +232,8 @@ public final class RunningJobs {
             gang.setHeldGpuMilli(gang.heldGpuMilli() - worker.gpuMilli());
             tenants.release(gang.job().spec(), worker);
         }
-        if (keepsNodes) {
-            drop(byNode.get(worker.nodeId()), gang, worker.rank());
+        if (byNode != null) {
+            byNode.remove(gang, worker);
         }
         recount(gang);
         moved(worker);
@@ -298,29 +243,16 @@ public final class RunningJobs {
         if (gang.held().isEmpty()) {
             tenants.ended(gang.job().spec());
             countKind(gang, -1);
-            if (keepsEnds) {
+            if (byEnd != null) {
                 byEnd.remove(gang);
             }
             byEpoch.remove(epoch, gang);
-            int place = stoppingAt(epoch);
-            if (place < 0) {
+            if (!stopping.remove(gang)) {
                 rank(gang, -1);
-            } else {
-                stopping.remove(place);
             }
             forgetJob(gang);
         } else {
             elastic.add(gang);
-        }
-    }
-
-    private static void drop(List<Holding> holdings, RunningGang gang, int rank) {
-        for (int i = 0; i < holdings.size(); i++) {
-            Holding holding = holdings.get(i);
-            if (holding.gang() == gang && holding.allocation().rank() == rank) {
-                holdings.remove(i);
-                return;
-            }
         }
     }
 
@@ -345,28 +277,10 @@ public final class RunningJobs {
         gang.setHeldGpuMilli(gang.heldGpuMilli() + worker.gpuMilli());
         tenants.hold(gang.job().spec(), worker);
         nodeLimit = Math.max(nodeLimit, worker.nodeId() + 1);
-        if (keepsNodes) {
-            stand(gang, worker);
+        if (byNode != null) {
+            byNode.add(gang, worker);
         }
         moved(worker);
-    }
-
-    private void stand(RunningGang gang, Allocation worker) {
-        while (byNode.size() <= worker.nodeId()) {
-            byNode.add(new ArrayList<>(1));
-        }
-        byNode.get(worker.nodeId()).add(new Holding(gang, worker));
-    }
-
-    private void keepNodes() {
-        if (!keepsNodes) {
-            keepsNodes = true;
-            RunningGang[] gangs = byEpoch.all();
-            Arrays.sort(gangs, GangOrder.FIRST_TO_ENTER);
-            for (RunningGang gang : gangs) {
-                gang.held().forEach(worker -> stand(gang, worker));
-            }
-        }
     }
 
     private void moved(Allocation worker) {
@@ -420,7 +334,7 @@ public final class RunningJobs {
     private void changed(RunningGang gang) {
         recount(gang);
         moved(gang);
-        if (!keepsEnds) {
+        if (byEnd == null) {
             gang.expectEnd();
         } else if (gang.foreseeEnd() != gang.expectedEndAt()) {
             byEnd.remove(gang);
@@ -470,8 +384,8 @@ public final class RunningJobs {
 
     /// {@return the live gang of a job}
     public Optional<RunningGang> ofJob(long jobId) {
-        if (!keepsJobs) {
-            keepsJobs = true;
+        if (liveByJob == null) {
+            liveByJob = new GangTable();
             for (RunningGang gang : byEpoch.all()) {
                 if (gang.live()) {
                     liveByJob.put(gang.jobId(), gang);
@@ -483,14 +397,20 @@ public final class RunningJobs {
 
     /// {@return what is held on a node, oldest first; read only}
     public List<Holding> on(int nodeId) {
-        keepNodes();
-        return nodeId < byNode.size() ? byNode.get(nodeId) : List.of();
+        return byNode().on(nodeId);
+    }
+
+    private HoldingsByNode byNode() {
+        if (byNode == null) {
+            byNode = new HoldingsByNode(byEpoch.all());
+        }
+        return byNode;
     }
 
     /// {@return gangs that were told to stop or ended and still hold something, oldest attempt
     /// first; read only}
     public Collection<RunningGang> stopping() {
-        return stopping;
+        return stopping.all();
     }
 
     /// {@return how long the slowest gang may take to stop, an hour at most} Slower ones borrow
@@ -528,42 +448,26 @@ public final class RunningJobs {
 
     /// {@return the lowest priority of a live gang; the highest number there is when none lives}
     public int lowestPriority() {
-        if (!keepsPriorities) {
-            keepsPriorities = true;
-            liveProtected = 0; // Counted again below.
-
-            for (RunningGang gang : byEpoch.all()) {
-                if (stoppingAt(gang.epoch()) < 0) {
-                    rank(gang, 1);
-                }
-            }
+        if (priorities == null) {
+            priorities = new LivePriorities(byEpoch.all(), stopping);
         }
-        return liveByPriority.isEmpty() ? Integer.MAX_VALUE : liveByPriority.firstKey();
+        return priorities.lowest();
     }
 
     /// {@return whether all gangs of a realm have such workers}
     public boolean allWant(Realm realm, WorkerRequest worker) {
-        if (!keepsKinds) {
-            keepsKinds = true;
-            groups = null; // Would count each gang twice.
-            for (RunningGang gang : byEpoch.all()) {
-                countKind(gang, 1);
-            }
+        if (kinds == null) {
+            kinds = new WorkerKinds(byEpoch.all());
         }
-        return kinds.keySet().stream()
-                .allMatch(kind -> kind.realm() != realm || kind.worker().equals(worker));
+        return kinds.allWant(realm, worker);
     }
 
     private void countKind(RunningGang gang, int change) {
         if (groups != null) {
             groups.count(gang, change);
         }
-        if (keepsKinds) {
-            JobSpec spec = gang.job().spec();
-            kinds.merge(
-                    new Kind(spec.realm(), spec.worker()),
-                    change,
-                    (a, b) -> a + b == 0 ? null : a + b);
+        if (kinds != null) {
+            kinds.count(gang, change);
         }
     }
 
@@ -574,8 +478,8 @@ public final class RunningJobs {
 
     /// {@return all gangs by expected end, unknown ends last; read only}
     public NavigableSet<RunningGang> byExpectedEnd() {
-        if (!keepsEnds) {
-            keepsEnds = true;
+        if (byEnd == null) {
+            byEnd = new TreeSet<>(GangOrder.FIRST_TO_END);
             byEnd.addAll(Arrays.asList(byEpoch.all()));
         }
         return byEnd;

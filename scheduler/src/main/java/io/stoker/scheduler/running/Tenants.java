@@ -12,10 +12,8 @@ import io.stoker.model.cost.Meter;
 import io.stoker.model.cost.Prices;
 import io.stoker.model.feature.JobQueues;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,121 +30,10 @@ import org.jspecify.annotations.Nullable;
 /// Mutable, one writer.
 public final class Tenants {
 
-    private static final int RESOURCES = 3;
-
-    /// Users that are read for each release, on average, to keep the bounds on them tight.
-    private static final int USERS_PER_RELEASE = 8;
-
     /// The owner of a quota is not made to wait this long for a borrower.
     static final long PROTECTED_MIN_RUN_MILLIS = 3_600_000;
 
-    /// What somebody holds.
-    public static final class Held {
-        private int jobs;
-        private long protectedGpuMilli;
-        private long networkMbps;
-        private long scratchMib;
-
-        /// GPUs in thousandths, CPUs in thousandths and MiB, realm after realm.
-        private final long[] amounts = new long[RESOURCES * Realm.values().length];
-
-        private @Nullable Set<Runnable> watchers;
-
-        /// Calls back once, when this or its queue's limits next change.
-        public void watch(Runnable onChange) {
-            if (watchers == null) {
-                watchers = new LinkedHashSet<>();
-            }
-            watchers.add(onChange);
-        }
-
-        public void unwatch(Runnable onChange) {
-            if (watchers != null) {
-                watchers.remove(onChange);
-            }
-        }
-
-        private void changed() {
-            Set<Runnable> due = watchers;
-            if (due != null) {
-                watchers = null;
-                due.forEach(Runnable::run);
-            }
-        }
-
-        /// {@return jobs that hold something}
-        public int jobs() {
-            return jobs;
-        }
-
-        /// {@return GPUs, in thousandths, that a queue holds for jobs which cannot be preempted}
-        public long protectedGpuMilli() {
-            return protectedGpuMilli;
-        }
-
-        /// {@return GPUs held in all realms, in thousandths}
-        public long gpuMilli() {
-            long sum = 0;
-            for (int i = 0; i < amounts.length; i += RESOURCES) {
-                sum += amounts[i];
-            }
-            return sum;
-        }
-
-        /// {@return GPUs in thousandths, CPUs in thousandths and MiB held in one realm}
-        long[] in(Realm realm) {
-            int from = RESOURCES * realm.ordinal();
-            return Arrays.copyOfRange(amounts, from, from + RESOURCES);
-        }
-
-        /// {@return the same of all realms, one after the other}
-        long[] all() {
-            return amounts.clone();
-        }
-
-        private void add(Realm realm, Allocation worker, int sign) {
-            changed();
-            int from = RESOURCES * realm.ordinal();
-            amounts[from] += (long) sign * worker.gpuMilli();
-            amounts[from + 1] += (long) sign * worker.cpuMilli();
-            amounts[from + 2] += sign * worker.memoryMib();
-            networkMbps += (long) sign * worker.networkMbps();
-            scratchMib += sign * worker.scratchMib();
-        }
-    }
-
     private static final Held NOTHING = new Held();
-
-    /// One queue.
-    private static final class Tenant {
-        private QueueSpec spec;
-        private final Held held = new Held();
-
-        /// Of jobs that are charged to other queues, and name this one as their partition or QOS.
-        private final Held guests = new Held();
-
-        /// Guests included.
-        private final Map<String, Held> byUser = new LinkedHashMap<>();
-
-        /// Upper bounds on what one user holds, and the releases since they were exact.
-        private int maxUserJobs;
-
-        private long maxUserGpuMilli;
-        private int releases;
-        private long version;
-        private final Usage usage = new Usage();
-        private long checkpointBytes;
-        private final TreeMap<String, Meter> meters = new TreeMap<>();
-
-        private Tenant(QueueSpec spec) {
-            this.spec = spec;
-        }
-
-        private void raiseBounds(Held user) {
-            maxUserJobs = Math.max(maxUserJobs, user.jobs);
-            maxUserGpuMilli = Math.max(maxUserGpuMilli, user.gpuMilli());
-        }
-    }
 
     private final TreeMap<String, Tenant> queues = new TreeMap<>();
 
@@ -340,7 +227,7 @@ public final class Tenants {
         }
         long[] sum = tenant.held.in(realm);
         if (!tenant.usage.isNone() && halfLifeMillis > 0) {
-            tenant.usage.addAverages(at, RESOURCES * realm.ordinal(), sum, halfLifeMillis);
+            tenant.usage.addAverages(at, Held.RESOURCES * realm.ordinal(), sum, halfLifeMillis);
         }
         return sum;
     }
@@ -404,7 +291,7 @@ public final class Tenants {
         for (String queue : JobQueues.of(job)) {
             Tenant tenant = tenant(queue);
             (queue.equals(job.queue()) ? tenant.held : tenant.guests).jobs += sign;
-            Held user = ofUser(tenant, job.user());
+            Held user = tenant.ofUser(job.user());
             user.jobs += sign;
             tenant.raiseBounds(user);
             if (sign < 0) {
@@ -420,7 +307,7 @@ public final class Tenants {
         for (String queue : JobQueues.others(job)) {
             Tenant tenant = tenant(queue);
             tenant.guests.add(job.realm(), worker, sign);
-            Held user = ofUser(tenant, job.user());
+            Held user = tenant.ofUser(job.user());
             user.add(job.realm(), worker, sign);
             tenant.raiseBounds(user);
             if (sign < 0) {
@@ -436,7 +323,7 @@ public final class Tenants {
         tenant.held.add(job.realm(), worker, 1);
         holdInLayout(job.queue(), worker.gpuMilli());
         tenant.held.protectedGpuMilli += isProtected(job) ? worker.gpuMilli() : 0;
-        Held user = ofUser(tenant, job.user());
+        Held user = tenant.ofUser(job.user());
         user.add(job.realm(), worker, 1);
         tenant.raiseBounds(user);
         countGuest(job, worker, 1);
@@ -449,7 +336,7 @@ public final class Tenants {
         tenant.held.add(job.realm(), worker, -1);
         holdInLayout(job.queue(), -worker.gpuMilli());
         tenant.held.protectedGpuMilli -= isProtected(job) ? worker.gpuMilli() : 0;
-        ofUser(tenant, job.user()).add(job.realm(), worker, -1);
+        tenant.ofUser(job.user()).add(job.realm(), worker, -1);
         tenant.releases++;
         countGuest(job, worker, -1);
         eased(tenant);
@@ -506,16 +393,7 @@ public final class Tenants {
     /// {@return whether some user of the queue may hold more jobs or GPUs than this}
     public boolean anyUserMayExceed(String queue, long jobs, long gpuMilli) {
         Tenant tenant = find(queue);
-        if (tenant == null) {
-            return true;
-        }
-        if (tenant.releases > tenant.byUser.size() / USERS_PER_RELEASE) {
-            tenant.releases = 0;
-            tenant.maxUserJobs = 0;
-            tenant.maxUserGpuMilli = 0;
-            tenant.byUser.values().forEach(tenant::raiseBounds);
-        }
-        return tenant.maxUserJobs > jobs || tenant.maxUserGpuMilli > gpuMilli;
+        return tenant == null || tenant.anyUserMayExceed(jobs, gpuMilli);
     }
 
     /// {@return the same queues with nothing running; read only}
@@ -584,9 +462,5 @@ public final class Tenants {
             holdInLayout(queue, 0);
         }
         return found;
-    }
-
-    private static Held ofUser(Tenant tenant, String user) {
-        return tenant.byUser.computeIfAbsent(user, _ -> new Held());
     }
 }
