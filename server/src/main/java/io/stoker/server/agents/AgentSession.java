@@ -30,8 +30,6 @@ import io.stoker.protocol.proto.CheckpointPlaces;
 import io.stoker.protocol.proto.CheckpointsKept;
 import io.stoker.protocol.proto.EndedJobs;
 import io.stoker.protocol.proto.FaultSeen;
-import io.stoker.protocol.proto.FileClaim;
-import io.stoker.protocol.proto.FileVerdict;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.Heartbeat;
 import io.stoker.protocol.proto.HeartbeatSeen;
@@ -53,11 +51,9 @@ import io.stoker.trust.Refusal;
 import io.stoker.trust.Trust;
 import io.stoker.trust.UntrustedException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,9 +63,6 @@ final class AgentSession implements StreamObserver<FromAgent> {
 
     private static final Logger LOG = LoggerFactory.getLogger(AgentSession.class);
 
-    /// Beyond it, times in merged logs and ends that workers are told of mislead.
-    private static final long MOST_SKEW_MILLIS = 300_000;
-
     private final AgentsEndpoint endpoint;
     private final LiveShell shell;
     private final AgentProtocol protocol;
@@ -77,10 +70,10 @@ final class AgentSession implements StreamObserver<FromAgent> {
     private final OrderQueue orders;
     private final NodeTestWire tests;
     private final WorkerReports reports;
-    private final StreamObserver<ToAgent> toAgent;
+    private final OutboundStream stream;
     private final long heartbeatMillis;
     private final Optional<Peer> peer = Peer.current();
-    private final Object sending = new Object();
+
     private final AtomicLong newestHeartbeat = new AtomicLong();
     private volatile Optional<Seal> seal = Optional.empty();
 
@@ -93,7 +86,6 @@ final class AgentSession implements StreamObserver<FromAgent> {
     /// that the agent lacks, or give it a timeline.
     private volatile boolean unmarked;
 
-    private boolean ended;
     private volatile List<String> toldControllers = List.of();
 
     AgentSession(
@@ -107,7 +99,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
         this.reports = new WorkerReports(shell, protocol, peer);
         this.news = new NodeNews(shell);
         this.tests = new NodeTestWire(shell);
-        this.toAgent = toAgent;
+        this.stream = new OutboundStream(toAgent);
         this.heartbeatMillis = heartbeatMillis;
         this.orders = endpoint.orderQueue(new Outbound());
         if (toAgent instanceof ServerCallStreamObserver<?> call) {
@@ -165,7 +157,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
             return;
         }
         try {
-            requireClock(spec.name(), message);
+            Registrations.requireClock(spec.name(), message, shell.now());
             endpoint.requireFree(spec.name(), message.getIncarnation());
         } catch (UntrustedException refused) {
             endpoint.refused(refused);
@@ -173,73 +165,13 @@ final class AgentSession implements StreamObserver<FromAgent> {
             return;
         }
 
-        List<RunningWorker> running =
-                message.getRunningList().stream().map(WordsCodec::decode).toList();
-        // Older agents do not say which of their workers have ended.
-        boolean current = ClusterFeature.ENDED_WORKER_LISTS.isOn(message.getFeatureLevel());
-        List<RunningWorker> live = new ArrayList<>(current ? running : List.of());
-        live.removeAll(
-                message.getEndedList().stream()
-                        .map(WordsCodec::decode)
-                        .collect(Collectors.toSet()));
         pullsImages = message.getPullsImages();
         unpacks = ClusterFeature.COMPRESSED_MESSAGES.isOn(message.getFeatureLevel());
-        protocol.register(
-                new AgentProtocol.Hello(
-                        spec,
-                        message.getIncarnation(),
-                        message.getNumber(),
-                        running,
-                        live,
-                        current,
-                        files(message)));
-    }
-
-    private Optional<Lineage.Claim> files(Register message) {
-        if (!message.hasFiles()) {
-            endpoint.olderAgentSeen = true;
-            return Optional.empty();
-        }
-        FileClaim claim = message.getFiles();
-        return Optional.of(
-                new Lineage.Claim(
-                        !claim.getCluster().isEmpty()
-                                && !claim.getCluster().equals(endpoint.cluster()),
-                        Lineage.parse(claim.getLineage()),
-                        Lineage.parse(endpoint.olderAgentSeen ? "" : claim.getOutputsLineage())));
-    }
-
-    private static FileVerdict.Builder encode(Lineage.Verdict verdict) {
-        return FileVerdict.newBuilder()
-                .setFirstJobId(verdict.fork().jobId())
-                .setFirstEpoch(verdict.fork().epoch())
-                .setLineage(verdict.lineage())
-                .setNewTimeline(verdict.newTimeline())
-                .setDiverged(verdict.diverged());
+        protocol.register(Registrations.decode(spec, message, endpoint));
     }
 
     private boolean knowsCapabilities() {
         return shell.views().has(ClusterFeature.NODE_CAPABILITIES);
-    }
-
-    /// A node that has workers is let in with any clock: leases do not depend on it, and it may be
-    /// that of a new leader which is wrong.
-    private void requireClock(String node, Register message) throws UntrustedException {
-        long aheadMillis = message.getClockMillis() - shell.now();
-        if (message.getClockMillis() == 0 || Math.abs(aheadMillis) <= MOST_SKEW_MILLIS) {
-            return;
-        }
-        String why =
-                "clock of node %s: expected at most %d s from the controller's, found %d s %s; set both by NTP"
-                        .formatted(
-                                node,
-                                MOST_SKEW_MILLIS / 1_000,
-                                Math.abs(aheadMillis) / 1_000,
-                                aheadMillis > 0 ? "ahead" : "behind");
-        if (message.getRunningCount() == 0) {
-            throw new UntrustedException(Refusal.CLOCK_SKEW, why);
-        }
-        LOG.warn(why);
     }
 
     /// Sends the agent away.
@@ -263,7 +195,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
     private final class Outbound implements AgentProtocol.Agent, OrderQueue.Sink {
         @Override
         public boolean isReady() {
-            return !(toAgent instanceof ServerCallStreamObserver<?> call) || call.isReady();
+            return stream.isReady();
         }
 
         @Override
@@ -273,7 +205,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
 
         @Override
         public void write(ToAgent message) {
-            send(message, message.getTerm());
+            stream.send(message, message.getTerm());
         }
 
         @Override
@@ -300,15 +232,15 @@ final class AgentSession implements StreamObserver<FromAgent> {
                                             .setPeerSecret(endpoint.peerSecret())
                                             .setCluster(endpoint.cluster())
                                             .setSealKey(key)
-                                            .setFiles(encode(own))
-                                            .setOutputs(encode(outputs))
+                                            .setFiles(Registrations.encode(own))
+                                            .setOutputs(Registrations.encode(outputs))
                                             .setFeatureLevel(FeatureLevel.NEWEST)
                                             .addAllControllers(toldControllers))
                             .build());
             tellAccess();
             endpoint.opened(id, AgentSession.this);
             shell.tell(new Input.PullsImages(id, pullsImages));
-            if (over()) {
+            if (stream.hasEnded()) {
                 forget(); // Its agent went while it was being registered.
                 return false;
             }
@@ -534,25 +466,7 @@ final class AgentSession implements StreamObserver<FromAgent> {
     }
 
     void send(ToAgent message) {
-        send(message, shell.term());
-    }
-
-    private void send(ToAgent message, long term) {
-        synchronized (sending) {
-            if (!ended) {
-                try {
-                    toAgent.onNext(message.toBuilder().setTerm(term).build());
-                } catch (IllegalStateException | io.grpc.StatusRuntimeException gone) {
-                    ended = true; // What it misses is repeated when the agent connects again.
-                }
-            }
-        }
-    }
-
-    private boolean over() {
-        synchronized (sending) {
-            return ended;
-        }
+        stream.send(message, shell.term());
     }
 
     void end(String code, String message) {
@@ -561,25 +475,14 @@ final class AgentSession implements StreamObserver<FromAgent> {
 
     private void refuse(Refused.Builder refused) {
         send(ToAgent.newBuilder().setRefused(refused).build());
-        synchronized (sending) {
-            if (!ended) {
-                ended = true;
-                try {
-                    toAgent.onCompleted();
-                } catch (IllegalStateException | io.grpc.StatusRuntimeException gone) {
-                    LOG.debug("the stream of {} was gone already", who);
-                }
-            }
-        }
+        stream.complete(who);
         forget();
     }
 
     @Override
     public void onError(Throwable failure) {
         LOG.info("{}: its agent's stream broke: {}", who, failure.getMessage());
-        synchronized (sending) {
-            ended = true;
-        }
+        stream.broken();
         forget();
     }
 
