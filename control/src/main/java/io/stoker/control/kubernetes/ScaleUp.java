@@ -7,6 +7,7 @@ import io.stoker.model.PendingReason;
 import io.stoker.model.QueueSpec;
 import io.stoker.scheduler.placement.TooFewNodes;
 import io.stoker.scheduler.reservation.SelectedNodesBusy;
+import io.stoker.scheduler.running.Held;
 import io.stoker.scheduler.running.Tenants;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -79,7 +80,7 @@ public final class ScaleUp<G> {
         }
     }
 
-    private boolean within(List<String> key, Tenants.Held held, int maxJobs, long maxGpuMilli) {
+    private boolean within(List<String> key, Held held, int maxJobs, long maxGpuMilli) {
         Total total = Objects.requireNonNull(totals.get(key));
         return (maxJobs == 0 || held.jobs() + total.jobs() <= maxJobs)
                 && (maxGpuMilli == 0 || held.gpuMilli() + total.gpuMilli() <= maxGpuMilli);

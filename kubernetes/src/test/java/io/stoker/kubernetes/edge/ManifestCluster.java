@@ -27,7 +27,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.SigningKey;
 import io.stoker.model.StateImage;
-import io.stoker.scheduler.running.Tenants;
+import io.stoker.scheduler.running.Held;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -215,7 +215,7 @@ final class ManifestCluster implements Effects {
                         "test"));
     }
 
-    Tenants.Held held(String queue) {
+    Held held(String queue) {
         return state().scheduling().running().tenants().held(queue);
     }
 

@@ -20,13 +20,9 @@ import io.stoker.simulator.failure.FailureSource;
 import io.stoker.simulator.physics.AttemptCost;
 import io.stoker.simulator.physics.Physics;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
@@ -48,14 +44,14 @@ public final class SimulatedFleet implements Fleet {
     private static final long ALL_GPUS = -1;
 
     private final List<SimulatedNode> nodes = new ArrayList<>();
-    private final TreeMap<String, Integer> places = new TreeMap<>();
+    private final NodeIndex lookup = new NodeIndex(nodes);
     private final Workforce workers;
     private final Breakdowns breakdowns;
     private final FleetModel model;
     private final Timers timers;
     private final FleetPort port;
-    private final Optional<FleetPort.Vouching> vouching;
-    private int[] indexOfNode = new int[0];
+    private final Heartbeats heartbeats;
+
     private int nodesAway;
     private boolean closed;
 
@@ -69,7 +65,7 @@ public final class SimulatedFleet implements Fleet {
         this.model = model;
         this.timers = timers;
         this.port = port;
-        this.vouching = port.vouching();
+        this.heartbeats = new Heartbeats(nodes, model.heartbeatMillis(), timers, port);
         this.workers = new Workforce(specs, model, timers, port, nodes);
         FailureSource failures = model.failures().source(specs, seed, timers.now());
         this.breakdowns = new Breakdowns(failures, nodes, workers, timers, port, new NodeLives());
@@ -88,10 +84,10 @@ public final class SimulatedFleet implements Fleet {
     public void takeOver(StateImage state) {
 
         for (NodeImage known : state.nodes()) {
-            Integer index = places().get(known.spec().name());
+            Integer index = lookup.places().get(known.spec().name());
             if (index != null) {
                 SimulatedNode node = nodes.get(index);
-                remember(known.id(), index);
+                lookup.remember(known.id(), index);
                 node.nodeId = known.id();
                 node.takenOverAs = known.incarnation();
                 node.registered = known.state() != NodeState.LOST;
@@ -105,19 +101,14 @@ public final class SimulatedFleet implements Fleet {
                 .sorted(
                         Comparator.comparingLong((Running each) -> each.attempt().startedAt())
                                 .thenComparingLong(each -> each.attempt().epoch()))
-                .forEach(each -> workers.takeOver(each.job(), each.attempt(), this::placeOf));
+                .forEach(each -> workers.takeOver(each.job(), each.attempt(), lookup::placeOf));
         state.faults().stream()
                 .filter(fault -> fault.closedAt() == 0 && fault.report().gpu() >= 0)
                 .filter(fault -> owns(fault.nodeId()))
-                .forEach(fault -> breakdowns.takeOver(placeOf(fault.nodeId()), fault));
+                .forEach(fault -> breakdowns.takeOver(lookup.placeOf(fault.nodeId()), fault));
     }
 
     private record Running(JobImage job, AttemptImage attempt) {}
-
-    /// {@return a node's place in the fleet, below 0 when it is not in it}
-    private int placeOf(int nodeId) {
-        return nodeId >= 0 && nodeId < indexOfNode.length ? indexOfNode[nodeId] : -1;
-    }
 
     /// Powers every node on that is there.
     public void start() {
@@ -149,7 +140,7 @@ public final class SimulatedFleet implements Fleet {
     /// A node that was taken over speaks on.
     private void goOn(int index) {
         if (nodes.get(index).spec.leaseMillis() > 0) {
-            speak(index, nodes.get(index));
+            heartbeats.speak(index, nodes.get(index));
         }
         breakdowns.schedule(index);
     }
@@ -166,7 +157,7 @@ public final class SimulatedFleet implements Fleet {
 
     /// Switches a node of a pool off, whatever it is doing.
     public void suspend(String name) {
-        SimulatedNode node = nodes.get(placeNamed(name));
+        SimulatedNode node = nodes.get(lookup.placeNamed(name));
         if (node.suspended) {
             return;
         }
@@ -178,7 +169,7 @@ public final class SimulatedFleet implements Fleet {
 
     /// Has a suspended node join at this time.
     public void resume(String name, long at) {
-        int index = placeNamed(name);
+        int index = lookup.placeNamed(name);
         nodes.get(index).suspended = false;
         comesLater(nodes.get(index), at, index);
     }
@@ -188,24 +179,9 @@ public final class SimulatedFleet implements Fleet {
         int nodeId = node.nodeId;
         if (nodeId >= 0) {
             port.report(at -> new Command.LoseNode(at, nodeId, "the simulated node was suspended"));
-            indexOfNode[nodeId] = -1;
+            lookup.forget(nodeId);
             node.nodeId = -1;
         }
-    }
-
-    /// Made on first use: most runs never look a node up by its name.
-    private Map<String, Integer> places() {
-        if (places.isEmpty()) {
-            for (int index = 0; index < nodes.size(); index++) {
-                places.put(nodes.get(index).spec.name(), index);
-            }
-        }
-        return places;
-    }
-
-    private int placeNamed(String name) {
-        return Optional.ofNullable(places().get(name))
-                .orElseThrow(() -> new IllegalArgumentException("pools: there is no node " + name));
     }
 
     /// A timer came due.
@@ -222,7 +198,7 @@ public final class SimulatedFleet implements Fleet {
                     TimerCode.SAVED,
                     TimerCode.LOADED ->
                     workers.due(TimerCode.kind(code), owner, generation);
-            case TimerCode.BEAT -> beat(owner, generation);
+            case TimerCode.BEAT -> heartbeats.beat(owner, generation);
             case TimerCode.REGISTER -> register(owner, generation);
             case TimerCode.FAIL -> breakdowns.fail(owner, generation);
             case TimerCode.FAIL_GROUP -> breakdowns.failGroup(owner);
@@ -250,7 +226,7 @@ public final class SimulatedFleet implements Fleet {
 
     @Override
     public boolean owns(int nodeId) {
-        return placeOf(nodeId) >= 0;
+        return lookup.placeOf(nodeId) >= 0;
     }
 
     @Override
@@ -258,7 +234,7 @@ public final class SimulatedFleet implements Fleet {
         if (closed || !owns(order.nodeId())) {
             return;
         }
-        int index = indexOfNode[order.nodeId()];
+        int index = lookup.placeOf(order.nodeId());
         SimulatedNode node = nodes.get(index);
         if (!node.up || !node.reachable || !node.registered) {
             return;
@@ -279,7 +255,7 @@ public final class SimulatedFleet implements Fleet {
     /// Removes a worker without a report, like a pod that was never bound to this node.
     public void drop(int nodeId, long epoch, int rank) {
         if (owns(nodeId)) {
-            workers.drop(nodes.get(placeOf(nodeId)), epoch, rank);
+            workers.drop(nodes.get(lookup.placeOf(nodeId)), epoch, rank);
         }
     }
 
@@ -295,7 +271,7 @@ public final class SimulatedFleet implements Fleet {
             throw new IllegalArgumentException(
                     "duration: expected 1 or more ms, found " + durationMillis);
         }
-        int index = indexOfNode[nodeId];
+        int index = lookup.placeOf(nodeId);
         int gpuCount = nodes.get(index).spec.gpus().size();
         boolean ofGpu = kind == FaultKind.GPU_ERROR || kind == FaultKind.GPU_SLOW;
         if (ofGpu && (gpu < 0 || gpu >= gpuCount)) {
@@ -311,7 +287,7 @@ public final class SimulatedFleet implements Fleet {
         if (!owns(nodeId)) {
             return List.of();
         }
-        SimulatedNode node = nodes.get(indexOfNode[nodeId]);
+        SimulatedNode node = nodes.get(lookup.placeOf(nodeId));
         if (!node.up || !node.reachable) {
             return List.of();
         }
@@ -321,7 +297,7 @@ public final class SimulatedFleet implements Fleet {
             boolean slow = (node.slowGpus >>> gpu & 1) != 0;
             readings.add(node.gpus.reading(gpu, timers.now(), broken, slow));
         }
-        breakdowns.show(indexOfNode[nodeId], readings);
+        breakdowns.show(lookup.placeOf(nodeId), readings);
         return readings;
     }
 
@@ -408,7 +384,7 @@ public final class SimulatedFleet implements Fleet {
     private void registered(int index, int nodeId) {
         SimulatedNode node = nodes.get(index);
         boolean joins = node.nodeId != nodeId;
-        remember(nodeId, index);
+        lookup.remember(nodeId, index);
         node.nodeId = nodeId;
         if (joins && !node.suspended) {
             breakdowns.joined(index);
@@ -429,52 +405,8 @@ public final class SimulatedFleet implements Fleet {
         node.unsaid.clear();
         node.unacknowledged.clear();
         if (node.spec.leaseMillis() > 0) {
-            speak(index, node);
+            heartbeats.speak(index, node);
         }
-    }
-
-    /// The node speaks at once, and again with every heartbeat of this life.
-    private void speak(int index, SimulatedNode node) {
-        boolean first = !node.beating;
-        if (first) {
-            node.beating = true;
-            node.beatsFrom = timers.now();
-        }
-        if (vouching.isPresent()) {
-            vouching.get().vouched(node.nodeId);
-        } else if (first) {
-            beat(index, node.life & TimerCode.GENERATION_MASK);
-        } else {
-            port.heartbeat(node.nodeId);
-        }
-    }
-
-    /// The node goes down or falls silent: says when its last heartbeat was, had it sent any. One
-    /// that is due in this very millisecond counts as sent, whichever timer comes first.
-    private void unheard(SimulatedNode node) {
-        if (!node.registered || node.spec.leaseMillis() == 0) {
-            return;
-        }
-        long now = timers.now();
-        long heardAt = now - (now - node.beatsFrom) % model.heartbeatMillis();
-        if (vouching.isPresent()) {
-            vouching.get().silent(node.nodeId, heardAt);
-        } else if (heardAt == now) {
-            port.heartbeat(node.nodeId);
-        }
-    }
-
-    private void beat(int index, int life) {
-        SimulatedNode node = nodes.get(index);
-        if (life != (node.life & TimerCode.GENERATION_MASK) || !node.up) {
-            return;
-        }
-        if (node.reachable && node.registered) {
-            port.heartbeat(node.nodeId);
-        }
-        timers.callAt(
-                timers.now() + model.heartbeatMillis(),
-                TimerCode.of(TimerCode.BEAT, node.life, index));
     }
 
     private void recover(int index, int life) {
@@ -527,7 +459,7 @@ public final class SimulatedFleet implements Fleet {
         if (node.reachable) {
             nodesAway++;
         }
-        unheard(node);
+        heartbeats.unheard(node);
         switchOff(node);
         if (node.spec.leaseMillis() == 0 && node.nodeId >= 0) {
             int nodeId = node.nodeId;
@@ -554,7 +486,7 @@ public final class SimulatedFleet implements Fleet {
             return;
         }
         nodesAway++;
-        unheard(node);
+        heartbeats.unheard(node);
         node.reachable = false;
         node.registered = false;
         node.silence++;
@@ -577,22 +509,13 @@ public final class SimulatedFleet implements Fleet {
                 node, ALL_GPUS, new WorkerExit(KILLED, Cause.NODE, "the node's lease ran out"));
     }
 
-    private void remember(int nodeId, int index) {
-        if (nodeId >= indexOfNode.length) {
-            int before = indexOfNode.length;
-            indexOfNode = Arrays.copyOf(indexOfNode, Math.max(nodeId + 1, before * 2));
-            Arrays.fill(indexOfNode, before, indexOfNode.length, -1);
-        }
-        indexOfNode[nodeId] = index;
-    }
-
     /// Finds the workers that these timers will end, and reads what that will, see [Endings].
     ///
     /// @param codes of timers, which it uses up; those that are not the fleet's are passed over
     public void prefetch(long[] codes, int count, Endings soon) {
         workers.prefetch(codes, count, soon);
         for (int i = 0; i < soon.count(); i++) {
-            soon.keep(placeOf(soon.nodeId(i)));
+            soon.keep(lookup.placeOf(soon.nodeId(i)));
         }
     }
 }

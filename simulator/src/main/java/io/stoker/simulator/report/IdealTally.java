@@ -14,12 +14,8 @@ public final class IdealTally extends Totals {
     private final long capacityMilli;
     private final Timeline timeline;
     private final List<JobLine> jobs = new ArrayList<>();
-    private long facts;
-    private long started;
-    private long stopped;
     private int pendingJobs;
     private int runningJobs;
-    private long heldMilli;
     private long lastChangeAt;
     private double heldArea;
 
@@ -42,7 +38,7 @@ public final class IdealTally extends Totals {
 
     /// A job came; jobs have the numbers 1, 2, ... in the order in which they come.
     public void submitted(JobSpec spec) {
-        facts++;
+        eventCount++;
         jobs.add(new JobLine(jobs.size() + 1, spec, lastChangeAt));
         pendingJobs++;
     }
@@ -50,8 +46,9 @@ public final class IdealTally extends Totals {
     /// A job got its GPUs.
     public void started(long jobId) {
         JobLine line = line(jobId);
-        facts++;
-        started++;
+        eventCount++;
+        gangsPlaced++;
+        gangsConsidered++;
         line.started(lastChangeAt);
         line.attempts++;
         heldMilli += line.gpuMilli;
@@ -63,7 +60,9 @@ public final class IdealTally extends Totals {
     public void stopped(long jobId) {
         JobLine line = line(jobId);
         stop(line);
-        stopped++;
+        gangsConsidered++;
+        preemptions++;
+        requeues++;
         line.waitsFrom(lastChangeAt);
         line.requeues++;
         pendingJobs++;
@@ -79,7 +78,7 @@ public final class IdealTally extends Totals {
     }
 
     private void stop(JobLine line) {
-        facts++;
+        eventCount++;
         long ran = lastChangeAt - line.runningSince;
         line.ranMillis += ran;
         line.usefulMillis += ran;
@@ -129,48 +128,8 @@ public final class IdealTally extends Totals {
     }
 
     @Override
-    long eventCount() {
-        return facts;
-    }
-
-    @Override
-    long gangsPlaced() {
-        return started;
-    }
-
-    @Override
-    long gangsConsidered() {
-        return started + stopped;
-    }
-
-    @Override
-    long preemptions() {
-        return stopped;
-    }
-
-    @Override
-    long migrations() {
-        return 0;
-    }
-
-    @Override
-    long requeues() {
-        return stopped;
-    }
-
-    @Override
-    long nodeLosses() {
-        return 0;
-    }
-
-    @Override
     long capacityMilli() {
         return capacityMilli;
-    }
-
-    @Override
-    long heldMilli() {
-        return heldMilli;
     }
 
     @Override

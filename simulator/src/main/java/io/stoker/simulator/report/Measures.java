@@ -58,17 +58,17 @@ public final class Measures {
 
     /// {@return gangs placed}
     public long placements() {
-        return tally.gangsPlaced();
+        return tally.gangsPlaced;
     }
 
     /// {@return gangs that scheduling cycles placed or refused}
     public long decisions() {
-        return tally.gangsConsidered();
+        return tally.gangsConsidered;
     }
 
     /// {@return committed facts}
     public long facts() {
-        return tally.eventCount();
+        return tally.eventCount;
     }
 
     /// With pools this is the mean over time, so that ratios are of the GPUs that were there.
@@ -87,7 +87,7 @@ public final class Measures {
         if (capacityMilli() == 0) {
             return OptionalDouble.empty();
         }
-        double held = snapshot ? tally.heldMilli() : areas.held() / areas.millis();
+        double held = snapshot ? tally.heldMilli : areas.held() / areas.millis();
         return OptionalDouble.of(held / capacityMilli());
     }
 
@@ -277,17 +277,17 @@ public final class Measures {
     }
 
     public long preemptions() {
-        return tally.preemptions();
+        return tally.preemptions;
     }
 
     /// {@return gangs that were moved so that another found a place}
     public long migrations() {
-        return tally.migrations();
+        return tally.migrations;
     }
 
     /// {@return returns to the queue, whatever the cause}
     public long restarts() {
-        return tally.requeues();
+        return tally.requeues;
     }
 
     /// {@return workers that were replaced or moved while their gang kept running; empty when no
@@ -329,7 +329,7 @@ public final class Measures {
     }
 
     public long nodeLosses() {
-        return tally.nodeLosses();
+        return tally.nodeLosses;
     }
 
     /// {@return time in which nodes were lost, of the time of all nodes; of the whole run}

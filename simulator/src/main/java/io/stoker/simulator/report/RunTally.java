@@ -42,18 +42,9 @@ public final class RunTally extends Totals implements Observer {
     private final Map<Long, Integer> arrays = new LinkedHashMap<>();
     private final List<JobLine> inOrder = new ArrayList<>();
 
-    private long eventCount;
-    private long gangsPlaced;
-    private long gangsConsidered;
-    private long preemptions;
-    private long migrations;
-    private long requeues;
-
-    private long nodeLosses;
     private int pendingJobs;
     private int runningJobs;
 
-    private long heldMilli;
     private long runningMilli;
     private long lastChangeAt;
     private long endAt;
@@ -493,41 +484,6 @@ public final class RunTally extends Totals implements Observer {
     }
 
     @Override
-    long eventCount() {
-        return eventCount;
-    }
-
-    @Override
-    long gangsPlaced() {
-        return gangsPlaced;
-    }
-
-    @Override
-    long gangsConsidered() {
-        return gangsConsidered;
-    }
-
-    @Override
-    long preemptions() {
-        return preemptions;
-    }
-
-    @Override
-    long migrations() {
-        return migrations;
-    }
-
-    @Override
-    long requeues() {
-        return requeues;
-    }
-
-    @Override
-    long nodeLosses() {
-        return nodeLosses;
-    }
-
-    @Override
     double nodeDownRatio() {
         return nodeTime.downRatio();
     }
@@ -535,11 +491,6 @@ public final class RunTally extends Totals implements Observer {
     @Override
     long capacityMilli() {
         return nodeTime.capacityMilli();
-    }
-
-    @Override
-    long heldMilli() {
-        return heldMilli;
     }
 
     @Override

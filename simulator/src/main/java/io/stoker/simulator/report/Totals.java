@@ -10,6 +10,25 @@ abstract class Totals {
     /// Jobs that were refused at submission, and have no line.
     int refused;
 
+    /// Committed facts.
+    long eventCount;
+
+    long gangsPlaced;
+
+    /// Gangs that were placed or refused.
+    long gangsConsidered;
+
+    long preemptions;
+
+    /// Gangs that were moved so that another found a place.
+    long migrations;
+
+    long requeues;
+    long nodeLosses;
+
+    /// Thousandths of GPUs held.
+    long heldMilli;
+
     /// {@return whether the run had nodes, which waste GPUs in fragments, draw power and cost
     /// money}
     abstract boolean hasNodes();
@@ -23,32 +42,12 @@ abstract class Totals {
 
     abstract long violationCount();
 
-    /// {@return committed facts}
-    abstract long eventCount();
-
-    abstract long gangsPlaced();
-
-    /// {@return gangs that were placed or refused}
-    abstract long gangsConsidered();
-
-    abstract long preemptions();
-
-    /// {@return gangs that were moved so that another found a place}
-    abstract long migrations();
-
-    abstract long requeues();
-
-    abstract long nodeLosses();
-
     /// {@return node time in which nodes were lost, of all node time; 0 without nodes}
     double nodeDownRatio() {
         return 0;
     }
 
     abstract long capacityMilli();
-
-    /// {@return thousandths of GPUs held at the end}
-    abstract long heldMilli();
 
     /// {@return what ratios are made of, over the part of the run that is measured}
     abstract Areas areas();

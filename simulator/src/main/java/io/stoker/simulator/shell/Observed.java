@@ -1,17 +1,48 @@
 package io.stoker.simulator.shell;
 
+import io.stoker.control.Input;
+import io.stoker.control.state.ClusterState;
 import io.stoker.model.GpuPower;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.NodeCondition;
 import io.stoker.model.NodeSpec;
 import io.stoker.simulator.fleet.GpuReading;
+import io.stoker.simulator.fleet.SimulatedFleet;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /// Telemetry of a simulated node as placements see it: made up by the fleet's model of heat and
 /// power ([io.stoker.simulator.fleet.SimulatedFleet#telemetry]).
 final class Observed {
 
-    private Observed() {}
+    /// How often nodes' telemetry is read where the placement looks at it.
+    private static final long OBSERVE_MILLIS = 10_000;
+
+    private long observeNextAt;
+
+    /// Tells the brain what nodes measure, before it may plan. Looking changes nothing in the
+    /// fleet.
+    void report(
+            long now,
+            World world,
+            SimulatedFleet fleet,
+            ClusterState state,
+            Collection<Input> inbox) {
+        if (now < observeNextAt || !state.looksAtConditions()) {
+            return;
+        }
+        observeNextAt = now + OBSERVE_MILLIS;
+        for (int node = 0; node < world.nodes().size(); node++) {
+            Optional<Integer> id = state.nodeId(world.nodes().get(node).name());
+            if (id.isPresent()) {
+                NodeCondition seen = of(world.nodes().get(node), fleet.telemetry(id.get()));
+                if (!seen.equals(state.free().condition(id.get()))) {
+                    inbox.add(new Input.Observed(id.get(), seen));
+                }
+            }
+        }
+    }
 
     /// {@return the hottest GPU, and means of the rest; unknown when no GPU tells anything}
     static NodeCondition of(NodeSpec node, List<GpuReading> readings) {

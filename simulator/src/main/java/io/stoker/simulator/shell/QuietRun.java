@@ -7,6 +7,7 @@ import io.stoker.model.ReservationImage;
 import io.stoker.model.StateImage;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.queue.Reasons;
+import io.stoker.simulator.fleet.SimulatedFleet;
 import io.stoker.simulator.fleet.Timers;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,14 @@ final class QuietRun {
 
     /// The same while jobs without an end are running.
     private static final long MAX_ENDLESS_MILLIS = 86_400_000L;
+
+    /// How long nothing may happen to any job before a run with endless or hopeless jobs is over:
+    /// longer than any backoff.
+    private static final long QUIET_MILLIS = 3_600_000;
+
+    /// The same when nothing is under way that could change anything: a few of the brain's slow
+    /// ticks.
+    private static final long SETTLED_MILLIS = 60_000;
 
     private final World world;
     private @Nullable Reasons reasons;
@@ -57,6 +66,22 @@ final class QuietRun {
         return Math.max(
                 Math.max(awaitedAt, workedAt),
                 Math.max(live.lastJobEventAt(), live.latestBeginAt()));
+    }
+
+    /// {@return how long nothing may happen before the run is over}
+    long limitMillis(ClusterState state, SimulatedFleet fleet, LiveJobs live, long nextAt) {
+        boolean settled =
+                fleet.nodesAway() == 0
+                        && world.pools().isEmpty()
+                        && !world.fleet().failures().active()
+                        && live.paused() == 0
+                        && nextAt > live.latestDeadline();
+        long budgets = state.scheduling().longestWindowWaitedFor();
+        return (settled ? SETTLED_MILLIS : QUIET_MILLIS)
+                + budgets
+                + world.pools().stream()
+                        .mapToLong(pool -> pool.spec().times().bootTimeoutMillis())
+                        .sum();
     }
 
     void stalled(long untilAt) {

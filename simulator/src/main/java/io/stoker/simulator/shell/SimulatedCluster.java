@@ -9,7 +9,6 @@ import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Forks;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
-import io.stoker.model.NodeCondition;
 import io.stoker.model.PoolEvent;
 import io.stoker.model.StateImage;
 import io.stoker.simulator.engine.EventQueue;
@@ -60,18 +59,7 @@ public final class SimulatedCluster {
     /// A request id is the fleet's token plus this; 0 means that nobody waits.
     private static final long FIRST_REQUEST = 1;
 
-    /// How long nothing may happen to any job before a run with endless or hopeless jobs is over:
-    /// longer than any backoff.
-    private static final long QUIET_MILLIS = 3_600_000;
-
-    /// The same when nothing is under way that could change anything: a few of the brain's slow
-    /// ticks.
-    private static final long SETTLED_MILLIS = 60_000;
-
     private static final long CALLER_REQUEST = Long.MAX_VALUE - 9;
-
-    /// How often nodes' telemetry is read where the placement looks at it.
-    private static final long OBSERVE_MILLIS = 10_000;
 
     /// How often nodes report their findings, unless the health policy is off.
     private static final long FINDINGS_MILLIS = 1_800_000;
@@ -96,7 +84,7 @@ public final class SimulatedCluster {
     private long steps;
     private int nextArrival;
     private boolean horizonReached;
-    private long observeNextAt;
+    private final Observed observed = new Observed();
     private final Wakes wakes = new Wakes();
     private final LookAhead ahead = new LookAhead();
 
@@ -399,19 +387,7 @@ public final class SimulatedCluster {
         if (!proposals.isEmpty()) {
             return false;
         }
-        boolean settled =
-                fleet.nodesAway() == 0
-                        && pools.isEmpty()
-                        && !world.fleet().failures().active()
-                        && live.paused() == 0
-                        && nextAt() > live.latestDeadline();
-        long budgets = brain.state().scheduling().longestWindowWaitedFor();
-        long quiet =
-                (settled ? SETTLED_MILLIS : QUIET_MILLIS)
-                        + budgets
-                        + world.pools().stream()
-                                .mapToLong(pool -> pool.spec().times().bootTimeoutMillis())
-                                .sum();
+        long quiet = quietRun.limitMillis(state(), fleet, live, nextAt());
         // Where nothing is left to happen, time passes until the horizon.
         long next = Math.min(nextAt(), horizonAt());
         long since = quietRun.quietSince(live);
@@ -484,27 +460,8 @@ public final class SimulatedCluster {
     }
 
     private void wake() {
-        observe();
+        observed.report(now, world, fleet, state(), inbox);
         inbox.add(new Input.Wake());
-    }
-
-    /// Tells the brain what nodes measure, before it may plan. Looking changes nothing in the
-    /// fleet.
-    private void observe() {
-        if (now < observeNextAt || !brain.state().looksAtConditions()) {
-            return;
-        }
-        observeNextAt = now + OBSERVE_MILLIS;
-        for (int node = 0; node < world.nodes().size(); node++) {
-            Optional<Integer> id = brain.state().nodeId(world.nodes().get(node).name());
-            if (id.isPresent()) {
-                NodeCondition seen =
-                        Observed.of(world.nodes().get(node), fleet.telemetry(id.get()));
-                if (!seen.equals(brain.state().free().condition(id.get()))) {
-                    inbox.add(new Input.Observed(id.get(), seen));
-                }
-            }
-        }
     }
 
     private void commit(Effect.Propose propose) {
