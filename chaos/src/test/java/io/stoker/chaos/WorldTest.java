@@ -2,6 +2,7 @@ package io.stoker.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.model.FeatureLevel;
 import io.stoker.testing.Large;
 import io.stoker.testing.SeededRange;
 import java.util.ArrayList;
@@ -9,6 +10,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WorldTest {
 
@@ -84,5 +87,21 @@ class WorldTest {
 
         assertThat(Shrinking.of(broken, World.run(broken)).happenings())
                 .containsExactly(impossible);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"11, 2", "24, 7", "37, 14", "102, 15"})
+    void runsJobsBeforeAndAfterAnUpgrade(long seed, int level) {
+        var events = new StringBuilder();
+        Verdict verdict = World.run(Trial.of(seed), events::append);
+
+        assertThat(verdict.violation()).isEmpty();
+        String raised = "FeatureLevelRaised[level=%d]";
+        assertThat(events)
+                .containsSubsequence(
+                        raised.formatted(level),
+                        "GangPlaced",
+                        raised.formatted(FeatureLevel.NEWEST),
+                        "GangPlaced");
     }
 }

@@ -5,11 +5,11 @@ import io.stoker.chaos.Verdict;
 import io.stoker.chaos.World;
 import io.stoker.chaos.feature.FeatureTrial;
 import io.stoker.chaos.script.ScriptDraw;
+import io.stoker.model.edge.Sha256;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -97,15 +97,11 @@ public final class Campaign {
     }
 
     private static String digest(SortedMap<Long, Verdict> verdicts) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            verdicts.forEach((seed, verdict) -> {
-                String line = seed + " " + verdict + "\n";
-                digest.update(line.getBytes(StandardCharsets.UTF_8));
-            });
-            return HexFormat.of().formatHex(digest.digest());
-        } catch (NoSuchAlgorithmException everyJdkHasIt) {
-            throw new IllegalStateException(everyJdkHasIt);
-        }
+        MessageDigest digest = Sha256.newDigest();
+        verdicts.forEach((seed, verdict) -> {
+            String line = seed + " " + verdict + "\n";
+            digest.update(line.getBytes(StandardCharsets.UTF_8));
+        });
+        return HexFormat.of().formatHex(digest.digest());
     }
 }

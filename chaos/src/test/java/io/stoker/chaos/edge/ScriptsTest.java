@@ -112,6 +112,17 @@ class ScriptsTest {
     }
 
     @Test
+    void aNewerStepTakesEffectOnlyAfterTheUpgrade() {
+        String change = "#> 20 set QUEUE default 1 weight=2";
+
+        assertThat(run(List.of(CLUSTER, change, "#> 30 upgrade-from 15")).commands())
+                .contains("RaiseFeatureLevel")
+                .doesNotContain("ChangeSettings");
+        assertThat(run(List.of(CLUSTER, change, "#> 10 upgrade-from 15")).commands())
+                .contains("ChangeSettings");
+    }
+
+    @Test
     void shrinkingDropsLinesAndKeysThatDoNotMatter() {
         String endless = "#> 5 submit b workload: {executor: compute, forever: 1}";
         List<String> script =
@@ -130,6 +141,7 @@ class ScriptsTest {
                 "#> soon failover",
                 "#> 1 dance a",
                 "#> 1 hold a",
+                "#> 1 upgrade-from 3",
                 "#> 1 submit a gpus: many",
                 "#> 1 policy fifo best-fit off off off true",
                 "reservations: [{name: r, duration: 1h, nodes: [nobody]}]"
