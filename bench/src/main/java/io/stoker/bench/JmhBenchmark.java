@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.openjdk.jmh.results.RunResult;
@@ -80,14 +79,7 @@ final class JmhBenchmark implements Benchmark {
         }
         double wall = (System.nanoTime() - start) / 1e9;
         cpu = LiveCluster.ownCpuSeconds() - cpu;
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
-                rows.size() / wall,
-                wall,
-                cpu,
-                OptionalDouble.empty(),
-                rows);
+        return result(parameters, rows.size() / wall, wall, cpu, rows);
     }
 
     private static SortedMap<String, String> parameters(RunResult result) {

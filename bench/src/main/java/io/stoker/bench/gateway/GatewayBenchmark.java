@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -110,13 +109,11 @@ public final class GatewayBenchmark implements Benchmark {
             killed(rig, gateway, 0, parameters.whole("perSecond"), rows);
             killed(rig, gateway, 2, parameters.whole("perSecond"), rows);
             affinity(rows);
-            return new BenchResult(
-                    name(),
-                    parameters.asMap(),
+            return result(
+                    parameters,
                     cost.samples.size() / cost.cpuSeconds,
                     parameters.whole("rounds") * ROUND_MILLIS / 1e3,
                     cost.cpuSeconds,
-                    OptionalDouble.empty(),
                     rows);
         }
     }

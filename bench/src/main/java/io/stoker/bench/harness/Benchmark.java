@@ -1,6 +1,9 @@
 package io.stoker.bench.harness;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.SortedMap;
 
 /// One repeatable measurement.
@@ -19,4 +22,21 @@ public interface Benchmark {
     ///
     /// @param parameters a value for each of [#defaults]
     BenchResult run(Parameters parameters) throws IOException, InterruptedException;
+
+    /// {@return the result of a run that measured no growth}
+    default BenchResult result(
+            Parameters parameters,
+            double ratePerCpuSecond,
+            double wallSeconds,
+            double cpuSeconds,
+            List<Map<String, Object>> rows) {
+        return new BenchResult(
+                name(),
+                parameters.asMap(),
+                ratePerCpuSecond,
+                wallSeconds,
+                cpuSeconds,
+                OptionalDouble.empty(),
+                rows);
+    }
 }

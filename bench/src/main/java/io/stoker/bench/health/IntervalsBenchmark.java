@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -93,14 +92,8 @@ seed: %d
         }
         rows.add(row("mean", advisedMillis, fixedSum / seeds, advisedSum / seeds));
         double cpu = LiveCluster.ownCpuSeconds() - before;
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
-                (2 * seeds + 1) / cpu,
-                (System.nanoTime() - start) / 1e9,
-                cpu,
-                OptionalDouble.empty(),
-                rows);
+        return result(
+                parameters, (2 * seeds + 1) / cpu, (System.nanoTime() - start) / 1e9, cpu, rows);
     }
 
     private static Map<String, Object> row(

@@ -16,7 +16,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
@@ -94,14 +93,7 @@ public final class PredictBenchmark implements Benchmark {
                         all));
         rows.add(row("all", all, all));
         double cpu = LiveCluster.ownCpuSeconds() - before;
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
-                all.size() / cpu,
-                (System.nanoTime() - start) / 1e9,
-                cpu,
-                OptionalDouble.empty(),
-                rows);
+        return result(parameters, all.size() / cpu, (System.nanoTime() - start) / 1e9, cpu, rows);
     }
 
     private static List<Sample> samples(RecordedFailures trace, long now) {

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -105,13 +104,11 @@ seed: %d
             }
         }
         double cpu = LiveCluster.ownCpuSeconds() - before;
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
+        return result(
+                parameters,
                 cluster.steps() / cpu,
                 (System.nanoTime() - start) / 1e9,
                 cpu,
-                OptionalDouble.empty(),
                 rows(cluster.health(), watch));
     }
 

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -82,13 +81,11 @@ public final class HistoryBenchmark implements Benchmark {
             rows.add(LedgerCheck.run(stoker, parameters.whole("kills")));
         }
         double cpu = LiveCluster.ownCpuSeconds();
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
+        return result(
+                parameters,
                 parameters.whole("jobs") / cpu,
                 (System.nanoTime() - start) / 1e9,
                 cpu,
-                OptionalDouble.empty(),
                 rows);
     }
 

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -95,14 +94,7 @@ public final class KubernetesBenchmark implements Benchmark {
             }
         }
         double cpu = LiveCluster.ownCpuSeconds();
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
-                pods / cpu,
-                (System.nanoTime() - start) / 1e9,
-                cpu,
-                OptionalDouble.empty(),
-                rows);
+        return result(parameters, pods / cpu, (System.nanoTime() - start) / 1e9, cpu, rows);
     }
 
     private static List<Map<String, Object>> rates(Parameters parameters, Path scripts, int pods)

@@ -29,7 +29,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
@@ -81,13 +80,11 @@ public final class LearnedBenchmark implements Benchmark {
         }
         double micros = choiceMicros(learned);
         rows.add(BenchResult.row("workload", "one choice among 8", "micros", micros));
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
+        return result(
+                parameters,
                 1e6 / micros,
                 (System.nanoTime() - startedNanos) / 1e9,
                 LiveCluster.ownCpuSeconds() - cpuBefore,
-                OptionalDouble.empty(),
                 rows);
     }
 

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -126,13 +125,11 @@ public final class BackfillPassBenchmark implements Benchmark {
                         median / reserved,
                         "coldPassCpuMillis",
                         millis.getFirst());
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
+        return result(
+                parameters,
                 1e3 * reserved / median,
                 wall,
                 warm.stream().mapToDouble(Double::doubleValue).sum() / 1e3,
-                OptionalDouble.empty(),
                 List.of(row));
     }
 

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -144,13 +143,11 @@ public final class BigGangBenchmark implements Benchmark {
             submitUntil(() -> nodes.told.size() >= workers, link, answers);
             Distribution millis =
                     Distribution.of(answers.stream().mapToDouble(one -> one).toArray());
-            return new BenchResult(
-                    name(),
-                    parameters.asMap(),
+            return result(
+                    parameters,
                     workers / cpu,
                     wall,
                     cpu,
-                    OptionalDouble.empty(),
                     List.of(
                             BenchResult.row(
                                     "startCpuSeconds",

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -62,14 +61,7 @@ public final class EndedJobsBenchmark implements Benchmark {
                                 diskMib(cluster, "data")));
             }
             double cpu = cluster.cpuSeconds();
-            return new BenchResult(
-                    name(),
-                    parameters.asMap(),
-                    jobs / cpu,
-                    (System.nanoTime() - start) / 1e9,
-                    cpu,
-                    OptionalDouble.empty(),
-                    rows);
+            return result(parameters, jobs / cpu, (System.nanoTime() - start) / 1e9, cpu, rows);
         }
     }
 

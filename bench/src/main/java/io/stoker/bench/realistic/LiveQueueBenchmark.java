@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -274,14 +273,7 @@ public final class LiveQueueBenchmark implements Benchmark {
                         cpu / wall,
                         "liveHeapMib",
                         cluster.liveHeapMib());
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
-                millis.length / cpu,
-                wall,
-                cpu,
-                OptionalDouble.empty(),
-                List.of(row));
+        return result(parameters, millis.length / cpu, wall, cpu, List.of(row));
     }
 
     private static JsonNode summary(LiveCluster cluster) throws IOException {

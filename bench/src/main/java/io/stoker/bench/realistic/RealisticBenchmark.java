@@ -135,13 +135,11 @@ public final class RealisticBenchmark implements Benchmark {
     private BenchResult result(
             Parameters parameters, List<Run> runs, List<Map<String, Object>> rows) {
         double cpu = runs.stream().mapToDouble(Run::cpuSeconds).sum();
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
+        return result(
+                parameters,
                 runs.stream().mapToLong(Run::completed).sum() / cpu,
                 runs.stream().mapToDouble(Run::wallSeconds).sum(),
                 cpu,
-                OptionalDouble.empty(),
                 rows);
     }
 

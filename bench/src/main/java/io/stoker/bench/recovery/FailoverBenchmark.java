@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -128,13 +127,11 @@ public final class FailoverBenchmark implements Benchmark {
                 run(parameters, Optional.empty(), found);
             }
         }
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
+        return result(
+                parameters,
                 found.acknowledged / found.cpuSeconds,
                 found.wallSeconds,
                 found.cpuSeconds,
-                OptionalDouble.empty(),
                 found.rows());
     }
 

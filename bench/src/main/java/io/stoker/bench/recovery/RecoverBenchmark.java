@@ -16,7 +16,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -103,16 +102,14 @@ public final class RecoverBenchmark implements Benchmark {
             List<Map<String, Object>> rows,
             int rounds) {
         double cpu = cluster.cpuSeconds();
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
+        return result(
+                parameters,
                 rounds / cpu,
                 rows.stream()
                         .mapToDouble(row -> (double) Objects.requireNonNull(row.get("sum")))
                         .max()
                         .orElse(0),
                 cpu,
-                OptionalDouble.empty(),
                 rows);
     }
 

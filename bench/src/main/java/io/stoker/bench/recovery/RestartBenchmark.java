@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -81,14 +80,7 @@ public final class RestartBenchmark implements Benchmark {
                             Distribution.of(seconds).p50(),
                             "jobs",
                             queued + 1));
-            return new BenchResult(
-                    name(),
-                    parameters.asMap(),
-                    rounds / cpu,
-                    Arrays.stream(seconds).sum(),
-                    cpu,
-                    OptionalDouble.empty(),
-                    rows);
+            return result(parameters, rounds / cpu, Arrays.stream(seconds).sum(), cpu, rows);
         }
     }
 
@@ -114,14 +106,7 @@ public final class RestartBenchmark implements Benchmark {
                                 "jobs", jobs));
             }
         }
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
-                rows.size() / cpu,
-                wall,
-                cpu,
-                OptionalDouble.empty(),
-                rows);
+        return result(parameters, rows.size() / cpu, wall, cpu, rows);
     }
 
     /// {@return the state of a cluster with so many jobs, the last of which nobody has looked at}

@@ -18,7 +18,6 @@ import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.List;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -72,13 +71,11 @@ public final class DefragmentBenchmark implements Benchmark {
             }
         }
         double millis = 1e3 * span.cpuSeconds() / rounds;
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
+        return result(
+                parameters,
                 rounds / span.cpuSeconds(),
                 span.wallSeconds(),
                 span.cpuSeconds(),
-                OptionalDouble.empty(),
                 List.of(BenchResult.row("moved", moved, "millisPerCycle", millis)));
     }
 

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -94,8 +93,7 @@ public final class FgdBenchmark implements Benchmark {
         }
         double wall = (System.nanoTime() - start) / 1e9;
         double cpu = LiveCluster.ownCpuSeconds() - cpuBefore;
-        return new BenchResult(
-                name(), parameters.asMap(), pods / cpu, wall, cpu, OptionalDouble.empty(), rows);
+        return result(parameters, pods / cpu, wall, cpu, rows);
     }
 
     private static Map<String, Object> row(

@@ -12,7 +12,6 @@ import io.stoker.model.Realm;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WorkerRequest;
 import java.util.List;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -85,13 +84,11 @@ public final class GangBenchmark implements Benchmark {
             cluster.truncate();
         }
         double rate = rounds * gangs / span.cpuSeconds();
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
+        return result(
+                parameters,
                 rate,
                 span.wallSeconds(),
                 span.cpuSeconds(),
-                OptionalDouble.empty(),
                 List.of(BenchResult.row("gangs", rounds * gangs, "millisPerGang", 1e3 / rate)));
     }
 }

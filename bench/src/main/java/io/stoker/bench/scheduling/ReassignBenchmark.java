@@ -14,7 +14,6 @@ import io.stoker.model.WorkerRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -90,13 +89,11 @@ public final class ReassignBenchmark implements Benchmark {
                             "movedRanks",
                             moved));
         }
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
+        return result(
+                parameters,
                 rounds / span.cpuSeconds(),
                 span.wallSeconds(),
                 span.cpuSeconds(),
-                OptionalDouble.empty(),
                 rows);
     }
 

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -101,13 +100,11 @@ public final class ReplaceBenchmark implements Benchmark {
         }
         Arrays.sort(wallMillis);
         Arrays.sort(cpuMillis);
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
+        return result(
+                parameters,
                 rounds / span.cpuSeconds(),
                 span.wallSeconds(),
                 span.cpuSeconds(),
-                OptionalDouble.empty(),
                 List.of(row("wallMillis", wallMillis), row("cpuMillis", cpuMillis)));
     }
 

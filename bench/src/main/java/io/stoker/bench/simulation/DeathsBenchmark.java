@@ -9,7 +9,6 @@ import io.stoker.bench.rig.MemoryCluster;
 import io.stoker.model.Draws;
 import io.stoker.model.PolicySpec;
 import java.util.List;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -83,13 +82,11 @@ public final class DeathsBenchmark implements Benchmark {
             cluster.truncate();
         }
         double cpu = LiveCluster.ownCpuSeconds() - before;
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
+        return result(
+                parameters,
                 heard / cpu,
                 (System.nanoTime() - start) / 1e9,
                 cpu,
-                OptionalDouble.empty(),
                 List.of(
                         BenchResult.row(
                                 "heartbeats",

@@ -22,7 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -113,8 +112,7 @@ public final class EstimateBenchmark implements Benchmark {
                             "cpuSeconds",
                             used));
         }
-        return new BenchResult(
-                name(), parameters.asMap(), starts / cpu, wall, cpu, OptionalDouble.empty(), rows);
+        return result(parameters, starts / cpu, wall, cpu, rows);
     }
 
     private static Experiment experiment(Parameters parameters, String declares) {

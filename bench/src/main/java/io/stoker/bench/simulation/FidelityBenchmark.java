@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
@@ -97,14 +96,7 @@ public final class FidelityBenchmark implements Benchmark {
         rows.add(BenchResult.row("measure", "largest difference", "differencePercent", worst));
         double seconds = (System.nanoTime() - start) / 1e9;
         double used = LiveCluster.ownCpuSeconds() - cpu;
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
-                jobs / used,
-                seconds,
-                used,
-                OptionalDouble.empty(),
-                rows);
+        return result(parameters, jobs / used, seconds, used, rows);
     }
 
     private static double row(

@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -73,14 +72,7 @@ public final class WhatIfBenchmark implements Benchmark {
         measured("order=sjf", () -> whatIf.with(List.of(sjf), asItIs.runs()), rows);
         double wall = (System.nanoTime() - begin) / 1e9;
         double cpu = LiveCluster.ownCpuSeconds() - before;
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
-                2.0 * asItIs.runs() * jobs / cpu,
-                wall,
-                cpu,
-                OptionalDouble.empty(),
-                rows);
+        return result(parameters, 2.0 * asItIs.runs() * jobs / cpu, wall, cpu, rows);
     }
 
     private static Surroundings machines(String profile) {

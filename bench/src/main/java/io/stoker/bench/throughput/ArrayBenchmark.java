@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -61,8 +60,7 @@ public final class ArrayBenchmark implements Benchmark {
         int rounds = parameters.whole("rounds");
         List<Map<String, Object>> rows = new ArrayList<>(memory(tasks, parameters.whole("jobs")));
         if (rounds == 0) {
-            return new BenchResult(
-                    name(), parameters.asMap(), 0, 0, 0, OptionalDouble.empty(), rows);
+            return result(parameters, 0, 0, 0, rows);
         }
         try (LiveCluster cluster = LiveCluster.start(parameters.text("stoker"), 1);
                 HttpLink link = cluster.connect()) {
@@ -79,14 +77,7 @@ public final class ArrayBenchmark implements Benchmark {
                             "ackMillisP90", ack.p90(),
                             "ackMillisMax", Arrays.stream(millis).max().orElseThrow(),
                             "serverCpuMillis", 1e3 * serverCpu / rounds));
-            return new BenchResult(
-                    name(),
-                    parameters.asMap(),
-                    (double) rounds * tasks / serverCpu,
-                    wall,
-                    serverCpu,
-                    OptionalDouble.empty(),
-                    rows);
+            return result(parameters, (double) rounds * tasks / serverCpu, wall, serverCpu, rows);
         }
     }
 

@@ -19,7 +19,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -222,13 +221,11 @@ public final class CheckpointBenchmark implements Benchmark {
                             "mibPerCpuSecond",
                             cpu == 0 ? 0.0 : mib / cpu));
         }
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
+        return result(
+                parameters,
                 rate,
                 samples.stream().mapToDouble(Sample::seconds).sum(),
                 samples.stream().mapToDouble(Sample::cpuSeconds).sum(),
-                OptionalDouble.empty(),
                 rows);
     }
 }

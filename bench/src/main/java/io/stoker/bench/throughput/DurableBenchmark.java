@@ -11,7 +11,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -82,14 +81,7 @@ public final class DurableBenchmark implements Benchmark {
                                 1e6 * used / jobs));
             }
         }
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
-                (double) jobs * rows.size() / cpu,
-                wall,
-                cpu,
-                OptionalDouble.empty(),
-                rows);
+        return result(parameters, (double) jobs * rows.size() / cpu, wall, cpu, rows);
     }
 
     private static String body(int batch) {

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -96,14 +95,7 @@ public final class FleetBenchmark implements Benchmark {
             if (silent > 0) {
                 rows.add(silence(cluster, agents, silent, period, every));
             }
-            return new BenchResult(
-                    name(),
-                    parameters.asMap(),
-                    answered / cpu,
-                    wall,
-                    cpu,
-                    OptionalDouble.empty(),
-                    rows);
+            return result(parameters, answered / cpu, wall, cpu, rows);
         }
     }
 

@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -139,8 +138,7 @@ public final class JournalBenchmark implements Benchmark {
         } finally {
             LiveCluster.delete(folder);
         }
-        return new BenchResult(
-                name(), parameters.asMap(), rate, wall, cpu, OptionalDouble.empty(), rows);
+        return result(parameters, rate, wall, cpu, rows);
     }
 
     /// {@return how long each append took}

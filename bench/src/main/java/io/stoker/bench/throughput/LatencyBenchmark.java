@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -63,13 +62,11 @@ public final class LatencyBenchmark implements Benchmark {
             cpu = cluster.cpuSeconds() - cpu;
             long[] waits = waits(cluster, sentAt);
             Distribution wait = Distribution.of(Arrays.stream(waits).asDoubleStream().toArray());
-            return new BenchResult(
-                    name(),
-                    parameters.asMap(),
+            return result(
+                    parameters,
                     jobs / cpu,
                     wall,
                     cpu,
-                    OptionalDouble.empty(),
                     List.of(
                             BenchResult.row(
                                     "waitMillisP50", (long) wait.p50(),

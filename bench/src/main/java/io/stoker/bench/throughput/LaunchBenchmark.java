@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -125,13 +124,11 @@ public final class LaunchBenchmark implements Benchmark {
                             "agentToThis",
                             seconds / agent));
         }
-        return new BenchResult(
-                name(),
-                parameters.asMap(),
+        return result(
+                parameters,
                 perCpuSecond,
                 ways.getFirst().seconds().stream().mapToDouble(d -> d).sum(),
                 (long) processes * rounds / perCpuSecond,
-                OptionalDouble.empty(),
                 rows);
     }
 }

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -71,14 +70,7 @@ public final class SubmitBenchmark implements Benchmark {
                             "clientCpuSeconds", clientCpu,
                             "efficiency", millis / 1e3 * jobs / slots / wall,
                             "readySeconds", cluster.readySeconds()));
-            return new BenchResult(
-                    name(),
-                    parameters.asMap(),
-                    jobs / cpu,
-                    wall,
-                    cpu,
-                    OptionalDouble.empty(),
-                    rows);
+            return result(parameters, jobs / cpu, wall, cpu, rows);
         }
     }
 }

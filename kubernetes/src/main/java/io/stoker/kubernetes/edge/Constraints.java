@@ -94,4 +94,14 @@ final class Constraints {
                                     .formatted(operator));
         }
     }
+
+    /// {@return the terms of a pod's node selector and required node affinity}
+    static List<String> ofPod(JsonNode spec) {
+        List<String> terms = new ArrayList<>();
+        for (var label : spec.path("nodeSelector").properties()) {
+            terms.add(key(label.getKey()) + "=" + value(label.getValue().asText()));
+        }
+        terms.addAll(of(spec.path("affinity").path("nodeAffinity").path(FilterReader.REQUIRED)));
+        return terms;
+    }
 }

@@ -181,18 +181,7 @@ final class PodReader {
         List<String> selector = new ArrayList<>();
         String unsupported = "";
         try {
-            spec.path("nodeSelector")
-                    .properties()
-                    .forEach(one ->
-                            selector.add(
-                                    Constraints.key(one.getKey())
-                                            + "="
-                                            + Constraints.value(one.getValue().asText())));
-            selector.addAll(
-                    Constraints.of(
-                            spec.path("affinity")
-                                    .path("nodeAffinity")
-                                    .path(FilterReader.REQUIRED)));
+            selector.addAll(Constraints.ofPod(spec));
             if (!selector.isEmpty()) {
                 NodeSelector.parse(String.join(",", selector));
             }

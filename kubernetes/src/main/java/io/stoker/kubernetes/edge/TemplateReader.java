@@ -93,14 +93,7 @@ final class TemplateReader implements Watch.Listener<QueueTemplate> {
         try {
             check(namespace, spec);
             var selector = new ArrayList<>(List.of(NodeSelector.KUBERNETES));
-            spec.path("nodeSelector")
-                    .properties()
-                    .forEach(one ->
-                            selector.add(
-                                    Constraints.key(one.getKey())
-                                            + "="
-                                            + Constraints.value(one.getValue().asText())));
-            selector.addAll(Constraints.of(spec.at("/affinity/nodeAffinity/" + REQUIRED)));
+            selector.addAll(Constraints.ofPod(spec));
             return new QueueTemplate(
                     name,
                     queue,

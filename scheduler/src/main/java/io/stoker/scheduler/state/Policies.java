@@ -28,9 +28,6 @@ import java.util.function.Function;
 /// The names in a policy, and the one list of placements. Orders are listed in [OrderTable].
 public final class Policies {
 
-    /// More points an hour than this age no faster: keys must stay within 64 bits.
-    public static final int MOST_AGEING_PER_HOUR = OrderTable.MAX_AGEING_PER_HOUR;
-
     /// Whoever the order puts behind makes room.
     public static final String BY_ORDER = "order";
 

@@ -98,7 +98,7 @@ class RecordCopiesTest {
                 }
             }
         }
-        found.removeIf(method -> method.contains("/QueueRoutes."));
+
         return found;
     }
 

@@ -41,14 +41,7 @@ final class TraceText {
                         format,
                         Plural.of(profile.jobs(), "job"),
                         dates(profile));
-        Table numbers =
-                new Table(
-                        List.of(
-                                left(""),
-                                right("MEAN"),
-                                right("MEDIAN"),
-                                right("90%"),
-                                right("99%")));
+        Table numbers = distributionTable();
         numbers.row(row("GPUs per job", profile.gpus(), SimulateVerb::number));
         numbers.row(row("run time", profile.runSeconds(), TraceText::span));
         numbers.row(row("time between jobs", profile.gapSeconds(), TraceText::span));
@@ -144,14 +137,7 @@ final class TraceText {
         session.out()
                 .printf("%s  %s%n", session.ink().bold(name), String.join(", ", facts(requests)));
         double[] perSecond = requests.rates().stream().mapToDouble(Double::doubleValue).toArray();
-        Table numbers =
-                new Table(
-                        List.of(
-                                left(""),
-                                right("MEAN"),
-                                right("MEDIAN"),
-                                right("90%"),
-                                right("99%")));
+        Table numbers = distributionTable();
         numbers.row(row("requests per second", Distribution.of(perSecond), TraceText::number));
         requests.promptTokens()
                 .ifPresent(
@@ -201,5 +187,10 @@ final class TraceText {
             bars.append(BARS.charAt(tall));
         }
         return bars.toString();
+    }
+
+    private static Table distributionTable() {
+        return new Table(
+                List.of(left(""), right("MEAN"), right("MEDIAN"), right("90%"), right("99%")));
     }
 }

@@ -17,15 +17,7 @@ public final class StateJobs {
                 job.state().terminal() && job.spec().array().isEmpty()
                         ? RunTimeHistory.ranMillis(job)
                         : 0;
-        return ran == 0
-                ? Optional.empty()
-                : Optional.of(
-                        PlainRow.of(
-                                job.spec(),
-                                job.submittedAt(),
-                                job.releasedAt(),
-                                job.firstStartedAt(),
-                                ran));
+        return ran == 0 ? Optional.empty() : Optional.of(row(job, ran));
     }
 
     /// {@return the same, or an unfinished job with a drawn run time} Where nothing can be drawn, a
@@ -39,24 +31,18 @@ public final class StateJobs {
             long millis = draws.runMillis(job.id(), job.spec(), 0);
             if (millis != RunTimes.FOREVER) {
                 long limit = job.spec().time().limitMillis();
-                return Optional.of(
-                        PlainRow.of(
-                                job.spec(),
-                                job.submittedAt(),
-                                job.releasedAt(),
-                                job.firstStartedAt(),
-                                limit == 0 ? millis : Math.min(millis, limit)));
+                return Optional.of(row(job, limit == 0 ? millis : Math.min(millis, limit)));
             }
         }
         return row(job).or(() ->
                 job.liveAttempt()
                         .filter(live -> live.startedAt() != 0)
                         .map(live ->
-                                PlainRow.of(
-                                        job.spec(),
-                                        job.submittedAt(),
-                                        job.releasedAt(),
-                                        job.firstStartedAt(),
-                                        Math.max(1, job.keptMillis() + now - live.startedAt()))));
+                                row(job, Math.max(1, job.keptMillis() + now - live.startedAt()))));
+    }
+
+    private static PlainRow row(JobImage job, long runMillis) {
+        return PlainRow.of(
+                job.spec(), job.submittedAt(), job.releasedAt(), job.firstStartedAt(), runMillis);
     }
 }
