@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.ManagedChannel;
 import io.stoker.model.JobSpec;
 import io.stoker.protocol.proto.WorkerExited;
+import io.stoker.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An agent that is killed again and again while workers start, run and end.
+@Slow
 class AgentCrashLoopTest {
     private static final int CRASHES = 5;
     private static final int JOBS_EACH = 12;

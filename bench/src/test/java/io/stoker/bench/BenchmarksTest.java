@@ -9,6 +9,7 @@ import io.stoker.bench.harness.Parameters;
 import io.stoker.bench.harness.Sizes;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Terminal;
+import io.stoker.testing.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -90,6 +91,7 @@ class BenchmarksTest {
     }
 
     @Test
+    @Slow
     void fidelityRunsTheSameJobsLiveAndSimulated() throws Exception {
         BenchResult result = small("fidelity", "jobs=4", "jobsPerMinute=600", "jobSeconds=1");
 
@@ -151,6 +153,7 @@ class BenchmarksTest {
     }
 
     @Test
+    @Slow
     void launchRunsTheSameProcessesInThreeWays() throws Exception {
         BenchResult result = small("launch", "processes=3", "rounds=1");
 
@@ -245,6 +248,7 @@ class BenchmarksTest {
     }
 
     @Test
+    @Slow
     void microbenchmarksCompileAndFinish() throws Exception {
         BenchResult result = small("jmh", "forks=0", "warmups=0", "iterations=1", "millis=5");
 

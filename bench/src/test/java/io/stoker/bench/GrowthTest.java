@@ -2,6 +2,7 @@ package io.stoker.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.testing.Slow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// How the cost of a decision grows, counted in steps and not in time ([CountingLoader]), so the
 /// bounds hold on every machine.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Slow
 class GrowthTest {
 
     private final CountingLoader loader = new CountingLoader(getClass().getClassLoader());

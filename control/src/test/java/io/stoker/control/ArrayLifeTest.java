@@ -21,6 +21,7 @@ import io.stoker.model.Order;
 import io.stoker.model.Rejection;
 import io.stoker.model.RetryRules;
 import io.stoker.model.WorkerExit;
+import io.stoker.testing.Slow;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -330,6 +331,7 @@ class ArrayLifeTest {
     }
 
     @Test
+    @Slow
     void forgottenTasksStayCountedAndAStuckWorkerKeepsOnlyItsOwnJob() {
         t.joinReal("n", 8, 0);
         t.ask(new Command.RaiseFeatureLevel(t.now, FeatureLevel.RULES));

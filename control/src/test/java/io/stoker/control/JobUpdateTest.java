@@ -26,6 +26,7 @@ import io.stoker.model.StopRules;
 import io.stoker.model.TimeRules;
 import io.stoker.model.UserCommand;
 import io.stoker.model.Workflow;
+import io.stoker.testing.Slow;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -210,6 +211,7 @@ class JobUpdateTest {
     }
 
     @Test
+    @Slow
     void oneUserLeavesSchedulesServicesAndTokensForOthers() {
         requireShare(this::schedule, 800);
         requireShare(this::service, 800);

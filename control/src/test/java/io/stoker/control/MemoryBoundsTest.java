@@ -16,6 +16,7 @@ import io.stoker.model.ForgottenJobs;
 import io.stoker.model.JobSpec;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.Workload;
+import io.stoker.testing.Slow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -149,6 +150,7 @@ class MemoryBoundsTest {
     }
 
     @Test
+    @Slow
     void manyKeysDisplaceThoseOfTheirUser() {
         raise();
         ClusterState state = t.state();

@@ -11,6 +11,7 @@ import io.stoker.model.JobState;
 import io.stoker.model.PodCommand;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.feature.PodJob;
+import io.stoker.testing.Slow;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -91,6 +92,7 @@ class PodPreemptionTest extends PodCluster {
     }
 
     @Test
+    @Slow
     void aGangOf256PinnedRolesPreempts() {
         t.checksInvariants = false;
         List<String> hosts = IntStream.range(0, 256).mapToObj(i -> "n" + i).toList();

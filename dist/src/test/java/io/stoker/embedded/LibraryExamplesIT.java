@@ -3,6 +3,7 @@ package io.stoker.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.stoker.testing.Slow;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,6 +49,7 @@ class LibraryExamplesIT {
     }
 
     @Test
+    @Slow
     void faultToleranceSavesMostOfTheLostWork() throws Exception {
         List<Double> lost =
                 Pattern.compile("(?:2 attempts|replace: .* 1 attempt), .* ([0-9.]+) of them lost")
@@ -63,12 +65,14 @@ class LibraryExamplesIT {
     }
 
     @Test
+    @Slow
     void optimisation() throws Exception {
         assertThat(run("Optimisation")).contains("choose 2048 GPUs");
     }
 
     /// 90 epochs of 1,281,167 images at 24.6e9 operations take 28 s, after a start of 30 s.
     @Test
+    @Slow
     void resnetOnImagenet() throws Exception {
         assertThat(run("Resiliency")).contains("(resnet50, simulated) is COMPLETED after 58s");
     }

@@ -17,6 +17,7 @@ import io.stoker.protocol.proto.CommandRecord;
 import io.stoker.protocol.proto.Pair;
 import io.stoker.testing.Seeded;
 import io.stoker.testing.Seeds;
+import io.stoker.testing.Slow;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -107,6 +108,7 @@ class CommandCodecTest {
 
     @Seeded
     @Test
+    @Slow
     void damagedBatchesGiveOneKindOfException() {
         Draws draws = Draws.stream(Seeds.of(8), "damage");
         int refused = 0;

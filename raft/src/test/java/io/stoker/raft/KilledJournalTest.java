@@ -6,6 +6,7 @@ import io.stoker.model.Command;
 import io.stoker.model.Draws;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.api.JournalConfig;
+import io.stoker.testing.Slow;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Kills a process that appends, again and again, and looks for what it had acknowledged.
 @Timeout(240)
+@Slow
 class KilledJournalTest {
 
     private static final int ROUNDS = Integer.getInteger("stoker.kill.rounds", 8);

@@ -12,6 +12,7 @@ import io.stoker.raft.api.Admission;
 import io.stoker.raft.api.JournalConfig;
 import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Members of two versions side by side. The later one is this program, told that it understands
 /// one level more.
 @Timeout(180)
+@Slow
 class RollingUpgradeTest {
 
     private static final int OLD = FeatureLevel.NEWEST;

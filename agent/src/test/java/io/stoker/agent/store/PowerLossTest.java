@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.store.chunk.ChunkSizes;
 import io.stoker.agent.store.disk.Disk;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The machine loses its power at many different moments while checkpoints are written and old ones
 /// deleted.
+@Slow
 class PowerLossTest {
     private static final StoreSettings TINY =
             new StoreSettings(

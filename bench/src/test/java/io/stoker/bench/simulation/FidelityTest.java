@@ -25,6 +25,7 @@ import io.stoker.simulator.report.Measures;
 import io.stoker.simulator.shell.Scenario;
 import io.stoker.simulator.shell.World;
 import io.stoker.simulator.workload.Arrivals;
+import io.stoker.testing.Slow;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The benchmark's jobs in the simulator, and under the live shell with a journal on disk. The
 /// shell's clock moves only while nothing is under way, so the machine's speed does not count.
+@Slow
 class FidelityTest implements Timers, FleetPort, Fleet {
     private static final long START_AT = 1_800_000_000_000L;
     private static final long TICK_MILLIS = 10;

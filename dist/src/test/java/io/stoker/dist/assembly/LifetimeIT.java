@@ -7,6 +7,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.dist.TestWaits;
 import io.stoker.dist.cluster.LiveProcess;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
+@Slow
 class LifetimeIT {
 
     /// Runs a verb, and asks for more than the heap once the daemon is up.

@@ -10,6 +10,7 @@ import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.trust.Doorkeeper;
+import io.stoker.testing.Slow;
 import io.stoker.trust.Authority;
 import io.stoker.trust.Credentials;
 import io.stoker.trust.Holder;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// New certificates, by the clock and by hand.
 @Timeout(60)
+@Slow
 class RenewalIT {
 
     @TempDir Path data;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.cli.config.Setting;
 import io.stoker.dist.Shell;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nobody depends on the address of the day of joining, and `doctor` names what does not answer.
+@Slow
 class AddressesIT {
     @TempDir private Path folder;
     private TlsLab lab;

@@ -11,6 +11,7 @@ import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A real controller and real agents, of which one carries the heartbeats of the others.
 @Timeout(240)
+@Slow
 class AggregatorIT {
 
     private static final String CARRIED = "stoker_heartbeats_total{way=\"aggregator\"}";

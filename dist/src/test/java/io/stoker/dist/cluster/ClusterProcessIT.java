@@ -19,6 +19,7 @@ import io.stoker.raft.api.JournalConfig;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.server.ControllerProcess;
 import io.stoker.server.shell.ShellConfig;
+import io.stoker.testing.Slow;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Whole controllers in this process: their first start, and what a follower passes on.
 @Timeout(120)
+@Slow
 class ClusterProcessIT {
     @TempDir private Path folder;
 

@@ -6,6 +6,7 @@ import io.stoker.client.wire.ServerClient;
 import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
 import io.stoker.spec.json.Json;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The charts' curves outlive their controller.
+@Slow
 class CurvesIT {
     private static final String FILE = "curves.json.gz";
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.stoker.dist.Shell;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.testing.Slow;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `stoker login` with the answers of RFC 8628 that the Keycloak of the suite `oidc` gives rarely
 /// or never.
+@Slow
 class DeviceLoginIT {
     private static final String PENDING = "400 {'error':'authorization_pending'}";
     private static final String FAILED = "500 {'error':'unknown_error'}";

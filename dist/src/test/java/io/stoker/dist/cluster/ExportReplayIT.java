@@ -8,6 +8,7 @@ import io.stoker.simulator.edge.experiment.Result;
 import io.stoker.simulator.edge.experiment.Simulation;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.report.JobRow;
+import io.stoker.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A live cluster's jobs, as a trace and as the input of a plan.
+@Slow
 class ExportReplayIT {
     @TempDir private Path folder;
 

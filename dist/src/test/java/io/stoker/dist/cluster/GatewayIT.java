@@ -13,6 +13,7 @@ import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.server.access.TokenText;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -176,6 +177,7 @@ class GatewayIT {
     }
 
     @Test
+    @Slow
     void theGatewayOfAFollowerReportsToTheLeaderAndNeedsItToRefuseAToken() throws Exception {
         String address = FreePorts.nextAddress();
         try (LiveProcess first = LiveProcess.start("controller", folder, "--name", "c1");

@@ -4,6 +4,7 @@ import static io.stoker.dist.cluster.ReleasedDataIT.output;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.dist.Shell;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Job 1 has completed. Job 2 is held, has a selector, and prints a file of its upload. The pool's
 /// node gpu-1 joined with 4 GPUs and was suspended. The schedule asks for more GPUs than exist.
 @Timeout(180)
+@Slow
 class LevelSevenDataIT {
     @TempDir private Path folder;
 

@@ -10,6 +10,7 @@ import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.testing.Slow;
 import io.stoker.testing.machine.NvmlStandIn;
 import io.stoker.testing.machine.TestMachine;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Agents with the packaged settings on whole test machines, and a real controller.
 @Timeout(480)
+@Slow
 class MachinesIT {
     @TempDir private Path folder;
     private final String agents = FreePorts.nextAddress();

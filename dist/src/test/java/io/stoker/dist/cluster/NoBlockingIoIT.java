@@ -3,6 +3,7 @@ package io.stoker.dist.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.cli.config.Setting;
+import io.stoker.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /// Records the I/O of the controller's threads on which leases depend: the brain's, with all its
 /// listeners, and those that acknowledge heartbeats.
 @Isolated
+@Slow
 class NoBlockingIoIT {
     private static final Pattern THREADS = Pattern.compile("stoker-brain|stoker-agents-\\d+");
 

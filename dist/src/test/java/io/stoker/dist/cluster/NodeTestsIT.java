@@ -11,6 +11,7 @@ import io.stoker.dist.assembly.AgentProcess;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Node tests and the topology file from the command line, with a controller and real agents.
+@Slow
 class NodeTestsIT {
     @TempDir private Path folder;
     private final Map<String, AgentProcess> agents = new TreeMap<>();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
+import io.stoker.testing.Slow;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Commands that wait, while their controller is killed and restarted.
 @Timeout(360)
+@Slow
 class ReconnectIT {
     @TempDir private Path folder;
 

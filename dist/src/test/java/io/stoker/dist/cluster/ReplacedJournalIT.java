@@ -12,6 +12,7 @@ import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
 import io.stoker.model.edge.FileTree;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// An agent keeps its directory while the controller gets a new, an older or a restored journal.
 @Timeout(480)
+@Slow
 class ReplacedJournalIT {
     @TempDir private Path folder;
     private Settings common;

@@ -6,6 +6,7 @@ import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A simulated run whose process is killed in its middle.
 @Timeout(360)
+@Slow
 class ResumeIT {
 
     private static final List<String> RUN =

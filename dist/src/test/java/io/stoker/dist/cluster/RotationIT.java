@@ -4,6 +4,7 @@ import static io.stoker.dist.cluster.TlsLab.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.dist.Shell;
+import io.stoker.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `stoker certs rotate` while a job runs.
+@Slow
 class RotationIT {
     @TempDir private Path folder;
     private TlsLab lab;

@@ -13,6 +13,7 @@ import io.stoker.dist.assembly.ClusterProcess;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -147,6 +148,7 @@ class WorkerReplacementIT {
     }
 
     @Test
+    @Slow
     void eachGroupCanHaveARendezvousOfItsOwn() throws IOException {
         Files.writeString(
                 folder.resolve("worker.sh"),
@@ -174,6 +176,7 @@ class WorkerReplacementIT {
     }
 
     @Test
+    @Slow
     void aGroupReturnsAndMovesAndARestartOfTheControllerChangesNothing() throws IOException {
         submit("workers: 4, output: first.out, retries: {scope: worker, group: 2}");
         Shell.Running follower = shell.start("logs", "1", "--rank", "0", "--follow");
@@ -217,6 +220,7 @@ class WorkerReplacementIT {
     }
 
     @Test
+    @Slow
     void aProgramThatReportsNoJoinsGetsACheckpointThatAnotherNodeSaved() throws IOException {
         Files.writeString(
                 folder.resolve("worker.sh"),
@@ -244,6 +248,7 @@ class WorkerReplacementIT {
     }
 
     @Test
+    @Slow
     void aReplacementThatAlwaysCrashesEndsTheAttempt() throws IOException {
         submit("workers: 2, retries: {scope: worker, max: 0, backoff: {first: 10ms}}");
         Files.createFile(folder.resolve("crash"));

@@ -11,6 +11,7 @@ import io.stoker.server.http.TestCluster;
 import io.stoker.server.http.TestServer;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
+import io.stoker.testing.Slow;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -56,6 +57,7 @@ class UserGroupsTest {
     }
 
     @Test
+    @Slow
     void aFailedWriteRefusesTheCallerAndIsNotCached() {
         try (TestServer server = new TestServer()) {
             TestCluster cluster = server.cluster;

@@ -21,6 +21,7 @@ import io.stoker.server.history.HistoryConfig;
 import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.port.ScriptCommands;
 import io.stoker.server.slurm.SlurmCommands;
+import io.stoker.testing.Slow;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HistoryApiTest {
 
     @Test
+    @Slow
     void oldJobsAreListedShownAndAwaited(@TempDir Path data) {
         TestCluster cluster =
                 new TestCluster(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.stoker.model.Realm;
 import io.stoker.server.http.TestServer.Got;
+import io.stoker.testing.Slow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -137,6 +138,7 @@ class ListingTest {
     }
 
     @Test
+    @Slow
     void countsALongListOnceAndStillFindsItsEnd() {
         String jobs =
                 IntStream.range(0, 1_000)

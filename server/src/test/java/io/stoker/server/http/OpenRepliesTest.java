@@ -9,6 +9,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.Realm;
 import io.stoker.model.edge.Duplex;
 import io.stoker.model.edge.Frames;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -85,6 +86,7 @@ class OpenRepliesTest {
     }
 
     @Test
+    @Slow
     void aLogDownloadIsAborted() throws IOException {
         cluster.join("n1", Realm.REAL, 1);
         cluster.untilRunning(door.submit(ada, "{\"run\":\"x\"}"));

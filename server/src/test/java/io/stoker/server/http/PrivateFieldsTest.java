@@ -20,6 +20,7 @@ import io.stoker.server.history.HistoryConfig;
 import io.stoker.server.http.pipeline.HttpConfig;
 import io.stoker.server.view.JobProgress;
 import io.stoker.server.view.NotifyRules;
+import io.stoker.testing.Slow;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -192,6 +193,7 @@ class PrivateFieldsTest {
 
     @Test
     @Timeout(240)
+    @Slow
     void onlyTheOwnerAndOperatorsSeePrivateFields() throws Exception {
         var others = new TreeMap<>(Map.of("nobody", "none"));
         for (AccessRole role : AccessRole.values()) {

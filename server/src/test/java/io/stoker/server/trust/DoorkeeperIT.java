@@ -22,6 +22,7 @@ import io.stoker.protocol.proto.MembersGrpc;
 import io.stoker.protocol.proto.Membership;
 import io.stoker.protocol.proto.RenewRequest;
 import io.stoker.server.TestWaits;
+import io.stoker.testing.Slow;
 import io.stoker.trust.Authority;
 import io.stoker.trust.Credentials;
 import io.stoker.trust.Holder;
@@ -227,6 +228,7 @@ class DoorkeeperIT {
     }
 
     @Test
+    @Slow
     void aControllerRenewsItsCertificateWhenThatIsDue() throws Exception {
         Credentials own = port("c1", QUICK).door().credentials();
         var first = own.certificate();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.protocol.proto.RevocationList;
 import io.stoker.testing.SeededRange;
+import io.stoker.testing.Slow;
 import io.stoker.trust.Authority;
 import io.stoker.trust.Credentials;
 import io.stoker.trust.Holder;
@@ -72,6 +73,7 @@ class RotationTest {
     /// In this run a controller that was away begins a second rotation, and a node's renewal is
     /// lost.
     @Test
+    @Slow
     void aCertificateOfAReplacedRotationAdmitsItsNode() throws Exception {
         locksNobodyOutAndFinishesWhenAllAreBack(1_048_938_011);
     }

@@ -16,6 +16,7 @@ import io.stoker.spec.json.TreeJson;
 import io.stoker.spec.json.YamlWriter;
 import io.stoker.testing.Seeded;
 import io.stoker.testing.Seeds;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -420,6 +421,7 @@ class ImportMeaningTest {
 
     @Seeded
     @Test
+    @Slow
     void damagedFilesGetMessagesOrWellFormedJobFiles() throws MalformedException {
         SplittableRandom random = new SplittableRandom(Seeds.of(19));
         List<String> files =

@@ -34,6 +34,7 @@ import io.stoker.rules.offenders.server.EndsProcess;
 import io.stoker.rules.offenders.server.IsProgram;
 import io.stoker.rules.offenders.server.RepeatsTask;
 import io.stoker.rules.offenders.server.WalksFolder;
+import io.stoker.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,15 +42,21 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+/// The imported classes fill much of the heap, so they must not meet the fuzz tests.
+@Isolated
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Slow
 class HouseRulesTest {
 
     private static final String ROOT = "io.stoker";
     private static final String OFFENDERS = "io.stoker.rules.offenders";
 
-    private static final JavaClasses CODE =
+    private final JavaClasses code =
             new ClassFileImporter()
                     .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                     .importPackages(ROOT);
@@ -194,7 +201,7 @@ class HouseRulesTest {
         boolean written = hasSources(Tidy.repository().resolve(module));
 
         assertThat(
-                        CODE.stream()
+                        code.stream()
                                 .anyMatch(type ->
                                         type.getPackageName().startsWith(ROOT + "." + module)))
                 .isEqualTo(written);
@@ -205,8 +212,8 @@ class HouseRulesTest {
     }
 
     /// Leaves out the entry point too: it lies in `dist`, under its released name.
-    private static JavaClasses withoutRules() {
-        return CODE.that(
+    private JavaClasses withoutRules() {
+        return code.that(
                 com.tngtech.archunit.base.DescribedPredicate.describe(
                         "are not rules",
                         (JavaClass type) ->

@@ -2,6 +2,7 @@ package io.stoker.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.testing.Slow;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -60,6 +61,7 @@ class MessageMatchingTest {
     private static final Set<String> FORMATS = Set.of("LegacyCodes.java", "FieldMessage.java");
 
     @Test
+    @Slow
     void noOtherCodeMatchesOnAMessage() {
         Path repository = Tidy.repository();
         var found = new TreeMap<String, List<String>>();

@@ -2,6 +2,7 @@ package io.stoker.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.testing.Slow;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ class TestIsolationTest {
     private static final Path TEST = Path.of("raft/src/test/java/SomeTest.java");
 
     @Test
+    @Slow
     void everyTestUsesTheAllocatorAndDefaultSignals() {
         Path repository = Tidy.repository();
         List<Tidy.Finding> findings =

@@ -2,6 +2,7 @@ package io.stoker.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ class TidyTest {
     private static final Path REPOSITORY = Tidy.repository();
 
     @Test
+    @Slow
     void everyFileIsTidy() {
         List<Tidy.Finding> findings =
                 Tidy.files(REPOSITORY).stream()

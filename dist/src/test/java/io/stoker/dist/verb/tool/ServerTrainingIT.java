@@ -6,6 +6,7 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Terminal;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
+import io.stoker.testing.Slow;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Slow
 class ServerTrainingIT {
     @Test
     void anotherUserCannotSubmitToTheClusterOfOptimize(@TempDir Path data) throws Exception {

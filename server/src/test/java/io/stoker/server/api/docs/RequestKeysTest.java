@@ -8,6 +8,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.Realm;
 import io.stoker.server.http.Route;
 import io.stoker.server.http.TestServer;
+import io.stoker.testing.Slow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ class RequestKeysTest {
     }
 
     @Test
+    @Slow
     void schemasHaveTheKeysOfTheDecoders() {
         server.cluster.join("1", Realm.REAL, 1);
         server.cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));

@@ -3,6 +3,7 @@ package io.stoker.rules.fuzz;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.stoker.testing.Slow;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +21,7 @@ class TrialTest {
     }
 
     @Test
+    @Slow
     void findsReadersThatBelieveASize() {
         Trial trial =
                 Trial.text(
@@ -27,7 +29,8 @@ class TrialTest {
                         text -> new byte[Math.clamp(Long.parseLong(text), 0, 300 << 20)],
                         NumberFormatException.class);
         // With little free heap the allocation fails, which is a finding too.
-assertThat(trial.run(1, 500, HONEST)).anyMatch(wrong -> wrong.contains("memory") || wrong.contains("OutOfMemoryError"));
+        assertThat(trial.run(1, 500, HONEST))
+                .anyMatch(wrong -> wrong.contains("memory") || wrong.contains("OutOfMemoryError"));
     }
 
     @Test
