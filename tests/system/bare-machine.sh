@@ -13,14 +13,17 @@ if [[ ${1:-} != hidden ]]; then
   exec unshare --mount "$PWD/tests/system/bare-machine.sh" hidden
 fi
 
+# shellcheck source=tests/system/fixture/waits.sh
+. tests/system/fixture/waits.sh
 work=$(mktemp -d)
 demo=
-trap '[[ -z $demo ]] || kill "$demo"; wait; rm -rf "$work"' EXIT
-fail() {
-  echo "bare-machine: $1"
-  cat "$work/out"
-  exit 1
+clean_up() {
+  [[ -z $demo ]] || kill "$demo"
+  wait
+  ! mountpoint -q "$work/jdk" || umount "$work/jdk"
+  rm -rf "$work"
 }
+on_exit clean_up
 chmod 755 "$work"
 mkdir "$work"/{home,path,jdk}
 git clone -q "file://$PWD" "$work/home/stoker"
@@ -29,7 +32,6 @@ find /usr/bin/ /bin/ -maxdepth 1 ! -type d ! -name 'java*' ! -name 'mvn*' ! -nam
 # A site may reach its packages through an authority of its own, which a downloaded JDK does not know.
 cp -L "$JAVA_HOME/lib/security/cacerts" "$work/cacerts"
 mount --bind "$JAVA_HOME" "$work/jdk"
-trap '[[ -z $demo ]] || kill "$demo"; wait; umount "$work/jdk"; rm -rf "$work"' EXIT
 for folder in /usr/lib/jvm /opt /usr/share/maven; do [[ ! -d $folder ]] || mount -t tmpfs none "$folder"; done
 mapfile -t network < <(env | grep -iE '^([a-z]*_proxy|ssl_cert_file|[a-z]*_ca_bundle|(conda|mamba)_ssl_verify)=')
 user=(setpriv --reuid 65534 --regid 65534 --clear-groups env -i -C "$work/home/stoker" "HOME=$work/home" "PATH=$work/path"
@@ -38,26 +40,24 @@ user=(setpriv --reuid 65534 --regid 65534 --clear-groups env -i -C "$work/home/s
 echo "-- no package manager: both commands print what to install"
 for command in "./stoker demo" ./verify; do
   # shellcheck disable=SC2086 # A command and its argument.
-  ! "${user[@]}" $command >"$work/out" 2>&1 || fail "$command succeeded without a JDK"
-  grep -q 'apt-get install openjdk-25' "$work/out" || fail "$command does not say what to install"
+  ! "${user[@]}" $command >"$work/command.out" 2>&1 || fail "$command succeeded without a JDK"
+  grep -q 'apt-get install openjdk-25' "$work/command.out" || fail "$command does not say what to install"
 done
 
 if command -v apt-get >/dev/null; then
   echo "-- a JDK and apt: Maven is unpacked"
   ln -s /usr/bin/apt-{get,cache} "$work/path"
-  "${user[@]}" "JAVA_HOME=$work/jdk" ./mvnw -q -N validate >"$work/out" 2>&1 || fail "the unpacked Maven does not run"
+  "${user[@]}" "JAVA_HOME=$work/jdk" ./mvnw -q -N validate >"$work/command.out" 2>&1 || fail "the unpacked Maven does not run"
   rm -r "$work/home/stoker/.toolchain"
 fi
 
 echo "-- micromamba: the demo starts"
 cp "$(command -v micromamba)" "$work/path"
-"${user[@]}" ./stoker demo --http 127.0.0.1:0 --agents 127.0.0.1:0 --raft 127.0.0.1:0 >"$work/out" 2>&1 &
+"${user[@]}" ./stoker demo --http 127.0.0.1:0 --agents 127.0.0.1:0 --raft 127.0.0.1:0 >"$work/command.out" 2>&1 &
 demo=$!
-until url=$(grep -om1 'http://127.0.0.1:[0-9]*' "$work/out"); do
-  kill -0 "$demo" 2>/dev/null || { demo= && fail "the demo ended"; }
-  ((SECONDS < 1200)) || fail "no demo after 20 minutes"
-  sleep 1
-done
+started_or_ended() { url=$(grep -om1 'http://127.0.0.1:[0-9]*' "$work/command.out") || ! kill -0 "$demo"; }
+patience=1200 await "the demo" started_or_ended
+[[ -n $url ]] || { demo= && fail "the demo ended"; }
 curl -fsS "$url/version" >/dev/null || fail "the demo does not answer"
-grep -q '\] model' "$work/out" || fail "the build showed no progress"
-cat "$work/out"
+grep -q '\] model' "$work/command.out" || fail "the build showed no progress"
+cat "$work/command.out"

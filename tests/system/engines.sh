@@ -16,22 +16,21 @@ isolate "$@"
 
 work=$(mktemp -d)
 bare_path=$work/bin:$PATH
-# shellcheck source=tests/system/package/cluster.sh
-. tests/system/package/cluster.sh
+# shellcheck source=tests/system/fixture/cluster.sh
+. tests/system/fixture/cluster.sh
 new_cluster engines
 environment+=(${JAVA_HOME:+"JAVA_HOME=$JAVA_HOME"})
 
 # Replicas outlive their agents on purpose. Each notes its process id.
 clean_up() {
   local file
-  kill "${pids[@]}" 2>/dev/null || true
-  wait
+  end_daemons
   for file in "$work"/replica-*.pid; do
     if grep -qsF "$programs" "/proc/$(cat "$file" 2>/dev/null)/cmdline"; then kill -KILL "$(cat "$file")" || true; fi
   done
   rm -rf "$work"
 }
-trap clean_up EXIT
+on_exit clean_up
 
 # stand_in COMMAND ENGINE SKIPPED_ARGUMENTS
 stand_in() {
@@ -46,10 +45,7 @@ stand_in text-generation-launcher tgi 0
 next_port
 controller_flags=(--gateway "127.0.0.1:$port")
 export GATEWAY=https://127.0.0.1:$port SSL_CERT_FILE=$cluster/controller/ca/ca.pem KEY
-start_controller
-start_agent n1 12
-start_agent n2 12
-await_both_nodes
+gpus=12 start_cluster
 
 call() { timeout 300 "$conda/bin/python" "$programs/clients.py" "$@"; }
 serve() { cli submit "examples/service/$1.yaml" --workdir "$work" --wait >"$cluster/submit.out" 2>&1 || fail "$(cli service show "$1")"; }

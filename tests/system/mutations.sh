@@ -1,7 +1,7 @@
 #!/bin/bash
 # PIT plants small faults in the agent's core and in the server's access checks. Each package's own tests must catch 85 %.
 # usage: tests/system/mutations.sh [agent|server [CLASS]]      the report is MODULE/target/pit/index.html
-# piece: agent 120s shared agent
+# piece: agent 300s shared agent
 # piece: server 400s shared server
 # covers: */agent/core/* */server/access/*
 set -euo pipefail
@@ -9,8 +9,8 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 case ${1:-} in
-  agent) package=io.stoker.agent.core ;;
-  server) package=io.stoker.server.access ;;
+  agent) target=io.stoker.agent.core ;;
+  server) target=io.stoker.server.access ;;
   '') "$suite_file" agent && exec "$suite_file" server || exit ;;
   *) echo "mutations: expected agent or server; found $1" >&2 && exit 2 ;;
 esac
@@ -30,6 +30,6 @@ options=(-ea -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1g --enable-native-acc
 IFS=,
 exec "$JAVA_HOME/bin/java" "${options[@]}" -cp "target/test-classes:target/classes:$(<target/test-classpath.txt):$(<"$pit")" \
   org.pitest.mutationtest.commandline.MutationCoverageReport \
-  --targetClasses "$package.${2:-}*" --targetTests "$package.*Test" --mutableCodePaths "$PWD/target/classes" \
+  --targetClasses "$target.${2:-}*" --targetTests "$target.*Test" --mutableCodePaths "$PWD/target/classes" \
   --sourceDirs src/main/java --reportDir target/pit --outputFormats HTML,CSV --verbosity NO_SPINNER \
   --threads 1 --jvmArgs "${options[*]}" --timeoutConst 10000 --mutationThreshold 85

@@ -21,17 +21,22 @@ if [[ ! -f $archive ]]; then
 fi
 isolate "$@"
 
-folder=$(mktemp -d)
-trap 'kill "${keycloak:-}" && wait; rm -rf "$folder"' EXIT
-tar -xzf "$archive" -C "$folder" --strip-components=1
-install -D tests/system/oidc/realm.json "$folder/data/import/realm.json"
+# shellcheck source=tests/system/fixture/waits.sh
+. tests/system/fixture/waits.sh
+work=$(mktemp -d)
+clean_up() {
+  kill "${keycloak:-}" && wait
+  rm -rf "$work"
+}
+on_exit clean_up
+tar -xzf "$archive" -C "$work" --strip-components=1
+install -D tests/system/oidc/realm.json "$work/data/import/realm.json"
 while port=$((20000 + RANDOM % 10000)); (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do :; done
-JAVA_OPTS='-Xmx768m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC' "$folder/bin/kc.sh" start-dev --import-realm --db=dev-mem \
-  --http-host=127.0.0.1 "--http-port=$port" >"$folder/log" 2>&1 &
+JAVA_OPTS='-Xmx768m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC' "$work/bin/kc.sh" start-dev --import-realm --db=dev-mem \
+  --http-host=127.0.0.1 "--http-port=$port" >"$work/keycloak.out" 2>&1 &
 keycloak=$!
 export STOKER_TEST_ISSUER=http://127.0.0.1:$port/realms/lab
-until curl -fsm 10 -o /dev/null "$STOKER_TEST_ISSUER"; do
-  if ! kill -0 "$keycloak" || ((SECONDS > 900)); then cat "$folder/log" && exit 1; fi
-  sleep 1
-done
+started_or_ended() { curl -fsm 10 -o /dev/null "$STOKER_TEST_ISSUER" || ! kill -0 "$keycloak"; }
+patience=900 await Keycloak started_or_ended
+kill -0 "$keycloak" || fail "Keycloak ended"
 .ci/junit dist "$@" KeycloakIT

@@ -13,17 +13,15 @@ isolate "$@"
 stoker=${STOKER:-$PWD/stoker} bare_path=$PATH outages=${OUTAGES:-6} seconds=${LONGEST:-12}
 unset STOKER_LEASE
 work=$(mktemp -d)
-# shellcheck source=tests/system/package/cluster.sh
-. tests/system/package/cluster.sh
+# shellcheck source=tests/system/fixture/cluster.sh
+. tests/system/fixture/cluster.sh
 
 clean_up() {
   touch "$work/stop"
-  kill -CONT "${pids[@]}" 2>/dev/null || true
-  kill "${pids[@]}" 2>/dev/null || true
-  wait
+  end_daemons
   rm -rf "$work"
 }
-trap clean_up EXIT
+on_exit clean_up
 
 # Each start of the job adds "PID NODE" to the file NAME; it ends once NAME.end or `stop` exists.
 submit() {

@@ -25,22 +25,20 @@ require jq
 isolate "$@"
 
 work=$(mktemp -d)
-cluster=$work
-# shellcheck source=tests/system/package/cluster.sh
-. tests/system/package/cluster.sh
+# shellcheck source=tests/system/fixture/cluster.sh
+. tests/system/fixture/cluster.sh
 clean_up() {
   if [[ -v pids[up] ]]; then "$stoker" jobs -o name 2>/dev/null | xargs -r "$stoker" cancel >/dev/null 2>&1 || true; fi
-  kill "${pids[@]}" 2>/dev/null || true
-  wait
+  end_daemons
   rm -rf "$work"
 }
-trap clean_up EXIT
+on_exit clean_up
 
 next_port && http=$port
 next_port && raft=$port
 next_port && agents=$port
 export STOKER_SERVER=http://127.0.0.1:$http PATH=$torch/bin:$work/bin:$PATH OMP_NUM_THREADS=1
-start_cluster() {
+start_single_node() {
   "$stoker" up --insecure-loopback --gpus 4 --data-dir "$work/data" --http "127.0.0.1:$http" \
     --raft "127.0.0.1:$raft" --agents "127.0.0.1:$agents" >"$work/up.out" 2>&1 &
   pids[up]=$!
@@ -146,7 +144,7 @@ submitit_map_array() {
 # These checks start a cluster of their own, with three agents.
 failover() {
   env -u STOKER_SERVER -u STOKER_LEASE STOKER_LAUNCHER="$stoker" PYTHONPATH="$programs/../../../python" \
-    python -u "$programs/${program:-failover.py}" "$@" || cluster=$PWD fail "worker replacement"
+    python -u "$programs/${program:-failover.py}" "$@" || fail "worker replacement"
 }
 rescue() { program=rescue.py failover "$@"; }
 failover_rescue() { rescue faults preemption spares straggler groups; }
@@ -163,7 +161,7 @@ failover_warm() { unit_tests 'test_warm*.py'; }
   lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
 for check; do
   echo "-- $check (at $SECONDS s)"
-  [[ $check = failover_* || -v pids[up] ]] || start_cluster
+  [[ $check = failover_* || -v pids[up] ]] || start_single_node
   mkdir "$work/$check"
   cd "$work/$check"
   "$check"

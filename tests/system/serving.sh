@@ -18,8 +18,8 @@ SECONDS=0
 
 work=$(mktemp -d)
 bare_path=$PATH
-# shellcheck source=tests/system/package/cluster.sh
-. tests/system/package/cluster.sh
+# shellcheck source=tests/system/fixture/cluster.sh
+. tests/system/fixture/cluster.sh
 new_cluster serving
 environment+=(${JAVA_HOME:+"JAVA_HOME=$JAVA_HOME"})
 
@@ -37,16 +37,13 @@ clean_up() {
   wait
   rm -rf "$work"
 }
-trap clean_up EXIT
+on_exit clean_up
 
 cp "${STOKER_TRACES:-}/tiny-model/tiny.gguf" "$work" 2>/dev/null || "$conda/bin/python" "$programs/tiny_model.py" "$work/tiny.gguf"
 
 next_port && gateway=127.0.0.1:$port
 controller_flags=(--gateway "$gateway")
-start_controller
-start_agent n1 2
-start_agent n2 2
-await_both_nodes
+gpus=2 start_cluster
 OPENAI_API_KEY=$(cli token create caller --role viewer 2>/dev/null | grep -o "stoker_[[:alnum:]_-]*" | sed -n 1p)
 export OPENAI_API_KEY OPENAI_BASE_URL=https://$gateway/v1 SSL_CERT_FILE=$cluster/controller/ca/ca.pem
 

@@ -6,7 +6,7 @@
 # piece: 0.3.0 180s shared c1322a97
 # piece: 0.2.0 120s shared fa66967b
 # piece: 0.1.0 120s shared c0a9fa77
-# covers: tests/system/package protocol */FeatureLevel.java */control/state/* *.sql
+# covers: tests/system/fixture tests/system/package protocol */FeatureLevel.java */control/state/* *.sql
 # needs: zip zip
 # needs: git git
 # needs: jq jq
@@ -126,9 +126,9 @@ previous_agents_obey_lost_after() {
   start_gang
   cluster_works
   kill -STOP "${pids[n1]}"
-  (await "the lease of n1 to expire" prints "waits for it another" cli why "$running") && sleep 10 && waited=yes
+  await "the lease of n1 to expire" prints "waits for it another" cli why "$running"
+  sleep 10
   kill -CONT "${pids[n1]}"
-  [[ -v waited ]] || exit 1
   cluster_works
   touch "$cluster/job/stop"
   await "the gang to complete in its first attempt" job_is "$running" "COMPLETED 1"

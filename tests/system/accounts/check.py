@@ -19,7 +19,8 @@ import cluster
 import lab
 import machines
 import researcher
-from cluster import TOP, api, output, refused, stoker, until
+from cluster import TOP, api, output, refused, stoker
+from fixture import free_port, keeping_failure, until
 
 SECRET = "ada-private-data"
 WAIT = f"while [ -d {TOP} ]; do sleep 0.2; done"
@@ -105,7 +106,7 @@ def account_on_one_node() -> None:
 
 
 def start_private_job() -> tuple[str, int]:
-    port = cluster.free_port()
+    port = free_port()
     write("ada", "data", SECRET)
     run = f"""if [ -n "$STOKER_RESUME_FROM" ]; then
           echo more >> $STOKER_RESUME_FROM/weights && touch $STOKER_CHECKPOINT_DIR/deep/new
@@ -129,7 +130,7 @@ def kept(job: str, node: str) -> bool:
 def other_user_is_refused(job: str, port: int) -> None:
     for words in (
         ("exec", job, "--", "id"),
-        ("port-forward", job, f"{cluster.free_port()}:{port}"),
+        ("port-forward", job, f"{free_port()}:{port}"),
         ("logs", job),
         ("cancel", job),
     ):
@@ -137,7 +138,7 @@ def other_user_is_refused(job: str, port: int) -> None:
 
 
 def own_port_is_forwarded(job: str, port: int) -> None:
-    local = cluster.free_port()
+    local = free_port()
 
     def served() -> bool:
         try:
@@ -296,11 +297,5 @@ def main() -> None:
     together(partial(checkpoint_moves, job))
 
 
-try:
+with keeping_failure(TOP, Path("/opt/stoker/current")):
     main()
-except AssertionError:
-    for log in TOP.glob("*.out"):
-        print(log.name, log.read_text()[-2000:], sep="\n")
-    for log in Path("/opt/stoker/current").glob("train.log"):
-        print(*(line for line in log.read_text().splitlines() if not line.startswith(("[", "Picked up"))), sep="\n")
-    raise

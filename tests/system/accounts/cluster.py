@@ -3,12 +3,9 @@
 import functools
 import json
 import os
-import socket
 import ssl
 import subprocess
-import time
 import urllib.request
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -16,12 +13,6 @@ STOKER = "/usr/local/bin/stoker"
 SERVER = "https://10.0.0.1:8000"
 TOP = Path(os.environ["TEST_HOST"])
 AUTHORITY = TOP / "head/ca/ca.pem"
-
-
-def free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return int(probe.getsockname()[1])
 
 
 def shell(text: str) -> None:
@@ -92,10 +83,3 @@ def api(path: str) -> Any:
     request = urllib.request.Request(f"{SERVER}/api/v1/{path}", headers={"Authorization": f"Bearer {admin_token()}"})
     with urllib.request.urlopen(request, timeout=30, context=ssl.create_default_context(cafile=AUTHORITY)) as reply:
         return json.load(reply)
-
-
-def until(what: str, condition: Callable[[], object]) -> None:
-    end = time.monotonic() + 60
-    while not condition():
-        assert time.monotonic() < end, f"timed out: {what}"
-        time.sleep(0.1)

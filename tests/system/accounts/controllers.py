@@ -11,7 +11,8 @@ from pathlib import Path
 import cluster
 import lab
 import machines
-from cluster import TOP, output, until
+from cluster import TOP, output
+from fixture import keeping_failure, until
 
 HEADS = ("head", "head2", "head3")
 CONFIG = "/etc/stoker/controller.yaml"
@@ -147,9 +148,5 @@ def main() -> None:
     assert len((TOP / "ada/pids").read_text().split()) == 1, "the job was started again"
 
 
-try:
+with keeping_failure(TOP):
     main()
-except AssertionError:
-    for out in TOP.glob("*.out"):
-        print(out.name, out.read_text()[-2000:], sep="\n")
-    raise

@@ -7,7 +7,8 @@ from pathlib import Path
 
 import cluster
 import machines
-from cluster import TOP, api, output, refused, until
+from cluster import TOP, api, output, refused
+from fixture import until
 
 PAGE = Path(__file__).parents[3] / "docs/operate/lab.md"
 INVITATION = "stoker-join-..."

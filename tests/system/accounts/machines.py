@@ -1,12 +1,11 @@
 """Empty machines on the test host, each with its own network, /etc, /opt and /var/lib. They share the home folders."""
 
 import re
-import signal
 import subprocess
-import time
 from pathlib import Path
 
 from cluster import TOP, shell
+from fixture import start_process, stop_process
 
 UIDS = {"ada": 42001, "bob": 42002, "cleo": 42003}
 ADDRESSES = {"head": "10.0.0.1", "n1": "10.0.0.11", "n2": "10.0.0.12"}
@@ -78,23 +77,9 @@ def start(machine: str, *flags: str) -> None:
         run(machine, f"install -d -o {user} /run/{keys['RuntimeDirectory']}")
     become = ["setpriv", f"--reuid={user}", f"--regid={user}", "--init-groups"]
     hardware = ["--gpus=4", f"--node-images={TOP}/images"] if kind == "agent" else []
-    with (TOP / f"{machine}.out").open("ab") as log:
-        daemons[machine] = subprocess.Popen(
-            [*entries[machine], *become, *keys["ExecStart"].split(), *hardware, *flags],
-            stdin=subprocess.DEVNULL,
-            stdout=log,
-            stderr=log,
-            cwd="/",
-            env=VARIABLES,
-        )
+    command = [*entries[machine], *become, *keys["ExecStart"].split(), *hardware, *flags]
+    daemons[machine] = start_process(TOP / f"{machine}.out", *command, cwd="/", env=VARIABLES)
 
 
 def stop(machine: str) -> None:
-    daemon = daemons.pop(machine)
-    daemon.terminate()
-    try:
-        daemon.wait(timeout=90)  # The default of systemd.
-    except subprocess.TimeoutExpired:
-        daemon.send_signal(signal.SIGQUIT)
-        time.sleep(5)  # For the JVM's thread dump.
-        raise AssertionError(f"{machine} did not stop:\n{(TOP / f'{machine}.out').read_text()}") from None
+    stop_process(daemons.pop(machine))

@@ -10,7 +10,8 @@ import urllib.request
 from pathlib import Path
 
 import cluster
-from cluster import AUTHORITY, SERVER, TOP, api, output, refused, until
+from cluster import AUTHORITY, SERVER, TOP, api, output, refused
+from fixture import until
 
 PAGES = Path(__file__).parents[3] / "docs/jobs"
 VALUE = "hf_value-of-ada"

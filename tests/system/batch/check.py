@@ -14,15 +14,8 @@ from cluster import Cluster, read, request, until
 cluster: Cluster
 
 
-def setUpModule() -> None:
-    global cluster
-    stack = ExitStack()
-    unittest.addModuleCleanup(stack.close)
-    cluster = Cluster(stack)
-
-
 def await_results(count: int) -> None:
-    until(lambda: Path("out").read_bytes().count(b"\n") >= count)
+    until(f"{count} results", lambda: Path("out").read_bytes().count(b"\n") >= count)
 
 
 def write_steps(count: int) -> None:
@@ -133,4 +126,6 @@ for item, output in stoker.worker.inputs():
 
 
 if __name__ == "__main__":
-    unittest.main()
+    with ExitStack() as stack:
+        cluster = Cluster(stack)
+        assert unittest.main(exit=False).result.wasSuccessful()

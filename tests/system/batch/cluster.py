@@ -2,34 +2,20 @@
 
 import json
 import os
-import socket
 import subprocess
 import tempfile
-import time
-from collections.abc import Callable
 from contextlib import ExitStack, suppress
+from functools import partial
 from pathlib import Path
 from typing import Any
 
+import fixture
 import stoker
 
 LAUNCHER = os.environ["STOKER"]
 ENGINE = Path(__file__).resolve().with_name("engine.py")
 SLOTS = 64
-
-
-def until(condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + 300
-    while not condition():
-        assert time.monotonic() < deadline, "timed out"
-        time.sleep(0.2)
-
-
-def is_free(port: int) -> bool:
-    with socket.socket() as probe, suppress(OSError):
-        probe.bind(("127.0.0.1", port))
-        return True
-    return False
+until = partial(fixture.until, seconds=300)
 
 
 def request(name: object, **body: object) -> str:
@@ -43,16 +29,15 @@ def read(name: str) -> list[Any]:
 
 class Cluster:
     def __init__(self, stack: ExitStack) -> None:
-        self.stack = stack
         self.home = stack.enter_context(tempfile.TemporaryDirectory())
         os.chdir(self.home)
-        first = int(os.environ.get("BATCH_PORT", 5800))
-        http, raft, agents, self.address = [f"127.0.0.1:{p}" for p in range(first, first + 50) if is_free(p)][:4]
+        http, raft, agents, self.address = (fixture.free_address() for _ in range(4))
         self.env = {"HOME": self.home, "PATH": os.environ["PATH"], "LANG": "C.UTF-8", "STOKER_TLS": "on"}
         self.env |= {"STOKER_HTTP": http, "STOKER_RAFT": raft, "STOKER_AGENTS": agents}
         self.env["STOKER_SIGN_IN_SOCKET"] = f"{self.home}/sign-in.sock"
-        self.start("up", "--gpus", "4", "--gateway", "off")
-        until(lambda: "Stoker is up" in Path("up.out").read_text())
+        self.daemons = stack.enter_context(fixture.Daemons(Path(self.home), self.env))
+        self.daemons.start("up", LAUNCHER, "up", "--gpus", "4", "--gateway", "off")
+        self.daemons.await_up("up")
         data = Path(self.home, ".local/share/stoker")
         self.ca = data / "ca/ca.pem"
         self.admin = stoker.Client(f"https://{http}", token=(data / "token").read_text(), ca=self.ca)
@@ -63,18 +48,11 @@ class Cluster:
             kind="Service", name="chat", gpus=1, run=["python3", ENGINE], readiness={"http": "/"}, route=route
         )
         stack.callback(self.end_jobs)
-        until(lambda: self.admin.request("GET", "/api/v1/services/chat/endpoints")["items"])
-        until(lambda: self.admin.request("GET", "/api/v1/gateways")["items"])
-
-    def start(self, *words: str) -> "subprocess.Popen[bytes]":
-        with open(f"{self.home}/{words[0]}.out", "w") as out:
-            process = subprocess.Popen([LAUNCHER, *words], stdout=out, stderr=out, env=self.env)
-        self.stack.callback(process.wait)
-        self.stack.callback(process.terminate)
-        return process
+        until("a replica", lambda: self.admin.request("GET", "/api/v1/services/chat/endpoints")["items"])
+        until("a gateway", lambda: self.admin.request("GET", "/api/v1/gateways")["items"])
 
     def start_gateway(self) -> None:
-        self.gateway = self.start("gateway", "--gateway", self.address)
+        self.gateway = self.daemons.start("gateway", LAUNCHER, "gateway", "--gateway", self.address)
 
     def end_jobs(self) -> None:
         self.admin.request("DELETE", "/api/v1/services/chat")

@@ -30,7 +30,7 @@ def live_p99_millis(cluster: Cluster, calls: int) -> float:
 def measure(cluster: Cluster, prompts: int) -> None:
     Path("in").write_text("".join(request(n, prompt="word " * 200, seconds=0.1) for n in range(prompts)))
     job = cluster.detach()
-    until(lambda: os.path.getsize("out"))
+    until("a result", lambda: os.path.getsize("out"))
     status, peak_kib = Path(f"/proc/{cluster.pid('_inference')}/status"), 0
     with suppress(OSError, IndexError):  # The process has ended.
         while True:
@@ -47,7 +47,7 @@ def measure(cluster: Cluster, prompts: int) -> None:
     alone = live_p99_millis(cluster, prompts // 50)
     os.remove("out")
     job = cluster.detach()
-    until(lambda: os.path.getsize("out"))
+    until("a result", lambda: os.path.getsize("out"))
     beside = live_p99_millis(cluster, prompts // 50)
     assert job.state == "RUNNING", "the batch ended before the live calls; give more prompts"
     print(f"live p99 outside the engine: {alone:.1f} ms alone, {beside:.1f} ms beside a batch")

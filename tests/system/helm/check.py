@@ -13,6 +13,7 @@ from pathlib import Path
 
 import host
 from cluster import CHART, FOLDER, HERE, Json, api, bound, kubectl, make, path, run, wait
+from fixture import keeping_failure
 
 NAMESPACE = "/api/v1/namespaces/stoker"
 RELEASE = ["s", CHART, "--namespace", "stoker"]
@@ -228,7 +229,11 @@ def rolling_upgrade_keeps_jobs_and_secrets() -> None:
 
     before = secrets()
     deploy("upgrade", *EVERYTHING, "--set", "controllers.heap=512m")
-    wait("all are replaced", lambda: sum("512m" in json.dumps(pod["spec"]) for pod in ready("controller")) == 3, 240)
+    wait(
+        "all are replaced",
+        lambda: sum("512m" in json.dumps(pod["spec"]) for pod in ready("controller")) == 3,
+        seconds=240,
+    )
     runs_pod("second")
     assert "first" in scrape("controller", "/api/v1/jobs/1")[1]
     assert secrets() == before
@@ -268,7 +273,11 @@ def revoked_certificate_is_replaced() -> None:
 def direct_binding_needs_no_scheduler() -> None:
     deploy("upgrade", *EVERYTHING, "--set", "scheduler.binding=direct")
     wait("kube-scheduler is gone", lambda: not pods("scheduler"))
-    wait("all are replaced", lambda: sum('"direct"' in json.dumps(pod) for pod in ready("controller")) == 3, 240)
+    wait(
+        "all are replaced",
+        lambda: sum('"direct"' in json.dumps(pod) for pod in ready("controller")) == 3,
+        seconds=240,
+    )
     make("direct", 1)
     bound("direct")
 
@@ -305,10 +314,10 @@ def main() -> None:
             check()
         except BaseException:
             print(kubectl("get", "events", "-A", "--field-selector", "type=Warning"))
-            logs = "logs -n stoker -l app.kubernetes.io/name=stoker --all-containers --prefix --tail 25 --ignore-errors"
-            print(run("kubectl", *logs.split(), check=False))
+            print(kubectl("get", "pods", "-A", "-o", "wide"))
             raise
     print(f"-- done (at {time.monotonic() - start:.0f} s)")
 
 
-main()
+with keeping_failure(FOLDER, Path("/var/log/pods")):
+    main()

@@ -8,7 +8,6 @@ import pty
 import re
 import select
 import signal
-import socket
 import statistics
 import struct
 import subprocess
@@ -17,15 +16,11 @@ import tempfile
 import termios
 import time
 import urllib.request
-from collections.abc import Callable
+from pathlib import Path
+
+from fixture import Daemons, free_address, free_port, start_process, until
 
 STOKER = sys.argv[1]
-
-
-def free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return int(probe.getsockname()[1])
 
 
 def stoker(*words: str, stdin: bytes = b"", token: str | None = None) -> subprocess.CompletedProcess[bytes]:
@@ -37,13 +32,6 @@ def output(*words: str, stdin: bytes = b"", token: str | None = None) -> str:
     done = stoker(*words, stdin=stdin, token=token)
     assert done.returncode == 0, done
     return done.stdout.decode().strip()
-
-
-def until(what: str, condition: Callable[[], object]) -> None:
-    end = time.monotonic() + 60
-    while not condition():
-        assert time.monotonic() < end, f"timed out: {what}"
-        time.sleep(0.1)
 
 
 def state(job: str) -> str:
@@ -156,7 +144,7 @@ def piped(script: str, data: bytes) -> tuple[subprocess.Popen[bytes], str]:
 
 def check_lost_input(agents: str, folder: str) -> None:
     command = [STOKER, "agent", "--agents", agents, "--name", "lost", "--data-dir", f"{folder}/lost"]
-    agent = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    agent = start_process(Path(folder, "lost.out"), *command)
     try:
         until("the node has joined", lambda: "lost" in output("nodes"))
         waiting, _ = piped("echo; cat", b"")
@@ -171,7 +159,7 @@ def check_lost_input(agents: str, folder: str) -> None:
         agent.wait()
         for run, _ in partial:
             run.kill()
-        agent = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        agent = start_process(Path(folder, "lost.out"), *command)
         for _, job in partial:
             assert stoker("wait", job).returncode != 0
             assert "in the middle of its standard input" in output("job", job)
@@ -227,35 +215,18 @@ def check_idle() -> None:
     assert "idle" in output("logs", job)
 
 
-def start(folder: str, name: str, *words: str, agents: str = "") -> tuple[subprocess.Popen[bytes], str]:
-    http = free_port()
-    ports = [
-        "--http",
-        f"127.0.0.1:{http}",
-        "--raft",
-        f"127.0.0.1:{free_port()}",
-        "--agents",
-        agents or f"127.0.0.1:{free_port()}",
-    ]
-    with open(f"{folder}/{name}.log", "wb") as log:
-        process = subprocess.Popen(
-            [STOKER, *words, "--name", name, "--data-dir", f"{folder}/{name}", *ports],
-            stdin=subprocess.DEVNULL,
-            stdout=log,
-            stderr=log,
-        )
-    return process, f"http://127.0.0.1:{http}"
+def cancel_jobs() -> None:
+    for job in stoker("jobs", "-o", "name").stdout.decode().split():
+        stoker("cancel", job.removeprefix("job/"))
 
 
 def main() -> None:
-    with tempfile.TemporaryDirectory() as folder:
-        agents = f"127.0.0.1:{free_port()}"
-        leader, url = start(folder, "one", "up", "--gpus", "2", "--gateway", "off", agents=agents)
-        processes = [leader]
+    with tempfile.TemporaryDirectory() as folder, Daemons(Path(folder)) as daemons:
+        agents = free_address()
+        url = daemons.start_controller("one", STOKER, "up", "--gpus", "2", "--gateway", "off", agents=agents)
+        token = Path(folder, "one/token").read_text().strip()
+        os.environ.update(STOKER_SERVER=url, STOKER_TOKEN=token, STOKER_DATA_DIR=f"{folder}/one")
         try:
-            until("the controller is ready", lambda: fetch(url + "/readyz") and os.path.exists(f"{folder}/one/token"))
-            with open(f"{folder}/one/token", encoding="utf-8") as token:
-                os.environ.update(STOKER_SERVER=url, STOKER_TOKEN=token.read().strip(), STOKER_DATA_DIR=f"{folder}/one")
             for check in (
                 check_terminal,
                 check_dropped_connection,
@@ -269,20 +240,12 @@ def main() -> None:
             check_lost_input(agents, folder)
             print("passed: check_lost_input", flush=True)
             output("drain", "lost")
-            follower, os.environ["STOKER_SERVER"] = start(folder, "two", "controller", "--join", url)
-            processes.insert(0, follower)
+            os.environ["STOKER_SERVER"] = daemons.start_controller("two", STOKER, "controller", "--join", url)
             until("the follower is ready", lambda: fetch(os.environ["STOKER_SERVER"] + "/readyz"))
             check_terminal()
             print("passed: check_terminal through a follower")
-        except AssertionError:
-            subprocess.run(["tail", "-n", "30", f"{folder}/one.log"], check=False)
-            raise
         finally:
-            for job in stoker("jobs", "-o", "name").stdout.decode().split():
-                stoker("cancel", job.removeprefix("job/"))
-            for process in processes:
-                process.terminate()
-                process.wait()
+            cancel_jobs()
 
 
 if __name__ == "__main__":

@@ -14,7 +14,8 @@ import subprocess
 from collections.abc import Iterator
 from pathlib import Path
 
-from check import Terminal, fetch, free_port, output, running, start, state, stoker, until
+from check import STOKER, Terminal, fetch, output, running, state, stoker
+from fixture import Daemons, free_port, until
 
 HOST = Path(os.environ["TEST_HOST"])
 IMAGE = HOST / "images/small"
@@ -71,19 +72,12 @@ def cluster(name: str, *words: str) -> Iterator[None]:
         os.environ.pop(variable, None)
     options = ["--gateway", "off", "--node-images", str(IMAGE.parent), "--node-env", "NCCL_IB_HCA=mlx5_0,mlx5_1"]
     options += ["--node-mounts", f"{HOST}/site:/site:ro"]
-    process, url = start(str(HOST), name, "up", *options, *words)
-    try:
-        until("the controller is ready", lambda: fetch(url + "/readyz") and (HOST / name / "token").exists())
+    with Daemons(HOST) as daemons:
+        url = daemons.start_controller(name, STOKER, "up", *options, *words)
         os.environ.update(STOKER_SERVER=url, STOKER_TOKEN=(HOST / name / "token").read_text().strip())
         until("the node has joined", lambda: "H200" in output("nodes"))
         yield
         print("passed:", name, flush=True)
-    except AssertionError:
-        print((HOST / f"{name}.log").read_text()[-3000:], stoker("jobs").stdout.decode(), stoker("logs", "1"))
-        raise
-    finally:
-        process.terminate()
-        process.wait()
 
 
 def run(script: str, *words: str) -> str:

@@ -13,7 +13,7 @@ import traceback
 from pathlib import Path
 from typing import Any
 
-from check import until
+from fixture import keep_failure, keeping_failure, start_process, stop_process, until
 
 TOP = Path(os.environ["TEST_HOST"])
 USERS = {"ada": 42001, "bob": 42002}
@@ -214,8 +214,7 @@ def start() -> subprocess.Popen[bytes]:
     (TOP / "bin/stoker").symlink_to(launcher)
     options = ["--gpus=2", "--gateway=off", "--tls=on", "--job-user=submitter", f"--node-images={TOP}/images"]
     options += [f"--data-dir={TOP}/cluster", f"--sign-in-socket={TOP}/sign-in.sock"]
-    with (TOP / "up.log").open("wb") as out:
-        cluster = subprocess.Popen([launcher, "up", *options], stdin=subprocess.DEVNULL, stdout=out, stderr=out)
+    cluster = start_process(TOP / "up.log", launcher, "up", *options)
     until("the node has joined", lambda: "virtual" in attempt("stoker gpus").stdout)
     return cluster
 
@@ -245,11 +244,13 @@ def main() -> int:
         except AssertionError:
             failures += 1
             traceback.print_exc()
-            print((TOP / "up.log").read_text()[-1500:], attempt("stoker jobs -a | tail").stdout, flush=True)
-    cluster.terminate()
-    cluster.wait()
+            keep_failure(TOP)
+            print(attempt("stoker jobs -a | tail").stdout, flush=True)
+    stop_process(cluster)
     return min(failures, 1)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    with keeping_failure(TOP):
+        status = main()
+    sys.exit(status)

@@ -7,6 +7,7 @@ import urllib.request
 
 import cluster as k
 from cluster import gang
+from fixture import keeping_failure, start_process
 
 
 def state(job: object) -> str:
@@ -287,9 +288,11 @@ def main() -> None:
     os.environ["STOKER_SERVER"] = "http://127.0.0.1:7420"
     words = "up --http 127.0.0.1:7420 --insecure-loopback --policy-preemption priority".split()
     words += ["--kube-template-namespace", "default", "--kube-limit-growth"]
-    k.start("stoker.log", k.LAUNCHER, *words, "--data-dir", k.FOLDER / "data", "--kubeconfig", k.PLANE / "stoker.conf")
+    files = ["--data-dir", k.FOLDER / "data", "--kubeconfig", k.PLANE / "stoker.conf"]
+    start_process(k.FOLDER / "stoker.log", k.LAUNCHER, *words, *files)
     k.wait("Stoker is ready", lambda: k.call(os.environ["STOKER_SERVER"] + "/readyz"))
     k.run_checks(globals())
 
 
-main()
+with keeping_failure(k.FOLDER):
+    main()

@@ -8,9 +8,11 @@ import sys
 import time
 import urllib.error
 import urllib.request
-from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 from typing import Any
+
+from fixture import until
 
 Json = dict[str, Any]
 HERE = Path(__file__).parent
@@ -19,6 +21,7 @@ PLANE = FOLDER / "plane"
 LAUNCHER = os.environ.get("STOKER_LAUNCHER", str(HERE.parents[2] / "stoker"))
 CHART = HERE.parents[2] / "deploy/helm/stoker"
 GPU = "nvidia.com/gpu"
+wait = partial(until, seconds=120, ignoring=(OSError,))
 
 
 def run(*command: object, stdin: str = "", check: bool = True) -> str:
@@ -69,24 +72,6 @@ def get(path: str) -> Any:
     return json.loads(call(f"{os.environ['STOKER_SERVER']}/api/v1/{path}"))
 
 
-def wait(what: str, holds: Callable[[], object], seconds: int = 120) -> None:
-    end = time.monotonic() + seconds
-    while True:
-        try:
-            if holds():
-                return
-        except OSError:
-            pass
-        assert time.monotonic() < end, f"timed out: {what}\n{kubectl('get', 'pods', '-A', '-o', 'wide')}"
-        time.sleep(0.2)
-
-
-def start(log: str, *command: object) -> "subprocess.Popen[bytes]":
-    """The process ends with the test host."""
-    with open(FOLDER / log, "ab") as out:
-        return subprocess.Popen([str(word) for word in command], stdout=out, stderr=out)
-
-
 def run_checks(functions: Json) -> None:
     """Runs each check_NAME. Arguments choose names instead."""
     try:
@@ -99,7 +84,7 @@ def run_checks(functions: Json) -> None:
                 print(f"{name}: ok in {time.monotonic() - began:.0f} s", flush=True)
         assert "ERROR" not in (FOLDER / "stoker.log").read_text()
     except BaseException:
-        print(*(log.read_text()[-4000:] for log in FOLDER.glob("*.log")), stoker("jobs", "--all", check=False))
+        print(kubectl("get", "pods", "-A", "-o", "wide"), stoker("jobs", "--all", check=False))
         for pod in pods():
             print(pod["metadata"]["name"], pod["status"].get("conditions"))
         raise

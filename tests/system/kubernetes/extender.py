@@ -10,6 +10,7 @@ import urllib.error
 
 import cluster as k
 from cluster import Json
+from fixture import keeping_failure, start_process
 
 CONTROLLERS = 3
 KEY = k.FOLDER / "scheduler.pem"
@@ -42,7 +43,8 @@ def start_controller(number: int, join: str = "") -> None:
     words = f"""controller --name {name} --tls on --http 127.0.0.1:{port} --raft 127.0.0.1:{port + 1} {join}
         --agents 127.0.0.1:{port + 2} --kube-binding extender --kube-scheduler-names stoker,volcano"""
     files = "--data-dir", k.FOLDER / name, "--kubeconfig", k.PLANE / "stoker.conf"
-    processes[name] = k.start("stoker.log", k.LAUNCHER, *words.split(), *files, "--policy-preemption", "priority")
+    command = [k.LAUNCHER, *words.split(), *files, "--policy-preemption", "priority"]
+    processes[name] = start_process(k.FOLDER / "stoker.log", *command)
     k.wait(f"{name} is ready", lambda: role(number))
 
 
@@ -63,7 +65,8 @@ def configure_scheduler() -> None:
 
 def start_scheduler() -> None:
     flags = "--config", k.FOLDER / "scheduler.yaml", "--leader-elect=false", "--secure-port=0"
-    processes["scheduler"] = k.start("scheduler.log", "kube-scheduler", *flags, "--feature-gates", FEATURE_GATES)
+    command = ["kube-scheduler", *flags, "--feature-gates", FEATURE_GATES]
+    processes["scheduler"] = start_process(k.FOLDER / "scheduler.log", *command)
 
 
 def holds(binds: int) -> None:
@@ -77,7 +80,7 @@ def holds(binds: int) -> None:
         return distance < before
 
     while distance:
-        k.wait(f"{binds} binds are held", comes_closer, 40)
+        k.wait(f"{binds} binds are held", comes_closer, seconds=40)
         time.sleep(0.5 if distance else 0)
 
 
@@ -333,4 +336,5 @@ def main() -> None:
     assert "forbidden" not in (k.FOLDER / "scheduler.log").read_text(), "kube-scheduler lacks a right"
 
 
-main()
+with keeping_failure(k.FOLDER):
+    main()

@@ -8,8 +8,8 @@ work=${TEST_HOST:?run this on tests/system/test-host}
 compose() { podman-compose -p stoker -f deploy/compose.yaml "$@" >>"$work/compose.out" 2>&1; }
 controller() { podman exec stoker_controller_1 "$@"; }
 explain() {
-  tail -n 8 "$work/compose.out"
-  for name in $(podman ps -a --format '{{.Names}}'); do echo "== $name" && podman logs --tail 20 "$name"; done
+  for name in $(podman ps -a --format '{{.Names}}'); do podman logs -f "$name" >"$work/$name.out" 2>&1 & done
+  keep_failure 1
 }
 trap '(($? == 0)) || explain' EXIT
 
@@ -31,7 +31,7 @@ ready() { is "$1" 'sum(stoker_agent_registered)' && is "$1" 'sum(stoker_nodes{st
 
 began=$SECONDS
 compose up -d controller agent prometheus
-eventually "Prometheus sees the controller and two agents" ready 2
+await "Prometheus sees the controller and two agents" ready 2
 echo "ready after $((SECONDS - began)) s, at load $(cut -d' ' -f1 /proc/loadavg)"
 
 secret monitoring ca.pem >"$work/ca.pem"
@@ -55,7 +55,7 @@ token=$(secret monitoring token)
 compose down -t 5
 AGENTS=3 compose up -d controller agent prometheus
 # The series of the earlier agents stay for five minutes, and only a bare selector has the time of its sample.
-eventually "three agents after down and up" is 3 \
+await "three agents after down and up" is 3 \
   'count(time() - timestamp(stoker_agent_registered) < 20 and stoker_agent_registered == 1)'
 [[ $(secret monitoring token) = "$token" ]] || fail "the secrets changed"
 jobs=$(controller stoker jobs --all -o json)

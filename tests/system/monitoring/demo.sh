@@ -5,13 +5,11 @@ set -euo pipefail
 . tests/system/monitoring/lib.sh
 work=$(mktemp -d) pids=()
 clean_up() {
-  local status=$?
-  ((status == 0)) || tail -n 20 "$work"/*.out
   kill "${pids[@]}" 2>/dev/null || true
   wait
   rm -rf "$work"
 }
-trap clean_up EXIT
+on_exit clean_up
 tar -xzf "$1" -C "$work" --strip-components=1
 export PATH=$work/bin:$PATH XDG_CONFIG_HOME=$work XDG_DATA_HOME=$work XDG_STATE_HOME=$work TMPDIR=$work
 
@@ -21,7 +19,7 @@ stoker demo --monitoring --gpus 1 --http "127.0.0.1:$api" --raft 127.0.0.1:0 --a
   --gateway "127.0.0.1:$builtin" >"$work/demo.out" 2>&1 &
 pids+=($!)
 export STOKER_SERVER=http://127.0.0.1:$api
-eventually "the demo starts Prometheus" grep '^  grafana' "$work/demo.out"
+await "the demo starts Prometheus" grep '^  grafana' "$work/demo.out"
 prometheus=$(sed -n 's/^  prometheus //p' "$work/demo.out")
 
 stoker submit examples/service/chat.yaml --workdir examples/service --wait >"$work/service.out" 2>&1
@@ -48,11 +46,11 @@ gcc -shared -fPIC -DSTATE="\"$work/state\"" -o "$work/libnvidia-ml.so.1" agent/s
 LD_LIBRARY_PATH=$work stoker agent --agents "127.0.0.1:$agents" --name n02 --data-dir "$work/n02" --kernel-log off \
   --heartbeat 200ms --node-metrics "127.0.0.1:$node" >"$work/agent.out" 2>&1 &
 pids+=($!)
-eventually "a gateway serves its metrics" serves "$gateway" '^stoker_gateway_connected 1'
+await "a gateway serves its metrics" serves "$gateway" '^stoker_gateway_connected 1'
 for expected in DCGM_FI_PROF_PIPE_TENSOR_ACTIVE=0.4 DCGM_FI_DEV_SM_CLOCK=1980 DCGM_FI_DEV_FB_FREE=138240 \
   DCGM_FI_DEV_ECC_SBE_VOL_TOTAL=7 stoker_gpu_{remapped_rows=2,nvlink_errors=5,nvlinks_up=3,throttled=1}; do
-  eventually "an agent serves $expected" serves "$node" "^${expected%=*}\{.*gpu=\"1\".*\"NVIDIA H200\".*\} ${expected#*=}(\.0)?$"
+  await "an agent serves $expected" serves "$node" "^${expected%=*}\{.*gpu=\"1\".*\"NVIDIA H200\".*\} ${expected#*=}(\.0)?$"
 done
 
 kill "${pids[0]}"
-eventually "Prometheus ends with the demo" answers 000 "$prometheus"
+await "Prometheus ends with the demo" answers 000 "$prometheus"

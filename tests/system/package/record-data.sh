@@ -11,8 +11,9 @@ fi
 hostname head
 work=/run/lab bare_path=/usr/bin:/bin stoker=/run/release/stoker
 mkdir /run/release && mount --bind "$1" /run/release
-# shellcheck source=tests/system/package/cluster.sh
-. "$here/cluster.sh"
+# shellcheck source=tests/system/fixture/cluster.sh
+. "$here/../fixture/cluster.sh"
+on_exit :
 new_cluster cluster
 cd "$cluster"
 # Certificates would expire.

@@ -7,30 +7,22 @@ export STOKER_ARCHIVE
 isolate "$@"
 work=$(mktemp -d)
 chmod 755 "$work"
-# shellcheck source=tests/system/package/cluster.sh
-. tests/system/package/cluster.sh
+# shellcheck source=tests/system/fixture/cluster.sh
+. tests/system/fixture/cluster.sh
 
 clean_up() {
   local folder
   for folder in "$work"/*/job; do [[ ! -d $folder ]] || touch "$folder/stop"; done
-  kill "${pids[@]}" 2>/dev/null || true
-  wait
+  end_daemons
   rm -rf "$work"
 }
-trap clean_up EXIT
+on_exit clean_up
 section() { echo "-- $* (at $SECONDS s)"; }
 
 # Every program of the system but Java's and Maven's.
 bare_path=$work/path
 mkdir "$bare_path"
 find /usr/bin/ /bin/ -maxdepth 1 ! -type d ! -name 'java*' ! -name 'mvn*' -exec ln -sf -t "$bare_path" {} +
-
-start_cluster() {
-  start_controller
-  start_agent n1
-  start_agent n2
-  await_both_nodes
-}
 
 # Sets $archive, and $installed to where it is unpacked.
 unpack_archive() {

@@ -3,28 +3,20 @@
 import contextlib
 import json
 import os
-import random
-import signal
-import socket
 import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 from typing import Any, NamedTuple
 
+import fixture
 import stoker
 
 PROGRAMS = Path(__file__).resolve().parent
-
-
-def until(what: str, condition: Callable[[], Any]) -> Any:
-    deadline = time.monotonic() + 180
-    while not (found := condition()):
-        assert time.monotonic() < deadline, f"timeout waiting for {what}"
-        time.sleep(0.1)
-    return found
+until = partial(fixture.until, seconds=180)
 
 
 def send(number: int, *pids: int) -> None:
@@ -33,45 +25,23 @@ def send(number: int, *pids: int) -> None:
             os.kill(pid, number)
 
 
-def free_addresses() -> Iterator[str]:
-    """Yields ports below the ranges of the other tests, of gangs and of outgoing connections."""
-    for port in range(random.randrange(6100, 7800), 8000):
-        with contextlib.suppress(OSError):
-            socket.create_server(("127.0.0.1", port)).close()
-            yield f"127.0.0.1:{port}"
-
-
-class Cluster:
+class Cluster(fixture.Daemons):
     def __init__(self) -> None:
-        self.processes: dict[str, subprocess.Popen[bytes]] = {}
-        self.addresses = free_addresses()
+        super().__init__(Path.cwd())
         self.servers: list[str] = []
 
     def open(self) -> None:
         agents = self.add_controller()
         for name in ("n1", "n2", "n3"):
-            self.start(name, "agent", "--gpus", "2", "--agents", agents)
+            self.start_stoker(name, os.environ["STOKER_LAUNCHER"], "agent", "--gpus", "2", "--agents", agents)
         self.await_nodes()
-
-    def start(self, name: str, *words: str) -> None:
-        with open(f"{name}.out", "w") as log:
-            command = [os.environ["STOKER_LAUNCHER"], *words, "--name", name, "--data-dir", os.path.abspath(name)]
-            self.processes[name] = subprocess.Popen(command, stdout=log, stderr=log)
-
-    def restart(self, name: str) -> None:
-        old = self.processes[name]
-        old.terminate()
-        old.wait()
-        with open(f"{name}.out", "a") as log:
-            self.processes[name] = subprocess.Popen(old.args, stdout=log, stderr=log)
 
     def add_controller(self) -> str:
         name = f"c{len(self.servers) + 1}"
-        http, raft, agents = (next(self.addresses) for _ in range(3))
+        agents = fixture.free_address()
         join = ["--join", self.servers[0]] if self.servers else []
-        self.start(name, "controller", "--insecure-loopback", "--http", http, "--raft", raft, "--agents", agents, *join)
-        until(f"controller {name}", lambda: "Stoker is up" in Path(f"{name}.out").read_text())
-        self.servers.append(f"http://{http}")
+        command = [os.environ["STOKER_LAUNCHER"], "controller", "--insecure-loopback", *join]
+        self.servers.append(self.start_controller(name, *command, agents=agents))
         self.client = stoker.Client(",".join(self.servers))
         return agents
 
@@ -99,12 +69,6 @@ class Cluster:
             job.wait(120)
             # GPUs that are still held would scatter the next job, and leave no room for its moves.
             until("the release", lambda: not any(worker["holding"] for worker in job.status()["workers"]))
-
-    def close(self) -> None:
-        for process in reversed(self.processes.values()):
-            process.send_signal(signal.SIGCONT)
-            process.terminate()
-            process.wait()
 
 
 class Step(NamedTuple):

@@ -256,7 +256,7 @@ def torchrun() -> None:
 
 if __name__ == "__main__":
     checks = [globals()[name] for name in sys.argv[1:]]
-    with contextlib.closing(cluster):
+    with cluster:
         cluster.open()
         for check in checks:
             print(f"-- {check.__name__}")

@@ -3,7 +3,6 @@
 usage: rescue.py CHECK...
 """
 
-import contextlib
 import json
 import statistics
 import sys
@@ -158,7 +157,7 @@ def overhead() -> None:
 
 if __name__ == "__main__":
     checks = [globals()[name] for name in sys.argv[1:]]
-    with contextlib.closing(cluster):
+    with cluster:
         cluster.open()
         for check in checks:
             print(f"-- {check.__name__}")

@@ -4,18 +4,17 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 stoker=${STOKER_LAUNCHER:-${STOKER:-$PWD/stoker}} bare_path=$PATH
 work=$(mktemp -d)
-# shellcheck source=tests/system/package/cluster.sh
-. tests/system/package/cluster.sh
+# shellcheck source=tests/system/fixture/cluster.sh
+. tests/system/fixture/cluster.sh
 
 clean_up() {
-  kill "${pids[@]}" 2>/dev/null || true
-  wait
+  end_daemons
   for file in "$work"/*.pid; do
     if [[ -f $file ]]; then kill -KILL "$(cat "$file")" 2>/dev/null || true; fi
   done
   rm -rf "$work"
 }
-trap clean_up EXIT
+on_exit clean_up
 
 new_cluster pool
 sed -i '/^tls:/d' "$cluster/.config/stoker/config.yaml"

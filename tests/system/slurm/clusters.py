@@ -6,9 +6,11 @@ import shutil
 import socket
 import stat
 import subprocess
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
+
+from fixture import Daemons
 
 SITE = Path(__file__).resolve().parent / "site"
 STOKER = os.environ.get("STOKER_LAUNCHER", str(SITE.parents[3] / "stoker"))
@@ -16,39 +18,16 @@ FIRST_JOB = 70_000
 Variables = dict[str, str]
 
 
-class Daemons(contextlib.ExitStack):
-    """Processes that end with the block, the newest first."""
-
-    def __init__(self, work: Path, variables: Variables) -> None:
-        super().__init__()
-        self.work = work
-        self.variables = variables
-        self.processes: list[subprocess.Popen[bytes]] = []
-
-    def start(self, log: str, *argv: str) -> None:
-        with open(self.work / f"{log}.log", "w") as output:
-            process = subprocess.Popen(argv, env=self.variables, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
-        self.processes.append(process)
-        self.callback(process.wait)
-        self.callback(process.terminate)
-
+class Site(Daemons):
     def run(self, *argv: str, check: bool = True) -> str:
         done = subprocess.run(argv, env=self.variables, cwd=self.work, capture_output=True, text=True, timeout=120)
         if check and done.returncode:
             raise SystemExit(f"failure: {' '.join(argv)}: {done.stdout}{done.stderr}")
         return done.stdout if done.returncode == 0 else ""
 
-    def wait(self, what: str, holds: Callable[[], object]) -> None:
-        deadline = time.monotonic() + 300
-        while not holds():
-            if time.monotonic() > deadline or any(process.poll() is not None for process in self.processes):
-                logs = "".join(log.read_text()[-1500:] for log in self.work.glob("*.log"))
-                raise SystemExit(f"failure: {what} did not start:\n{logs}")
-            time.sleep(0.3)
-
     def wait_for_nodes(self) -> None:
         query = ("sinfo", "-h", "-p", "batch", "-t", "idle", "-o", "%N")
-        self.wait("the nodes", lambda: self.run(*query, check=False).strip() == "n[1-2]")
+        self.await_start("n2", lambda: self.run(*query, check=False).strip() == "n[1-2]")
 
 
 def base_variables(work: Path) -> Variables:
@@ -59,7 +38,7 @@ def base_variables(work: Path) -> Variables:
 def slurm(work: Path) -> Iterator[Variables]:
     """Needs a test host, whose /usr gets Slurm's files."""
     variables = base_variables(work) | {"SLURM_CONF": str(work / "site/slurm.conf")}
-    with Daemons(work, variables) as daemons:
+    with Site(work, variables) as daemons:
         daemons.run("mount", "-t", "overlay", "overlay", "-o", f"lowerdir={os.environ['SLURM_FILES']}/usr:/usr", "/usr")
         socket.sethostname("localhost")
         # Name lookups only return IPv4 addresses on a host that has another than 127.0.0.1.
@@ -78,7 +57,7 @@ def slurm(work: Path) -> Iterator[Variables]:
         yield variables
 
 
-def start_accounting(daemons: Daemons) -> None:
+def start_accounting(daemons: Site) -> None:
     work = daemons.work
     secrets = {
         work / "munge.key": os.urandom(64).hex(),
@@ -93,13 +72,13 @@ def start_accounting(daemons: Daemons) -> None:
     options = ["--no-defaults", "--user=root", "--datadir=/run/mysqld/data", "--innodb-log-file-size=8M"]
     daemons.run("mariadb-install-db", *options, "--force", "--skip-test-db")
     daemons.start("mariadb", "mariadbd", *options, "--bind-address=127.0.0.1", "--skip-grant-tables")
-    daemons.wait("MariaDB", lambda: daemons.run("mariadb", "--no-defaults", "-e", "select 1", check=False))
+    daemons.await_start("mariadb", lambda: daemons.run("mariadb", "--no-defaults", "-e", "select 1", check=False))
     daemons.start("slurmdbd", "slurmdbd", "-D")
-    daemons.wait("slurmdbd", lambda: daemons.run("sacctmgr", "show", "qos", check=False))
+    daemons.await_start("slurmdbd", lambda: daemons.run("sacctmgr", "show", "qos", check=False))
     daemons.run("sacctmgr", "-i", "add", "cluster", "stoker")
 
 
-def load_accounts(daemons: Daemons) -> None:
+def load_accounts(daemons: Site) -> None:
     """Adds the dump line by line: `sacctmgr load` of 22.05 reads no QOS."""
     parent = "root"
     for line in (SITE / "accounts.cfg").read_text().replace("'", "").splitlines()[1:]:
@@ -113,7 +92,7 @@ def load_accounts(daemons: Daemons) -> None:
     daemons.run("sacctmgr", "-i", "modify", "user", "root", "set", "DefaultAccount=main")
     daemons.run("sacctmgr", "-i", "modify", "user", "root", "set", "QOS=normal,high,single")
     trial = "sbatch --test-only --account=lab --qos=high --wrap=: 2>&1"
-    daemons.wait("the accounts", lambda: daemons.run("sh", "-c", trial, check=False))
+    daemons.await_start("slurmctld", lambda: daemons.run("sh", "-c", trial, check=False))
 
 
 def free_addresses(count: int) -> list[str]:
@@ -134,7 +113,7 @@ def stoker(work: Path) -> Iterator[Variables]:
     (work / "host/sys/devices/system/cpu/online").write_text("0-7\n")
     (work / "host/proc").mkdir()
     (work / "host/proc/meminfo").write_text(f"MemTotal: {16_000 << 10} kB\n")
-    with Daemons(work, variables) as daemons:
+    with Site(work, variables) as daemons:
         shutil.copytree(SITE, work / "site")
         accounts = work / "site/accounts.cfg"
         accounts.write_text(accounts.read_text().replace("User - 'root'", f"User - '{user()}'"))
@@ -143,7 +122,7 @@ def stoker(work: Path) -> Iterator[Variables]:
         for node, verb in (("n1", ["up", "--insecure-loopback", "--http", http, "--raft", raft]), ("n2", ["agent"])):
             places = ["--config", f"{work}/imported/agents/{node}.yaml", "--data-dir", f"{work}/{node}"]
             daemons.start(node, STOKER, *verb, *places, "--agents", agents, "--host-root", f"{work}/host")
-            daemons.wait(node, lambda node=node: daemons.run(STOKER, "node", node, check=False))  # type: ignore[misc]
+            daemons.await_start(node, partial(daemons.run, STOKER, "node", node, check=False))
         # The tasks of one array take the numbers below Slurm's first.
         daemons.run("scancel", daemons.run("sbatch", "--parsable", "-H", f"-a1-{FIRST_JOB - 2}", "--wrap=:").strip())
         daemons.run("imported/queues.sh")

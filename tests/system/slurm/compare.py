@@ -19,6 +19,7 @@ import time
 from pathlib import Path
 
 import clusters
+from fixture import keep_failure
 
 HERE = Path(__file__).resolve().parent
 MANUAL = HERE.parents[2] / "docs/reference/slurm-commands.md"
@@ -114,6 +115,8 @@ def compare(mode: str, word: str, work: Path) -> int:
                 wrong += 1
                 report = [f"$ {call.command}", "expected", *expected, "found", *answer, *errors.splitlines()[:5]]
                 print("".join(f"failure: {line}\n" for line in report), flush=True)
+        if wrong:
+            keep_failure(work)
     if mode == "record":
         for file, some in files.items():
             file.write_text("".join(call.text() for call in some))

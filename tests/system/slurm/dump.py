@@ -6,6 +6,7 @@ import time
 from pathlib import Path
 
 import clusters
+from fixture import until
 
 COLUMNS = "JobID,User,Account,Partition,QOS,Priority,Submit,Eligible,Start,Elapsed,Timelimit,State,AllocTRES"
 JOBS = 60
@@ -14,13 +15,13 @@ JOBS = 60
 def main() -> None:
     draws = random.Random(1)
     with tempfile.TemporaryDirectory() as folder, clusters.slurm(Path(folder)) as variables:
-        site = clusters.Daemons(Path(folder), variables)
+        site = clusters.Site(Path(folder), variables)
         for _ in range(JOBS):
             nodes, gpus = draws.choice([(1, 0), (1, 1), (1, 1), (1, 1), (1, 2), (1, 2), (1, 4), (2, 2)])
             size = [f"--nodes={nodes}", "--cpus-per-task=2", *([f"--gres=gpu:{gpus}"] if gpus else [])]
             site.run("sbatch", *size, "--time=1", f"--wrap=sleep {draws.randint(10, 55)}")
             time.sleep(draws.expovariate(1 / 7))
-        site.wait("the last jobs", lambda: not site.run("sacct", "-nX", "--state=PENDING,RUNNING"))
+        until("the last jobs", lambda: not site.run("sacct", "-nX", "--state=PENDING,RUNNING"), 300)
         print(site.run("sacct", "-aXP", "-S", "now-1hour", "-o", COLUMNS), end="")
 
 

@@ -7,7 +7,8 @@ from pathlib import Path
 import cluster
 import faults
 import machines
-from cluster import TOP, until
+from cluster import TOP
+from fixture import until
 
 HEADS = ("head", "head2", "head3")
 

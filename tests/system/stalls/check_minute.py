@@ -7,8 +7,9 @@ from pathlib import Path
 
 import faults
 import machines
-from cluster import output, until
+from cluster import output
 from faults import DISK, HOME, await_in_service, await_state, cut_off, frozen_disk, log, metric, paused, status, submit
+from fixture import until
 
 FAULTY = ("n1", "n2", "n3")
 

@@ -4,8 +4,9 @@ import subprocess
 
 import faults
 import machines
-from cluster import TOP, output, shell, until
+from cluster import TOP, output, shell
 from faults import DISK, HOME, await_state, node_status, on, status, submit
+from fixture import until
 
 
 def set_up() -> None:

@@ -5,8 +5,9 @@ import time
 from pathlib import Path
 
 import faults
-from cluster import api, output, until
+from cluster import api, output
 from faults import HOME, await_in_service, await_state, cut_off, status, submit
+from fixture import until
 
 NODES = ("n1", "n2", "n3")
 

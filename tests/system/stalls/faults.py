@@ -14,7 +14,8 @@ from typing import Any
 import cluster
 import lab
 import machines
-from cluster import TOP, api, output, shell, until
+from cluster import TOP, api, output, shell
+from fixture import keep_failure, until
 
 DISK = Path(os.environ["STALLS_DISK"], "mount")
 HOME = TOP / "ada"
@@ -118,9 +119,8 @@ def run_checks(*checks: Callable[[], None]) -> None:
         started = time.monotonic()
         try:
             check()
-        except AssertionError:
-            for out in sorted(TOP.glob("*.out")):
-                print(out.name, out.read_text()[-2500:], sep="\n")
+        except Exception:
+            keep_failure(TOP)
             print(cluster.stoker("root", "jobs", "--all").stdout)
             raise
         print(f"ok ({time.monotonic() - started:.0f} s):", check.__name__, flush=True)

@@ -4,7 +4,8 @@ import functools
 
 import cluster
 from check_mpi import PROGRAM, TWO_NODES, layouts
-from cluster import TOP, output, until
+from cluster import TOP, output
+from fixture import until
 from suite import MPICH, OPEN_MPI, PROGRAMS, Conda, check, on, sbatch, submit
 
 

@@ -1,6 +1,7 @@
 """Ray, JAX, Accelerate and dask-jobqueue over two nodes, on CPUs."""
 
-from cluster import TOP, output, until
+from cluster import TOP, output
+from fixture import until
 from suite import OPEN_MPI, PROGRAMS, Conda, check, on, sbatch, submit
 
 FRAMEWORKS = Conda("frameworks", "python=3.12 ray-core jax jaxlib=*=cpu* accelerate pytorch-cpu dask-jobqueue")

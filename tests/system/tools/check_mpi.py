@@ -9,7 +9,8 @@ from ctypes.util import find_library
 from typing import Any
 
 import machines
-from cluster import TOP, output, until
+from cluster import TOP, output
+from fixture import until
 from suite import MPICH, NODES, OPEN_MPI, PROGRAMS, Conda, Job, check, on, sbatch, submit
 
 TWO_NODES = "--nodes=2 --ntasks-per-node=2 --gpus-per-task=2"

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import suite
 from cluster import TOP
+from fixture import keep_failure, keeping_failure
 
 
 def select(names: list[str]) -> list[suite.Check]:
@@ -27,6 +28,7 @@ def passes(check: suite.Check) -> bool:
         check.run()
     except (AssertionError, subprocess.TimeoutExpired):
         print(f"FAILED: {check.name}", traceback.format_exc(), sep="\n")
+        keep_failure(TOP)
         suite.cancel_jobs()
         return False
     print(f"ok ({time.monotonic() - started:.0f} s): {check.name}")
@@ -41,14 +43,10 @@ def main() -> None:
         return
     for one in environments:
         print(f"{one.name}: {one.versions()}")
-    try:
+    with keeping_failure(TOP):
         suite.start_cluster(sys.argv[1])
         failed = [one.name for one in checks if not passes(one)]
-        assert not failed, failed
-    except AssertionError:
-        for log in TOP.glob("*.out"):
-            print(log.name, log.read_text()[-1000:], sep="\n")
-        raise
+    assert not failed, failed
 
 
 main()

@@ -1,17 +1,18 @@
 """The suite's cluster, on the machines of the suite `accounts`: n1 and n2 have 4 virtual GPUs each. ada submits."""
 
+import contextlib
 import os
 import re
 import tempfile
 import textwrap
-import time
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
 import cluster
 import machines
-from cluster import TOP, api, output, until
+from cluster import TOP, api, output
+from fixture import until
 
 HERE = Path(__file__).parent
 NODES = ("n1", "n2")
@@ -102,9 +103,9 @@ class Job:
 
     def ends(self, state: str = "COMPLETED", seconds: int = 240) -> str:
         """Waits for the end, and returns what the job printed."""
-        end = time.monotonic() + seconds
-        while self.state() not in ("COMPLETED", "FAILED", "CANCELLED", "TIMED_OUT") and time.monotonic() < end:
-            time.sleep(0.3)
+        final = ("COMPLETED", "FAILED", "CANCELLED", "TIMED_OUT")
+        with contextlib.suppress(AssertionError):  # The next one says more.
+            until("the job ends", lambda: self.state() in final, seconds)
         assert self.state() == state, f"job {self.id} is {self.state()}:\n{self.output()}"
         return self.output()
 
