@@ -1,5 +1,6 @@
 package io.stoker.raft;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.stoker.model.Command;
 import io.stoker.model.FeatureLevel;
 import io.stoker.model.StateImage;
@@ -76,7 +77,10 @@ final class JournalMachine extends BaseStateMachine {
     private volatile long commands;
     private long commandsSinceSnapshot;
     private long bytesSinceSnapshot;
+
+    @GuardedBy("handOver")
     private int configurationsSinceSnapshot;
+
     private volatile boolean leading;
 
     private volatile int featureLevel = FeatureLevel.FIRST;

@@ -1,5 +1,6 @@
 package io.stoker.agent.os;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +16,11 @@ import java.util.concurrent.TimeUnit;
 public final class ElasticPool implements Executor {
     private final ExecutorService threads;
     private final long slowMillis;
+
+    @GuardedBy("this")
     private final Queue<Runnable> waiting = new ArrayDeque<>();
+
+    @GuardedBy("this")
     private int freeSlots;
 
     public ElasticPool(int slots, long slowMillis, ThreadFactory factory) {
@@ -43,6 +48,7 @@ public final class ElasticPool implements Executor {
         dispatch();
     }
 
+    @GuardedBy("this")
     private void dispatch() {
         while (freeSlots > 0 && !waiting.isEmpty() && !threads.isShutdown()) {
             Runnable task = waiting.remove();

@@ -1,5 +1,6 @@
 package io.stoker.agent.process;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.stoker.agent.core.AgentAction.Stage;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerLimits;
@@ -49,13 +50,29 @@ public final class GuardTable implements AutoCloseable {
     }
 
     private final Path workers;
+
+    @GuardedBy("this")
     private final Map<WorkerKey, Row> rows = new LinkedHashMap<>();
+
+    @GuardedBy("this")
     private Optional<Descriptor> file = Optional.empty();
+
+    @GuardedBy("this")
     private Optional<String> body = Optional.empty();
+
+    @GuardedBy("this")
     private String agent = "";
+
+    @GuardedBy("this")
     private long uptimeOffsetMillis;
+
+    @GuardedBy("this")
     private long leaseEndsAt;
+
+    @GuardedBy("this")
     private boolean limitsApply;
+
+    @GuardedBy("this")
     private long serial;
 
     /// @param workers the directory that holds the workers' directories
@@ -128,8 +145,10 @@ public final class GuardTable implements AutoCloseable {
         change(key, row -> row.order = Optional.of(stage));
     }
 
-    public void remove(WorkerKey key) {
-        change(key, _ -> rows.remove(key));
+    public synchronized void remove(WorkerKey key) {
+        if (rows.remove(key) != null) {
+            body = Optional.empty();
+        }
     }
 
     private synchronized void change(WorkerKey key, Consumer<Row> change) {
@@ -160,6 +179,7 @@ public final class GuardTable implements AutoCloseable {
         return takeExpired(leaseEndsAt);
     }
 
+    @GuardedBy("this")
     private List<WorkerKey> takeExpired(long endsAt) {
         long now = LeaseGuard.now() + EARLY_MILLIS + ROUNDING_MILLIS;
         List<WorkerKey> expired = new ArrayList<>();
@@ -195,14 +215,17 @@ public final class GuardTable implements AutoCloseable {
         return agent + " " + onUptime(leaseEndsAt - STORED_EARLY_MILLIS);
     }
 
+    @GuardedBy("this")
     private WorkerLimits limits(Row row) {
         return limitsApply ? row.limits : WorkerLimits.NONE;
     }
 
+    @GuardedBy("this")
     private long onUptime(long at) {
         return at / 10 + uptimeOffsetMillis / 10;
     }
 
+    @GuardedBy("this")
     private void write(boolean active) {
         if (file.isEmpty()) {
             return;
@@ -216,10 +239,13 @@ public final class GuardTable implements AutoCloseable {
                                 rows.values().stream().filter(row -> row.order.isPresent()).count(),
                                 rows.size(),
                                 ++serial);
-        body = Optional.of(body.orElseGet(this::formatRows));
+        if (body.isEmpty()) {
+            body = Optional.of(formatRows());
+        }
         file.get().overwrite((header + body.get() + header).getBytes(StandardCharsets.UTF_8));
     }
 
+    @GuardedBy("this")
     private String formatRows() {
         var text = new StringBuilder();
         rows.forEach((key, row) -> {

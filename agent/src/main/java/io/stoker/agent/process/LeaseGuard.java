@@ -1,5 +1,6 @@
 package io.stoker.agent.process;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.stoker.agent.cgroup.Cgroups;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.os.ProcessStat;
@@ -54,6 +55,8 @@ public final class LeaseGuard {
 
     private Optional<Path> tableFile = Optional.empty();
     private volatile Optional<Process> guard = Optional.empty();
+
+    @GuardedBy("this")
     private boolean warned;
 
     /// Guards the lease of an agent from now on. Does not block.

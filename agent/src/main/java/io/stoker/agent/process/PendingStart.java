@@ -1,5 +1,6 @@
 package io.stoker.agent.process;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.stoker.agent.core.AgentInput;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.core.WorkerListener;
@@ -28,9 +29,17 @@ public final class PendingStart {
 
     private final WorkerKey key;
     private final LongSupplier leaseEndsAt;
+
+    @GuardedBy("this")
     private State state = State.PREPARING;
+
+    @GuardedBy("this")
     private AgentInput.StartWaits step;
+
+    @GuardedBy("this")
     private LongSupplier counter = () -> 0;
+
+    @GuardedBy("this")
     private List<Object> reported = List.of();
 
     PendingStart(WorkerKey key, LongSupplier leaseEndsAt) {
@@ -98,6 +107,7 @@ public final class PendingStart {
         return endsAt - now;
     }
 
+    @GuardedBy("this")
     private void requireWanted() {
         if (state == State.OVER) {
             throw new CancellationException("the start was aborted");

@@ -1,5 +1,6 @@
 package io.stoker.agent.sandbox;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.stoker.agent.container.Engine;
 import io.stoker.agent.device.MpsDaemons;
 import io.stoker.agent.os.ShmFolder;
@@ -29,6 +30,7 @@ public final class PrivateShm {
             _mount --make-slave; _mount --bind "$1"; shift; exec "$@"
             """;
 
+    @GuardedBy("this")
     private @Nullable Boolean mountable;
 
     /// @param variables the worker's, which name its MPS daemon

@@ -1,5 +1,6 @@
 package io.stoker.agent.slurm;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.process.ProcessWorkers;
 import io.stoker.model.edge.Periodic;
@@ -23,7 +24,11 @@ public final class SlurmDesk implements AutoCloseable {
 
     private final ProcessWorkers workers;
     private final Supplier<JobCommands> factory;
+
+    @GuardedBy("this")
     private final Map<Long, JobCommands> jobs = new HashMap<>();
+
+    @GuardedBy("this")
     private boolean closed;
 
     /// @param tools programs that workers may call; the commands are put below it
@@ -66,6 +71,7 @@ public final class SlurmDesk implements AutoCloseable {
         jobs.keySet().retainAll(asking.keySet());
     }
 
+    @GuardedBy("this")
     private JobCommands of(long jobId) {
         return jobs.computeIfAbsent(jobId, _ -> factory.get());
     }
