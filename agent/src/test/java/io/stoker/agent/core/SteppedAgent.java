@@ -41,21 +41,22 @@ final class SteppedAgent {
             WitnessState stored,
             Map<WorkerKey, Predecessor.Found> running,
             OptionalLong leaseLeftMillis) {
-        core =
-                new AgentCore(
-                        AgentCore.Settings.DEFAULT,
+        this(
+                new Predecessor(
+                        1,
+                        running,
+                        Map.of(),
+                        Map.of(),
+                        Map.of(),
+                        "",
                         0,
-                        new Predecessor(
-                                1,
-                                running,
-                                Map.of(),
-                                Map.of(),
-                                Map.of(),
-                                "",
-                                0,
-                                leaseLeftMillis,
-                                Map.of(),
-                                stored));
+                        leaseLeftMillis,
+                        Map.of(),
+                        stored));
+    }
+
+    SteppedAgent(Predecessor left) {
+        core = new AgentCore(AgentCore.Settings.DEFAULT, 0, left);
         step(new AgentInput.Begin());
     }
 

@@ -10,8 +10,11 @@ import io.stoker.agent.core.AgentAction.Message;
 import io.stoker.agent.core.AgentAction.Note;
 import io.stoker.agent.core.AgentAction.Tell;
 import io.stoker.model.Cause;
+import io.stoker.model.CheckpointReport;
 import io.stoker.model.JobSpec;
 import io.stoker.model.LostAfter;
+import io.stoker.model.Membership;
+import io.stoker.model.Order;
 import io.stoker.model.SaveReason;
 import io.stoker.model.StopRules;
 import io.stoker.model.TimeRules;
@@ -130,5 +133,47 @@ class WorkerStopsTest {
         assertThat(agent.times(Message.Hello.class)).containsExactly(250L, 1_250L);
         assertThat(agent.times(AgentAction.CloseStream.class)).containsExactly(0L, 1_000L);
         assertThat(agent.times(Note.class)).containsExactly(0L);
+    }
+
+    @Test
+    void aWorkerThatIsBeingStoppedIsNotAskedToSaveAgain() {
+        agent.run(SAVING);
+        agent.step(new AgentInput.StopOrdered(WORKER, Cause.PREEMPTED, 20_000));
+
+        agent.step(new AgentInput.SaveOrdered(WORKER, SaveReason.TIME_LIMIT, 10_000));
+
+        assertThat(agent.all(AskToSave.class)).isEmpty();
+    }
+
+    @Test
+    void aWorkerThatLeftItsGangReportsNoCheckpoint() {
+        agent.run(SAVING.withWorkers(2));
+        var report = CheckpointReport.without(CheckpointReport.Outcome.UNANSWERED, "");
+
+        for (int remaining : List.of(WORKER.rank(), 1)) {
+            var peer = new Membership.Peer(remaining, 0, "127.0.0.1", 0, -1);
+            var members = new Membership(remaining + 1, 1, 1, 0, false, List.of(peer));
+            var gang = new Order.Gang(List.of("n0"), "127.0.0.1", 0, List.of(remaining), members);
+            agent.step(new AgentInput.GangChanged(WORKER, gang));
+            agent.step(new AgentInput.WorkerSaid(WORKER, 0, List.of(report)));
+
+            assertThat(agent.all(AgentAction.RememberCheckpoint.class)).hasSize(1);
+        }
+        assertThat(agent.all(AgentAction.ShowGang.class)).hasSize(2);
+    }
+
+    @Test
+    void aStopIsStuckOnlyAfterTheExtraTimeOfItsStep() {
+        agent.run(JOB);
+        agent.step(new AgentInput.StopOrdered(WORKER, Cause.CANCELLED, 0));
+        agent.step(new AgentInput.StopWaits(WORKER, "its epilog", "", 60_000));
+        agent.forget();
+
+        agent.until(100_000);
+        exit();
+
+        assertThat(agent.times(Note.class)).containsExactly(90_000L, 100_000L);
+        assertThat(agent.log().getFirst()).contains("job 7", "is stuck", "its epilog");
+        assertThat(agent.log().getLast()).contains("no longer stuck");
     }
 }
