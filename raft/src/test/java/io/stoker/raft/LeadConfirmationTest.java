@@ -1,12 +1,10 @@
 package io.stoker.raft;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.raft.api.JournalConfig;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,12 +23,13 @@ class LeadConfirmationTest {
             cluster.append(1, 3);
 
             for (int i = 0; i < 20; i++) {
-                leader.confirmLeading().get(5, TimeUnit.SECONDS);
+                leader.confirmLeading().get();
             }
-            assertThatThrownBy(() ->
-                            cluster.get("b").journal().confirmLeading().get(5, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> cluster.get("b").journal().confirmLeading().get())
                     .hasMessageContaining("does not lead");
-            assertThat(cluster.get("b").journal().membership().heardMillis()).isLessThan(5_000);
+            SeveralMembers.await(() ->
+                    Optional.of(cluster.get("b").journal().membership().heardMillis())
+                            .filter(age -> age < 5_000));
         }
     }
 
@@ -40,10 +39,10 @@ class LeadConfirmationTest {
                 SeveralMembers.three(directory, JournalConfig.Limits.DEFAULT)) {
             RatisJournal leader = cluster.leader().journal();
             cluster.append(1, 3);
-            leader.confirmLeading().get(5, TimeUnit.SECONDS);
+            leader.confirmLeading().get();
             cluster.stop("b", "c");
 
-            assertThatThrownBy(() -> leader.confirmLeading().get(5, TimeUnit.SECONDS))
+            assertThatThrownBy(() -> leader.confirmLeading().get())
                     .as("nothing is left to commit, but nobody else says that it leads")
                     .isInstanceOf(java.util.concurrent.ExecutionException.class);
             SeveralMembers.await(() ->

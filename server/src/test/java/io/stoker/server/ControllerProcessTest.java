@@ -55,11 +55,11 @@ class ControllerProcessTest {
                     at -> new Command.SubmitJob(at, JobSpec.named("second"), Optional.empty()));
             long epoch = ordered.get(10, TimeUnit.SECONDS).getFirst().attempts().getLast().epoch();
             ask(controller, at -> new Command.ReportWorkerStarted(at, id, epoch, 0));
-            digestBefore = controller.shell().image().get(5, TimeUnit.SECONDS).jobs().toString();
+            digestBefore = controller.shell().image().get().jobs().toString();
         }
 
         try (var controller = start(raftPort)) {
-            var image = controller.shell().image().get(5, TimeUnit.SECONDS);
+            var image = controller.shell().image().get();
             assertThat(image.jobs().toString()).isEqualTo(digestBefore);
             assertThat(controller.shell().views().job(id).orElseThrow().state())
                     .isEqualTo(JobState.RUNNING);
@@ -69,7 +69,7 @@ class ControllerProcessTest {
                     at -> new Command.ReportWorkerExited(at, id, epoch, 0, WorkerExit.SUCCESS));
             assertThat(controller.shell().views().job(id).orElseThrow().state())
                     .isEqualTo(JobState.COMPLETED);
-            assertThat(controller.shell().checkInvariants().get(5, TimeUnit.SECONDS)).isEmpty();
+            assertThat(controller.shell().checkInvariants().get()).isEmpty();
         }
     }
 

@@ -57,11 +57,11 @@ class DeadlinesTest {
 
     @Test
     void whatCannotBePromisedIsRefusedWithTheEarliestFeasibleEnd() {
+        Instant before = Instant.now();
         server.untilState(
                 server.submit(
                         "{\"name\":\"h\",\"run\":\"x\",\"gpus\":1,\"time\":{\"limit\":\"1h\"}}"),
                 "RUNNING");
-        Instant now = Instant.now();
 
         Got refused =
                 server.post(
@@ -72,7 +72,9 @@ class DeadlinesTest {
         assertThat(refused.status()).isEqualTo(422);
         assertThat(refused.json().get("code").asText()).isEqualTo("deadline_infeasible");
         assertThat(Instant.parse(refused.json().get("earliestFeasibleEnd").asText()))
-                .isBetween(now.plus(Duration.ofMinutes(119)), now.plus(Duration.ofMinutes(125)));
+                .isBetween(
+                        before.plus(Duration.ofMinutes(119)),
+                        Instant.now().plus(Duration.ofMinutes(125)));
         long id = refused.json().get("jobId").asLong();
         assertThat(server.get("/api/v1/jobs/" + id).json().at("/status/state").asText())
                 .isEqualTo("REJECTED");

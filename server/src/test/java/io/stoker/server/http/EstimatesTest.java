@@ -39,10 +39,10 @@ class EstimatesTest {
     @Test
     void aFileThatWouldWaitHasThreeTimesAndTheirBasis() {
         server.untilState(server.submit(LONG), "RUNNING");
-        Instant latest = Instant.now().plus(Duration.ofHours(1)).plusSeconds(30);
 
         Got got = server.post("/api/v1/estimates", LONG, "Content-Type", "application/json");
 
+        Instant latest = Instant.now().plus(Duration.ofHours(1)).plusSeconds(30);
         JsonNode estimate = got.json().get("estimate");
         assertThat(Instant.parse(estimate.get("p90").asText())).isBefore(latest);
         assertThat(Instant.parse(estimate.get("p10").asText()))

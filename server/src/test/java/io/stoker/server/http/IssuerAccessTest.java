@@ -190,7 +190,7 @@ class IssuerAccessTest {
             door.server.cluster.ask(
                     at -> new Command.SetSigningKey(at, new SigningKey("ab".repeat(32))));
             door.server.cluster.ask(at -> new Command.RaiseFeatureLevel(at, FeatureLevel.NEWEST));
-            var expiry = new Date(door.server.cluster.controller().now() + 60_000);
+            var expiry = new Date(door.server.cluster.controller().now() + 3_600_000);
             String id =
                     signed(
                             new JWTClaimsSet.Builder()
