@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.stoker.control.Outcome;
 import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
+import io.stoker.model.ChangeSettings;
+import io.stoker.model.ChangeSettings.Kind;
 import io.stoker.model.Command;
 import io.stoker.model.ElasticRules;
 import io.stoker.model.JobSpec;
@@ -57,6 +59,10 @@ class CommandRulesTest {
     private static Command move(long at, int priority, String queue) {
         return new Command.UpdateJob(
                 at, 1, OptionalLong.empty(), OptionalInt.of(priority), Optional.of(queue), "op");
+    }
+
+    private static Command change(Kind kind, String name, String key, String value) {
+        return new ChangeSettings(0, kind, name, Map.of(key, value), "");
     }
 
     private static Command label(String name) {
@@ -204,6 +210,8 @@ class CommandRulesTest {
         c.given(at -> new ServiceCommand.ScaleService(at, "train", 2, 2, "op"));
         only(OPERATORS, service(0, JOB), new ServiceCommand.ScaleService(0, "train", 2, 3, ""));
         only("ada " + OPERATORS, new ServiceCommand.ScaleService(0, "train", 2, 2, ""));
+        only(OPERATORS, change(Kind.SERVICE, "train", "max", "3"));
+        only("ada " + OPERATORS, change(Kind.SERVICE, "train", "max", "2"));
     }
 
     @Test
@@ -218,14 +226,17 @@ class CommandRulesTest {
     @Test
     void theClusterIsChangedOnlyByThoseWhoAreBoundToNoQueue() {
         QueueSpec lab = new QueueSpec("lab", true);
-        only(OPERATORS, new Command.PutQueue(0, lab, ""));
+        only(OPERATORS, change(Kind.QUEUE, "lab", "paused", "true"));
         only(
                 "op root",
                 new Command.PutQueue(0, lab.withLimits(1_000, 0), ""),
+                change(Kind.QUEUE, "lab", "weight", "2"),
+                change(Kind.POLICY, "", "preemption", "off"),
                 new Command.UndrainNode(0, 0, ""));
         only(
                 "root",
                 new PoolCommand.DeletePool(0, "gpu", ""),
+                change(Kind.POOL, "gpu", "max", "2"),
                 new UserCommand.SetUserDisabled(0, "bob", true, "root"));
         only("", new Command.EndPause(0, 1));
     }

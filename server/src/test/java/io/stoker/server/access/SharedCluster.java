@@ -13,6 +13,7 @@ import io.stoker.model.Realm;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.model.TimeRules;
 import io.stoker.model.Workload;
+import io.stoker.server.change.ChangeScope;
 import io.stoker.server.http.TestCluster;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.Views;
@@ -89,7 +90,11 @@ final class SharedCluster implements AutoCloseable {
     }
 
     <T> T as(String name, Function<Controller, T> call) {
-        return caller.as(callers.get(name), () -> call.apply(guarded));
+        return caller.as(
+                callers.get(name),
+                () ->
+                        ChangeScope.run(
+                                cluster.controller(), Optional.empty(), () -> call.apply(guarded)));
     }
 
     /// {@return the callers for whom a call is allowed and gives true}
