@@ -48,7 +48,9 @@ jobs:
         if: failure()
         with:
           name: logs
-          path: target/verify*.log
+          path: |
+            target/verify*.log
+            target/failures
 
   # No other job needs this one: a new advisory fails it without any change.
   vulnerabilities:

@@ -117,6 +117,7 @@ upgrade_from() {
 
 previous_agents_obey_lost_after() {
   section "a new cluster with agents of $1"
+  stoker=$installed/bin/stoker
   new_cluster "new-$1"
   start_controller
   expect lostAfter=2m cli policy -o name
