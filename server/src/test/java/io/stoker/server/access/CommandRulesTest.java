@@ -288,4 +288,14 @@ class CommandRulesTest {
                         ""));
         only("root", new Command.RevokeToken(0, "0000abcd", ""));
     }
+
+    @Test
+    void changingAKeyNeedsTheRightToCreateIt() {
+        c.given(_ -> create("ada", AccessRole.SUBMITTER, 0, TokenScope.API));
+
+        only(
+                "root",
+                new Command.ChangeKey(0, "0000abcd", TokenScope.API, ""),
+                change(Kind.KEY, "0000abcd", "models", "chat"));
+    }
 }

@@ -125,6 +125,20 @@ class FieldVisibilityTest {
         }
     }
 
+    @Test
+    void anEventWithoutPrivateFieldsIsShownWhole() throws ReflectiveOperationException {
+        try (TestCluster cluster = new TestCluster()) {
+            Views views = cluster.controller().views();
+            PrivateEvents events = new PrivateEvents(views, new PublicReasons(views));
+            for (Class<?> type : reachableRecords()) {
+                if (Event.class.isAssignableFrom(type) && !holdsPrivate(type)) {
+                    Event event = (Event) marked(type);
+                    assertThat(events.hidden(event)).isEqualTo(event);
+                }
+            }
+        }
+    }
+
     private static Set<Class<?>> reachableRecords() {
         var seen = new HashSet<Class<?>>();
         visit(Event.class, seen);
@@ -190,7 +204,9 @@ class FieldVisibilityTest {
             }
         }
         Class<?>[] types =
-                fields(type).stream().map(RecordComponent::getType).toArray(Class<?>[]::new);
+                Arrays.stream(type.getRecordComponents())
+                        .map(RecordComponent::getType)
+                        .toArray(Class<?>[]::new);
         return type.getDeclaredConstructor(types).newInstance(values.toArray());
     }
 
@@ -212,27 +228,19 @@ class FieldVisibilityTest {
 
     private static Object plain(Class<?> type) {
         Map<Class<?>, Object> values =
-                Map.of(
-                        int.class,
-                        1,
-                        Integer.class,
-                        1,
-                        long.class,
-                        1L,
-                        Double.class,
-                        1.0,
-                        boolean.class,
-                        false,
-                        String.class,
-                        "",
-                        Cause.class,
-                        Cause.USER_ERROR,
-                        Cost.class,
-                        Cost.ZERO,
-                        List.class,
-                        List.of(),
-                        Optional.class,
-                        Optional.empty());
+                Map.ofEntries(
+                        Map.entry(int.class, 1),
+                        Map.entry(Integer.class, 1),
+                        Map.entry(long.class, 1L),
+                        Map.entry(double.class, 1.0),
+                        Map.entry(Double.class, 1.0),
+                        Map.entry(boolean.class, false),
+                        Map.entry(String.class, ""),
+                        Map.entry(Cause.class, Cause.USER_ERROR),
+                        Map.entry(Cost.class, Cost.ZERO),
+                        Map.entry(List.class, List.of()),
+                        Map.entry(SortedMap.class, new TreeMap<>()),
+                        Map.entry(Optional.class, Optional.empty()));
         return type.isEnum() && type != Cause.class ? type.getEnumConstants()[0] : values.get(type);
     }
 }

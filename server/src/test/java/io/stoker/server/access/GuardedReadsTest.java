@@ -74,6 +74,7 @@ class GuardedReadsTest {
 
         shows("train", readers, views -> views.resources(Subject.SCHEDULE, ScheduleImage.class));
         shows("train", readers, Views::services);
+        shows("train", readers, Views::schedules);
         shows("train", readers, views -> events(views, Event.ScheduleChanged.class));
         shows("train", readers, views -> events(views, ServiceEvent.class));
     }
