@@ -15,12 +15,14 @@ import io.stoker.model.Event;
 import io.stoker.model.JobImage;
 import io.stoker.model.QueueSpec;
 import io.stoker.model.RetryRules;
+import io.stoker.model.RunningWorker;
 import io.stoker.model.ScheduleImage;
 import io.stoker.model.ServiceCommand;
 import io.stoker.model.ServiceEvent;
 import io.stoker.model.ServiceSpec;
 import io.stoker.model.Subject;
 import io.stoker.model.WorkerExit;
+import io.stoker.model.health.WorkerWait;
 import io.stoker.server.port.TunnelRequest;
 import io.stoker.server.port.WorkerLines;
 import io.stoker.server.view.JobProgress;
@@ -206,5 +208,18 @@ class GuardedReadsTest {
                             return true;
                         }))
                 .isEqualTo("op root");
+    }
+
+    @Test
+    void othersSeeWhatAWorkerWaitsForButNotItsPath() {
+        c.run(1);
+        var wait = new WorkerWait(new RunningWorker(1, 1, 0), "its folder", "/s3cret", 1, false);
+        c.cluster
+                .controller()
+                .viewStore()
+                .waits()
+                .report(c.all.node(0).orElseThrow(), List.of(wait));
+
+        shows("its folder", READERS, views -> views.workerWaits(0));
     }
 }

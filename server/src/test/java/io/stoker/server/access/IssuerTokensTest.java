@@ -20,6 +20,8 @@ import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
 import io.stoker.model.AccessRole;
+import io.stoker.model.Command;
+import io.stoker.model.SigningKey;
 import io.stoker.protocol.net.FreePorts;
 import io.stoker.testing.Seeded;
 import io.stoker.testing.Seeds;
@@ -32,6 +34,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,6 +50,7 @@ class IssuerTokensTest {
     private volatile JWKSet keys = new JWKSet(FIRST);
     private volatile int fetched;
     private String url = "";
+    private IssuerConfig config;
     private IssuerTokens tokens;
 
     private static RSAKey rsa(String id) {
@@ -75,19 +79,16 @@ class IssuerTokensTest {
                     exchange.close();
                 });
         issuer.start();
-        tokens =
-                new IssuerTokens(
-                        new IssuerConfig(
-                                URI.create(url),
-                                "stoker",
-                                "preferred_username",
-                                "groups",
-                                IssuerConfig.grants(
-                                        "ops=operator, vision=submitter:research/vision+batch"),
-                                "stoker",
-                                "openid"),
-                        () -> NOW,
-                        (name, _, _, _) -> name);
+        config =
+                new IssuerConfig(
+                        URI.create(url),
+                        "stoker",
+                        "preferred_username",
+                        "groups",
+                        IssuerConfig.grants("ops=operator, vision=submitter:research/vision+batch"),
+                        "stoker",
+                        "openid");
+        tokens = new IssuerTokens(config, () -> NOW, (name, _, _, _) -> name);
     }
 
     private void serve(String path, String text) {
@@ -212,6 +213,29 @@ class IssuerTokensTest {
                                     random.nextBoolean() ? bytes : Arrays.copyOf(bytes, place));
 
             assertThat(tokens.identify(String.join(".", parts))).isInstanceOf(Tokens.Refused.class);
+        }
+    }
+
+    @Test
+    void aLoginTokenNeedsTheSignaturesOfIssuerAndCluster() throws Exception {
+        try (var c = new SharedCluster()) {
+            var all = new Tokens(c.cluster.controller(), Optional.of(config));
+            String issued = signed(claims().expirationTime(new Date(c.guarded.now() + 3_600_000)));
+            assertThat(all.readyForLogin()).isFalse();
+            c.given(at -> new Command.SetSigningKey(at, new SigningKey("ab".repeat(32))));
+            assertThat(all.readyForLogin()).isTrue();
+
+            Identity direct = ((Tokens.Known) all.identify(issued)).identity();
+            Identity login =
+                    ((Tokens.Known) all.identify(all.ofLogin(issued).orElseThrow())).identity();
+
+            assertThat(login.expiresAt()).isEqualTo(direct.expiresAt() + Identity.SESSION_MILLIS);
+            assertThat(
+                            List.of(
+                                    LoginTokens.PREFIX + "0".repeat(64) + "_" + issued,
+                                    all.ofLogin("a.b.c").orElseThrow()))
+                    .map(all::identify)
+                    .hasOnlyElementsOfType(Tokens.Refused.class);
         }
     }
 }
