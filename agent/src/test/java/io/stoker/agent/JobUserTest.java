@@ -16,6 +16,7 @@ import io.stoker.model.Cause;
 import io.stoker.model.JobSpec;
 import io.stoker.model.Workload;
 import io.stoker.model.feature.BindMount;
+import io.stoker.model.files.JobFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -327,5 +328,27 @@ class JobUserTest {
 
         assertThat(run(script("true").toBuilder().workload(pipe).build()))
                 .contains("not an executable file");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"missing", "closed/open"})
+    void startsInItsOwnDirectoryWithoutThatOfTheSubmission(String folder) {
+        JobSpec spec =
+                in(folder, script("touch made && pwd"))
+                        .withLabels(new TreeMap<>(Map.of(JobFiles.RELATIVE_WORKDIR, ".")));
+
+        assertThat(run(spec)).contains("starts in an empty one").endsWith("/work\n");
+        assertThat(run(spec.withWorkload(new Workload.Exec(List.of("python3", "-u", "train.py")))))
+                .contains("'train.py' is missing", "--upload");
+        assertThat(run(script("pwd").withWorkingDirectory("."))).endsWith("/work\n");
+    }
+
+    @Test
+    void pythonIsUnbufferedUnlessTheJobSaysOtherwise() {
+        JobSpec spec = script("printenv PYTHONUNBUFFERED");
+
+        assertThat(run(spec)).isEqualTo("1\n");
+        assertThat(run(spec.withEnvironment(new TreeMap<>(Map.of("PYTHONUNBUFFERED", "0")))))
+                .isEqualTo("0\n");
     }
 }

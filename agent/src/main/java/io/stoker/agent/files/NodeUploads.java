@@ -5,7 +5,6 @@ import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.JobSpec;
-import io.stoker.model.Order;
 import io.stoker.model.edge.Frames;
 import io.stoker.model.edge.Periodic;
 import io.stoker.model.files.JobFiles;
@@ -16,8 +15,6 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -189,19 +186,5 @@ public final class NodeUploads {
     /// {@return a number that grows while any upload arrives}
     public long progress() {
         return store.chunksWritten();
-    }
-
-    /// {@return the order with its `workdir` relative to the worker's own folder again, as it was
-    /// written, where this node does not have the directory of the submission}
-    public static Order.StartWorker settleWorkdir(Order.StartWorker order) {
-        JobSpec job = order.spec();
-        String written = job.labels().get(JobFiles.RELATIVE_WORKDIR);
-        if (written == null
-                || job.workingDirectory()
-                        .filter(path -> Files.notExists(Path.of(path)))
-                        .isEmpty()) {
-            return order;
-        }
-        return order.withSpec(job.withWorkingDirectory(written));
     }
 }

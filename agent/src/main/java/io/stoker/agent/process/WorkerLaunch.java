@@ -31,6 +31,7 @@ import io.stoker.agent.sandbox.Program;
 import io.stoker.agent.sandbox.Secrets;
 import io.stoker.agent.sandbox.Shim;
 import io.stoker.agent.sandbox.ShortTmp;
+import io.stoker.agent.sandbox.StartFolder;
 import io.stoker.agent.sandbox.WorkerEnvironment;
 import io.stoker.agent.setup.SetupCache;
 import io.stoker.agent.workdir.Directories;
@@ -99,10 +100,10 @@ record WorkerLaunch(
     LiveWorker start(PendingStart start, Order.StartWorker ordered, Optional<Restored> restored)
             throws IOException, Program.NotRunnable, MasterPort.Taken {
         WorkerKey key = start.key();
-        start.step("its workdir", ordered.spec().workingDirectory().orElse(""));
+
         Order.StartWorker order =
                 MpiLaunchers.asBatch(
-                        NodeUploads.settleWorkdir(MasterPort.settle(ordered)),
+                        MasterPort.settle(ordered),
                         WorkerEnvironment.argv(ordered.spec().workload()));
         if (order.gang() != ordered.gang()) {
             gangs.set(key, order.gang());
@@ -113,17 +114,7 @@ record WorkerLaunch(
             directory.deleteLeftover();
         }
         Allocation holds = order.allocation();
-        WorkerDirectory.Spec spec =
-                new WorkerDirectory.Spec(
-                        bootId,
-                        holds.memoryMib(),
-                        order.spec().stop().checkpointSignal(),
-                        order.spec().workingDirectory().orElse(""),
-                        order.recovery().failureMillis(),
-                        silenceMillis(order.spec()),
-                        sharedCheckpoints(order),
-                        order.spec().logs().keepMillis(),
-                        order.spec().logs().progressPattern());
+        WorkerDirectory.Spec spec = storedSpec(order);
         directory.create(spec);
         new ShortTmp(directory).create(order);
         DiskNote.of(directory).begin(holds.scratchMib());
@@ -136,6 +127,14 @@ record WorkerLaunch(
         start.step("the name service", order.spec().user(), LOOKUP_MILLIS);
         Optional<JobUser> user =
                 enclosure.assignUser(directory, order.spec().user(), devices.groups(holds));
+        start.step("its workdir", spec.workingDirectory());
+        var startFolder = new StartFolder(directory, enclosure, user);
+        JobSpec settled = startFolder.settle(order.spec());
+        if (settled != order.spec()) {
+            order = order.withSpec(settled);
+            spec = storedSpec(order);
+            directory.create(spec);
+        }
         containers.requireMounts(
                 order.spec(), enclosure, user, source -> start.step("a mount", source));
         Optional<ChosenFolders> chosen = user.map(one -> new ChosenFolders(one, enclosure));
@@ -153,7 +152,7 @@ record WorkerLaunch(
         start.step("its upload to be unpacked", directory.work(), 0, unpacked::get);
         uploads.unpack(order.spec(), directory, user, unpacked::incrementAndGet);
         start.step("its workdir", spec.workingDirectory());
-        Path work = workingDirectory(order, directory, image, chosen);
+        Path work = workingDirectory(order, directory, image, startFolder);
         start.step("its checkpoint", order.recovery().path());
         SortedMap<String, String> variables =
                 environment.of(
@@ -324,6 +323,19 @@ record WorkerLaunch(
         return new LiveWorker(directory, spec, cell, shim, Optional.of(child));
     }
 
+    private WorkerDirectory.Spec storedSpec(Order.StartWorker order) {
+        return new WorkerDirectory.Spec(
+                bootId,
+                order.allocation().memoryMib(),
+                order.spec().stop().checkpointSignal(),
+                order.spec().workingDirectory().orElse(""),
+                order.recovery().failureMillis(),
+                silenceMillis(order.spec()),
+                sharedCheckpoints(order),
+                order.spec().logs().keepMillis(),
+                order.spec().logs().progressPattern());
+    }
+
     /// A path of the job's own that cannot be made is its fault: it would be tried without end
     /// else.
     private Path checkpointFolder(long jobId, String shared, Optional<ChosenFolders> chosen)
@@ -433,7 +445,7 @@ record WorkerLaunch(
             Order.StartWorker order,
             WorkerDirectory directory,
             Optional<Image> image,
-            Optional<ChosenFolders> chosen)
+            StartFolder startFolder)
             throws IOException, Program.NotRunnable {
         Optional<String> asked = order.spec().workingDirectory();
         if (asked.isEmpty()) {
@@ -443,20 +455,7 @@ record WorkerLaunch(
         if (image.isPresent() && containers.hasFolder(order, image.get(), path)) {
             return path;
         }
-        if (chosen.isPresent()) {
-            chosen.get().requireOpen(path);
-            return path;
-        }
-        if (!Files.isDirectory(path)) {
-            throw new Program.NotRunnable(
-                    126,
-                    "workdir: there is no directory '%s' on this node; create it, or send yours with `upload`"
-                            .formatted(asked.get()));
-        }
-        if (!Files.isExecutable(path)) {
-            throw new Program.NotRunnable(
-                    126, "workdir: this node's agent may not enter '%s'".formatted(asked.get()));
-        }
+        startFolder.require(asked.get());
         return path;
     }
 

@@ -30,13 +30,6 @@ public record ChosenFolders(JobUser user, Enclosure enclosure) {
         return checkpoints;
     }
 
-    /// For clear words only: what holds is that the worker enters it by itself, see [Handover].
-    public void requireOpen(Path work) throws IOException, Program.NotRunnable {
-        if (!succeeds("cd -P -- \"$1\"", work)) {
-            throw refused("workdir", "enter", work);
-        }
-    }
-
     /// {@return what to mount so that a container finds this path}
     ///
     /// Root mounts it a moment later, when another job may have put a link into the way. So it is

@@ -20,7 +20,7 @@ public final class Program {
 
     /// The remedy for a job that does not find its files.
     public static final String FILES_HINT =
-            "`workdir: .` starts a job in your directory, `upload: .` sends it without what .gitignore lists";
+            "`workdir: .` starts a job in your directory, `upload: .` (--upload .) sends it without what .gitignore lists";
 
     /// A program that cannot be run.
     public static final class NotRunnable extends Exception {

@@ -2,6 +2,7 @@ package io.stoker.agent.sandbox;
 
 import io.stoker.agent.launch.GangPlace;
 import io.stoker.agent.launch.GroupVariables;
+import io.stoker.agent.launch.JobShell;
 import io.stoker.agent.launch.OutputFile;
 import io.stoker.agent.launch.SlurmVariables;
 import io.stoker.agent.launch.TorchVariables;
@@ -113,6 +114,9 @@ public record WorkerEnvironment(
                     "CUDA_HOME",
                     "CUDA_PATH");
 
+    /// Python buffers what it writes to a file, and a stop would lose those lines.
+    private static final Map<String, String> DEFAULTS = Map.of("PYTHONUNBUFFERED", "1");
+
     /// Below `$STOKER_TMPDIR`: where ranks publish their collectives.
     public static final String RANK_STATES = "rank-states";
 
@@ -124,7 +128,7 @@ public record WorkerEnvironment(
     ///
     /// @param nowMillis the wall clock, epoch milliseconds
     public SortedMap<String, String> of(Order.StartWorker order, Places places, long nowMillis) {
-        TreeMap<String, String> variables = new TreeMap<>();
+        TreeMap<String, String> variables = new TreeMap<>(DEFAULTS);
         passThrough(variables);
         variables.putAll(own);
         GangPlace place = GangPlace.of(order, nodeName);
@@ -305,7 +309,7 @@ public record WorkerEnvironment(
 
     /// {@return the variables that depend on no file or device of the node}
     public SortedMap<String, String> portable(Order.StartWorker order, long nowMillis) {
-        TreeMap<String, String> variables = new TreeMap<>();
+        TreeMap<String, String> variables = new TreeMap<>(DEFAULTS);
         GangPlace place = GangPlace.of(order, nodeName);
         gang(order, place, variables);
         variables.putAll(order.spec().environment());
@@ -382,12 +386,8 @@ public record WorkerEnvironment(
     /// {@return the program and arguments that a workload means}
     public static List<String> argv(Workload workload) {
         return switch (workload) {
-            case Workload.Exec exec -> exec.argv();
-            case Workload.Script script -> {
-                List<String> argv = new ArrayList<>(List.of("/bin/sh", "-c", script.text(), "sh"));
-                argv.addAll(script.arguments());
-                yield argv;
-            }
+            case Workload.Exec exec -> JobShell.command(exec);
+            case Workload.Script script -> JobShell.command(script);
             case Workload.Builtin builtin ->
                     throw new IllegalArgumentException(
                             "expected a program, found the executor " + builtin.executor());

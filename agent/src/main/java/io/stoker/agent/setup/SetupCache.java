@@ -1,12 +1,15 @@
 package io.stoker.agent.setup;
 
+import io.stoker.agent.launch.JobShell;
 import io.stoker.agent.os.Trees;
 import io.stoker.agent.workdir.Directories;
 import io.stoker.agent.workdir.Notifier;
 import io.stoker.agent.workdir.OutputSpace;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.model.JobSpec;
+import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.SetupCommand;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -61,6 +64,9 @@ public final class SetupCache {
         Path entry =
                 top.resolve(new SetupKey(job, worker.files(), work).compute(command.get(), image));
         link(worker, entry);
+        if (!image.isEmpty() || JobFeature.SCRIPT_CONTAINER.usedBy(job)) {
+            variables.put("STOKER_SETUP_CONTAINED", "1");
+        }
         variables.put(DIRECTORY, entry.resolve("files").toString());
         return Optional.of(entry);
     }
@@ -73,10 +79,27 @@ public final class SetupCache {
                     SCRIPT,
                     new String(script.readAllBytes(), StandardCharsets.UTF_8));
         }
+        Notifier.install(directories.tools(), "stoker-shell", JobShell.SCRIPT);
         Files.setLastModifiedTime(
                 directories.create(entry), FileTime.fromMillis(System.currentTimeMillis()));
         Files.setPosixFilePermissions(top, PosixFilePermissions.fromString("rwx--x--x"));
         Files.createSymbolicLink(worker.path().resolve(LINK), entry);
+        supersedeOthers(entry);
+    }
+
+    /// A `setup` that installs outside its entry replaces what it installed for other inputs.
+    private void supersedeOthers(Path entry) throws IOException {
+        try (var others =
+                Files.newDirectoryStream(
+                        top, SetupKey.sameCommand(entry.getFileName().toString()))) {
+            for (Path other : others) {
+                File marker = other.resolve("superseded").toFile();
+                long usedAt = other.toFile().lastModified();
+                if (!other.equals(entry) && marker.createNewFile()) {
+                    other.toFile().setLastModified(usedAt);
+                }
+            }
+        }
     }
 
     /// {@return the entry that a worker uses}

@@ -12,14 +12,16 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Hashes what decides the result of a `setup`: its user, image and command, and the variables and
-/// files that the command names, directly or in a named file. The rest of an upload is left out, so
-/// that an edit of the code does not install everything again.
+/// Hashes what decides the result of a `setup`: its user, image and command, the project's
+/// manifests and lock files, and the variables and files that the command names, directly or in a
+/// named file. The rest of an upload is left out, so that an edit of the code does not install
+/// everything again.
 final class SetupKey {
     private static final int MAX_FILE_BYTES = 1 << 20;
     private static final int MAX_WORDS = 20_000;
@@ -31,6 +33,18 @@ final class SetupKey {
 
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\w$./+-]{1,255}+");
     private static final Pattern NAME = Pattern.compile("\\w++");
+
+    /// Package managers read these without being told.
+    private static final List<String> MANIFESTS =
+            List.of(
+                    """
+                    pyproject.toml setup.py setup.cfg requirements.txt requirements-dev.txt constraints.txt
+                    .python-version pylock.toml uv.lock uv.toml poetry.lock pdm.lock Pipfile Pipfile.lock
+                    environment.yml environment.yaml conda-lock.yml pixi.toml pixi.lock spack.yaml spack.lock
+                    package.json package-lock.json yarn.lock pnpm-lock.yaml Cargo.toml Cargo.lock go.mod go.sum
+                    Project.toml Manifest.toml renv.lock Gemfile Gemfile.lock Makefile CMakeLists.txt
+                    """
+                            .split("\\s+"));
 
     private final JobSpec job;
     private final UserFiles files;
@@ -57,6 +71,13 @@ final class SetupKey {
             parts.put(
                     feature.name(), variables.getOrDefault(feature.reservedNames().getFirst(), ""));
         }
+        String ofCommand = hashOfParts().substring(0, 12);
+        addManifests(work);
+        // A member of a workspace has its lock file further up in the upload.
+        Path inUpload = Path.of(job.workingDirectory().orElse("/"));
+        for (int up = 1; !inUpload.isAbsolute() && up <= inUpload.getNameCount(); up++) {
+            addManifests(work.resolve("../".repeat(up)));
+        }
         texts.add(command);
         for (int read = 0; read <= MAX_FILES && !texts.isEmpty(); read++) {
             String text = texts.remove();
@@ -73,6 +94,15 @@ final class SetupKey {
                     .takeWhile(_ -> words++ < MAX_WORDS && texts.size() < MAX_FILES)
                     .forEach(this::addFile);
         }
+        return ofCommand + "-" + hashOfParts();
+    }
+
+    /// {@return a glob for the keys that differ from this one only in files and variables}
+    static String sameCommand(String key) {
+        return key.substring(0, key.indexOf('-')) + "-*";
+    }
+
+    private String hashOfParts() {
         var all = new StringBuilder();
         parts.forEach((name, value) -> all.append(name).append('\0').append(value).append('\0'));
         return hash.of(all.toString().getBytes(StandardCharsets.UTF_8)).toString().substring(0, 24);
@@ -83,13 +113,29 @@ final class SetupKey {
         if (name.startsWith("/") || parts.containsKey("file " + name) || !files.exists(file)) {
             return;
         }
-        String upload = job.environment().getOrDefault(JobFiles.UPLOAD, "");
+        addContent("file " + name, file).ifPresentOrElse(texts::add, () -> addManifests(file));
+    }
+
+    /// Their words are not followed: most name the project's own code.
+    private void addManifests(Path folder) {
+        for (String name : MANIFESTS) {
+            Path file = folder.resolve(name);
+            if (files.exists(file)) {
+                addContent("manifest " + work.relativize(file), file);
+            }
+        }
+    }
+
+    /// {@return the text of a small file}
+    private Optional<String> addContent(String part, Path file) {
         try {
             byte[] bytes = files.read(file, MAX_FILE_BYTES);
-            parts.put("file " + name, hash.of(bytes).toString());
-            texts.add(new String(bytes, StandardCharsets.UTF_8));
+            parts.put(part, hash.of(bytes).toString());
+            return Optional.of(new String(bytes, StandardCharsets.UTF_8));
         } catch (IOException notSmallOrNotOwn) {
-            parts.put("file " + name, upload.isEmpty() ? changedAt(file) : upload);
+            String upload = job.environment().getOrDefault(JobFiles.UPLOAD, "");
+            parts.put(part, upload.isEmpty() ? changedAt(file) : upload);
+            return Optional.empty();
         }
     }
 

@@ -4,7 +4,13 @@
 #
 # Images may lack flock, so the lock is a named pipe: its readers get EOF once every process of its
 # holder has ended. Try N is held by whoever makes the link lock.N, after try N-1 has ended.
-_entry=${STOKER_SETUP_DIR%/*}
+#
+# Files of an entry:
+#   done        the setup has succeeded
+#   only-for    the worker that holds a part of the result; others run the setup in an entry of their own
+#   made        what the setup left in a working directory that outlasts the job
+#   superseded  the same command has run with other inputs since
+_entry=${STOKER_SETUP_DIR%/*} _worker=${STOKER_NOTIFY%/*} _own=$STOKER_TMPDIR/.setup
 _say() { echo "stoker: setup: $*" >&2; }
 
 _claim() {
@@ -20,7 +26,7 @@ _claim() {
 }
 
 _await() {
-    if [ ! -L "$_entry/lock.$((_try + 1))" ] && [ ! -e "$_entry/failed.$_try" ]; then
+    if [ ! -L "$_entry/lock.$((_try + 1))" ] && [ ! -e "$_entry/ended.$_try" ]; then
         _holder=$(readlink "$_lock")
         [ "${_holder%%.*}" = "$STOKER_JOB_ID" ] ||
             _say "job ${_holder%%.*} began the same setup on this node; waiting while it runs (see \`stoker logs ${_holder%%.*}\`)"
@@ -31,6 +37,52 @@ _await() {
     [ -e "$_entry/done" ] || { read -r _ <&8 && echo 1<>"$_lock"; }
 }
 
+# Prints the files of the worker's directory, without logs and the by-products of installers.
+_list_worker() (
+    cd "$_worker/work" || exit
+    _wheel=none
+    if ls -d build/bdist.* >/dev/null; then _wheel=./build; fi
+    find . \( -name __pycache__ -o -name '*.egg-info' -o -name '*.log' -o -path ./.cache/pip -o -path ./.cache/uv \
+        -o -path "$_wheel/lib*" -o -path "$_wheel/bdist.*" -o -path "$_wheel/temp.*" \) -prune \
+        -o -path ./.cache -o -path "$_wheel" -o \( -type d -o -name '*.out' -o -name '*.err' \) -print \
+        -o -exec stat -c '%n %i %s %a %y' {} + || echo "unknown $1"
+) 2>/dev/null
+
+# Prints the entries of a working directory outside the worker's. It may be too large to search.
+_list_shared() {
+    case $(pwd -P)/ in "$(cd "$_worker" && pwd -P)"/*) return ;; esac
+    for _name in "$PWD"/* "$PWD"/.[!.]*; do
+        case $_name in *.out | *.err | *.log) ;; *) [ ! -e "$_name" ] || printf '%s\n' "$_name" ;; esac
+    done
+}
+
+_is_empty() { [ -z "$(ls -A "$STOKER_SETUP_DIR")" ]; }
+
+# An editable install would make later jobs import this worker's copy of the code.
+_links_to_worker() {
+    _site=$STOKER_SETUP_DIR
+    grep -qsF "/${_worker##*/}/work" "$_site"/lib/python*/site-packages/*.pth "$_site"/*/lib/python*/site-packages/*.pth \
+        "$_site"/lib/python*/site-packages/__editable__* "$_site"/*/lib/python*/site-packages/__editable__* && return
+    case $PWD/ in *"/${_worker##*/}/work/"*) ;; *) return 1 ;; esac
+    printf '%s\n' "$STOKER_SETUP_COMMAND" | grep -qE 'pip.* install.* (-e|--editable) +.?\.|poetry install'
+}
+
+_run() {
+    _files=$(_list_worker before)
+    { echo /; _list_shared; } >"$_entry/before"
+    "${0%/*}/stoker-shell" -ec "$STOKER_SETUP_COMMAND" setup </dev/null >&2 || return
+    {
+        _list_shared | grep -vxFf "$_entry/before"
+        _list_shared | while IFS= read -r _name; do
+            if [ -e "$_name/pyvenv.cfg" ] || [ -e "$_name/conda-meta" ]; then printf '%s\n' "$_name"; fi
+        done
+    } >"$_entry/made"
+    if [ "$(_list_worker after)" != "$_files" ] || _links_to_worker ||
+        { [ -n "$STOKER_SETUP_CONTAINED" ] && [ ! -s "$_entry/made" ] && _is_empty; }; then
+        printf '%s\n' "$_worker" >"$_entry/only-for"
+    fi
+}
+
 _fill() {
     trap '' USR1 USR2
     _try=0
@@ -39,28 +91,30 @@ _fill() {
         _lock=$_entry/lock.$_try
         _claim || { _await; continue; }
         [ ! -e "$_entry/done" ] || break
-        _say "running once for this node, in $STOKER_SETUP_DIR"
+        mkdir -p "$_own/told"
+        _say "$1"
         chmod -R u+rwx "$STOKER_SETUP_DIR" 2>/dev/null
-        rm -rf "$STOKER_SETUP_DIR" && mkdir "$STOKER_SETUP_DIR" || exit 126
-        /bin/sh -ec "$STOKER_SETUP_COMMAND" setup </dev/null >&2 || {
-            _code=$?
-            true >"$_entry/failed.$_try"
-            exit "$_code"
-        }
+        rm -rf "$STOKER_SETUP_DIR" "$_entry/only-for" "$_entry/superseded" && mkdir "$STOKER_SETUP_DIR" || exit 126
+        _run
+        _code=$?
+        true >"$_entry/ended.$_try"
+        [ "$_code" = 0 ] || exit "$_code"
         # After a loss of power the mark must not be there without the files.
-        sync -f "$_entry" 2>/dev/null || sync
+        [ "$_entry" = "$_own" ] || sync -f "$_entry" 2>/dev/null || sync
         true >"$_entry/done" || exit 126
         echo >&9
         _say "finished"
     done
 }
 
-if [ ! -e "$_entry/done" ]; then
+# Returns once the entry is filled: _require MESSAGE
+_require() {
+    [ ! -e "$_entry/done" ] || return 0
     true >"$STOKER_TMPDIR/.in-setup"
     _stopped=
     trap : USR1 USR2
     trap _stopped=1 HUP INT TERM
-    (_fill)
+    (_fill "$1")
     _code=$?
     if [ -n "$_stopped" ]; then
         _say "the job was stopped before its program started; an unfinished setup runs again at the next start"
@@ -71,7 +125,34 @@ if [ ! -e "$_entry/done" ]; then
     fi
     rm -f "$STOKER_TMPDIR/.in-setup"
     # A request to save and stop has come meanwhile, and the program would not hear of it.
-    [ ! -e "${STOKER_NOTIFY%/*}/stopped" ] || exit 143
+    [ ! -e "$_worker/stopped" ] || exit 143
+}
+
+_lost_a_file() {
+    [ -e "$_entry/made" ] || return
+    while IFS= read -r _name; do [ -e "$_name" ] || return 0; done <"$_entry/made"
+    return 1
+}
+
+_is_for_another() { [ -e "$_entry/only-for" ] && read -r _name <"$_entry/only-for" && [ "$_name" != "$_worker" ]; }
+
+# A worker's later ranks and steps keep the decision of its first.
+if [ ! -e "$_own/ready" ]; then
+    mkdir -p "$_own" || exit 126
+    if [ -e "$_entry/done" ] && [ ! -e "$_entry/only-for" ] && _is_empty; then
+        if [ -e "$_entry/superseded" ] || _lost_a_file; then rm -f "$_entry/done"; fi
+    fi
+    _require "running once for this node, in $STOKER_SETUP_DIR"
+    if _is_for_another || _lost_a_file; then true >"$_own/used"; fi
 fi
+if [ -e "$_own/used" ]; then
+    # shellcheck disable=SC2123 # The agent has put the shared entry on it.
+    case $PATH in *"$STOKER_SETUP_DIR"/*) PATH=${PATH%%"$STOKER_SETUP_DIR"/*}$_own/files/${PATH#*"$STOKER_SETUP_DIR"/} ;; esac
+    _entry=$_own STOKER_SETUP_DIR=$_own/files
+    _require "running again, because only \$STOKER_SETUP_DIR is cached and this setup needs files outside it"
+elif mkdir "$_own/told" 2>/dev/null; then
+    _say "skipped, using this node's cache $STOKER_SETUP_DIR"
+fi
+true >>"$_own/ready"
 case :$PATH: in *":$STOKER_SETUP_DIR/bin:"*) ;; *) PATH=$STOKER_SETUP_DIR/bin:$PATH ;; esac
 exec "$@"

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The cache of `setup`, with its script in a real shell.
 class SetupCacheTest {
@@ -58,6 +60,7 @@ class SetupCacheTest {
     private Worker worker(String user, String setup, Map<String, String> own) throws IOException {
         var directory = new WorkerDirectory(directories.workers().resolve(++jobs + ".1.0"));
         Files.createDirectories(directory.temporary());
+        Files.createDirectories(directory.work());
         var variables = new TreeMap<>(own);
         variables.put(SetupCommand.VARIABLE, setup);
         JobSpec job =
@@ -77,15 +80,19 @@ class SetupCacheTest {
     }
 
     private Process start(Worker worker) throws IOException {
+        return start(worker, data, "echo has $(ls \"$STOKER_SETUP_DIR\")");
+    }
+
+    private String run(Worker worker, Path folder, String text) throws Exception {
+        assertThat(start(worker, folder, text).waitFor()).as(worker.log()).isZero();
+        return worker.log();
+    }
+
+    private Process start(Worker worker, Path folder, String text) throws IOException {
         var builder =
                 new ProcessBuilder(
-                                SetupCache.command(
-                                        worker.directory(),
-                                        List.of(
-                                                "sh",
-                                                "-c",
-                                                "echo has $(ls \"$STOKER_SETUP_DIR\")")))
-                        .directory(data.toFile())
+                                SetupCache.command(worker.directory(), List.of("sh", "-c", text)))
+                        .directory(folder.toFile())
                         .redirectErrorStream(true)
                         .redirectOutput(worker.directory().log().toFile());
         builder.environment().putAll(worker.variables());
@@ -173,5 +180,49 @@ class SetupCacheTest {
         assertThat(entries).map(Files::exists).containsExactly(true, false, false, true);
         cache.prune(new OutputSpace("", 30 * DAY_MILLIS, 1), now, "4.1.0"::equals);
         assertThat(entries).map(Files::exists).containsExactly(false, false, false, true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "mkdir .venv $STOKER_SETUP_DIR/tool; pwd >.venv/home",
+                "pwd >home",
+                "d=$STOKER_SETUP_DIR/lib/python3/site-packages; mkdir -p $d; pwd >$d/project.pth"
+            })
+    void runsOnceInEachWorkerWhereItsResultNeedsTheWorkersFolder(String setup) throws Exception {
+        for (int i = 0; i < 3; i++) {
+            Worker worker = worker(setup);
+            Path work = worker.directory().work();
+            Files.writeString(work.resolve("home"), "uploaded");
+            String read = "grep -rh /work . $STOKER_SETUP_DIR";
+
+            assertThat(run(worker, work, read))
+                    .contains(i == 0 ? "running once" : "running again")
+                    .endsWith("finished\n" + work + "\n");
+            assertThat(run(worker, work, read)).as("a later step").isEqualTo(work + "\n");
+        }
+    }
+
+    @Test
+    void pipsByProductsKeepTheCacheAndTheLogNamesIt() throws Exception {
+        for (String expected : List.of("running once", "skipped, using this node's cache")) {
+            Worker worker =
+                    worker(
+                            "mkdir -p build/{lib,bdist.x} a.egg-info __pycache__ $STOKER_SETUP_DIR/a >pip.log");
+            assertThat(run(worker, worker.directory().work(), "true")).contains(expected);
+        }
+    }
+
+    @Test
+    void aSharedFolderFollowsItsLockFileBothWays() throws Exception {
+        String setup = "mkdir -p .venv; cat uv.l* >.venv/pyvenv.cfg";
+        for (String version : List.of("1\n", "2\n", "1\n")) {
+            Files.writeString(data.resolve("uv.lock"), version);
+            assertThat(run(worker(setup), data, "cat .venv/*")).endsWith("finished\n" + version);
+        }
+        assertThat(run(worker(setup), data, "rm -r .venv")).contains("skipped");
+        assertThat(run(worker(setup), data, "cat .venv/*"))
+                .endsWith("finished\n1\n")
+                .doesNotContain("waiting");
     }
 }

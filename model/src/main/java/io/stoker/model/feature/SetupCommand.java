@@ -10,7 +10,7 @@ public final class SetupCommand {
 
     private SetupCommand() {}
 
-    /// {@return its text for `sh -ec`}
+    /// {@return its shell text}
     public static Optional<String> of(JobSpec job) {
         return Optional.ofNullable(job.environment().get(VARIABLE))
                 .filter(text -> !text.isBlank() && !(job.workload() instanceof Workload.Builtin));

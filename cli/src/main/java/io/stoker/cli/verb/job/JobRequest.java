@@ -155,12 +155,26 @@ public record JobRequest(
         return new JobRequest(job, name, Optional.of(script), false);
     }
 
+    /// {@return the job of `srun` or `salloc`} Unlike `sbatch`, they write no file into the
+    /// directory of the submission, so they run without it.
+    public static JobRequest ofAllocation(SlurmScript.Job script, Session session) {
+        Map<String, Json> file = new LinkedHashMap<>(TreeJson.of(script.file()).fields());
+        allowOwnDirectory(file, session);
+        return new JobRequest(JsonWriter.line(new Json.Obj(file)), "", Optional.of(script), false);
+    }
+
+    private static void allowOwnDirectory(Map<String, Json> file, Session session) {
+        file.replace("workdir", Json.of(session.workingDirectory().toString()), Json.of("."));
+    }
+
     /// {@return the job of a batch script, with the flags applied}
     static JobRequest ofScript(
             SlurmScript.Job script, String name, Arguments arguments, Session session) {
         Map<String, Json> file = new LinkedHashMap<>(TreeJson.of(script.file()).fields());
         if (arguments.has("--upload") || file.containsKey("upload")) {
             file.remove("workdir", Json.of(session.workingDirectory().toString()));
+        } else {
+            allowOwnDirectory(file, session);
         }
         Map<String, Json> flags = flags(arguments, session);
         // The flag is a number, and must leave what the script's exit codes mean.
@@ -184,7 +198,7 @@ public record JobRequest(
         job.put("gpus", Json.of(0));
         job.put("run", new Json.Arr(command.stream().map(Json::of).toList()));
         if (!arguments.has("--upload")) {
-            job.put("workdir", Json.of(session.workingDirectory().toString()));
+            job.put("workdir", Json.of("."));
         }
         return new JobRequest(JsonWriter.line(merged(job, flags(arguments, session))), "");
     }

@@ -197,7 +197,7 @@ final class SlurmProgram {
                                 false);
         StokerClient client = Servers.client(arguments, session);
         long waitMillis = SrunOptions.immediateMillis(line.text("immediate").orElse("0"));
-        String id = JobRequest.ofScript(script, "").submit(client, session);
+        String id = JobRequest.ofAllocation(script, session).submit(client, session);
         if (line.has("immediate") && !starts(client, id, waitMillis)) {
             client.jobs().cancel(id, "srun --immediate");
             return refused("srun", "Unable to allocate resources: Requested nodes are busy");
@@ -250,7 +250,7 @@ final class SlurmProgram {
                                 false);
         return RunVerb.attach(
                 Servers.client(arguments, session),
-                JobRequest.ofScript(script, ""),
+                JobRequest.ofAllocation(script, session),
                 new RemoteCommand(command, terminal, true),
                 session);
     }

@@ -1,0 +1,92 @@
+package io.stoker.agent.launch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.stoker.model.Workload;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Compares with the real `sh` and `bash`.
+class JobShellTest {
+    @TempDir private Path folder;
+
+    private String run(List<String> argv) throws Exception {
+        Files.writeString(folder.resolve("env.sh"), "WHICH=mine; false\n");
+        Process shell =
+                new ProcessBuilder(argv)
+                        .directory(folder.toFile())
+                        .redirectError(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+        return new String(shell.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1)
+                + (shell.waitFor() == 0 ? "" : "failed");
+    }
+
+    private String inJob(String text) throws Exception {
+        return run(JobShell.command(new Workload.Script(text, List.of("a b"))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "echo 'a\\tb\\n\\33[1m' c\\\\d; echo -n 'x\\ty'; echo 'end\\c'",
+                "json='{\"a\": \"\\u00e9 \\x41\"}'; echo \"$json\" | cat",
+                "echo \"$(yes 'a\\tb' | head -n 50000)\" | cksum",
+                "echo $0 $# \"$1\" $? $STOKER_SHELL_START",
+                "alias greet='echo hello'\ngreet",
+                "set -eu; x=$(false; echo late); echo $x",
+                "GROUPS=4; UID=$(id -u); echo $GROUPS $UID",
+                ". ./env.sh a/b; . ./env.sh; echo $? $WHICH",
+                ". ./missing; echo continued",
+                "#!/bin/sh\necho {1,2}"
+            })
+    void givesTheResultOfSh(String text) throws Exception {
+        assertThat(inJob(text)).isEqualTo(run(List.of("/bin/sh", "-c", text, "sh", "a b")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "source env.sh; source ./missing; echo $WHICH",
+                "set -euo pipefail; rates=(1 2); [[ -n $1 ]] && echo ${rates[1]} {1..3} $LINENO",
+                "cat <(echo -e 'a\\tb') - <<<c"
+            })
+    void hasTheLanguageOfBash(String text) throws Exception {
+        assertThat(inJob(text)).isEqualTo(run(List.of("bash", "-c", text, "sh", "a b")));
+    }
+
+    @Test
+    void endsWhenItsPythonEnvironmentIsMissing() throws Exception {
+        assertThat(inJob("source .venv/bin/activate\necho continued")).isEqualTo("failed");
+    }
+
+    @Test
+    void anExitTrapDoesNotTakeTheCheckpointSignalFromTheProgram() throws Exception {
+        String catchesUsr1 = "; echo $((0x$(sed -n 's/^SigCgt:.//p' /proc/$$/status) >> 9 & 1))";
+
+        assertThat(inJob("trap : EXIT" + catchesUsr1)).isEqualTo("0\n");
+        assertThat(inJob("trap : EXIT USR1" + catchesUsr1)).isEqualTo("1\n");
+    }
+
+    @Test
+    void theTextOfAMapRunsInBashToo() throws Exception {
+        List<String> argv =
+                JobShell.command(
+                        new Workload.Exec(
+                                List.of(
+                                        "stoker-map",
+                                        "--",
+                                        "/bin/sh",
+                                        "-c",
+                                        "echo {1,2} $1",
+                                        "sh",
+                                        "x")));
+
+        assertThat(run(argv.subList(2, argv.size()))).isEqualTo("1 2 x\n");
+    }
+}
