@@ -20,8 +20,8 @@ dataDir: /var/lib/stoker
 # With several controllers: how long the leader may be silent. Keep it at twice the slowest sync or more.
 #electionTimeout: 4s
 
-# The gateway, through which services are called.
-#gateway: 10.0.0.1:8003
+# The gateway, through which services are called: on for port 8003, or HOST:PORT.
+#gateway: on
 
 # Users of this machine sign in here as submitters, without a token. Every agent should have `jobUser: submitter`.
 signInSocket: /run/stoker/sign-in.sock

@@ -54,6 +54,7 @@ class ServicesScreen extends Part {
     super();
     new Watch(this, router, 'route');
     this.services = new Fresh(this, (/** @type {AbortSignal} */ signal) => get('/api/v1/services?limit=1000', signal), 1_000);
+    this.gateways = new Fresh(this, (/** @type {AbortSignal} */ signal) => get('/api/v1/gateways', signal), 10_000);
   }
 
   render() {
@@ -83,11 +84,14 @@ class ServicesScreen extends Part {
   /** @param {Service} service */
   details(service) {
     const { metadata, spec, status } = service;
+    const gateway = this.gateways.value?.items[0]?.url ?? '';
     return html`<section class="panel"><header><h2>${metadata.name}</h2><span class="grow"></span>
           ${mayChange({ ...spec.job, user: status.owner }) ? html`<button class="small" ?disabled=${status.revisions.length < 2} @click=${() => this.rollBack(service)}>Roll back</button>
           <button class="small" @click=${() => this.removeService(service)}>Delete</button>` : nothing}</header>
         <div class="body"><dl class="facts">
-          <div><dt>Path</dt><dd class="mono">/s/${metadata.name}/</dd></div><div><dt>Models</dt><dd>${status.models.join(', ')}</dd></div>
+          <div class="whole"><dt>${gateway ? 'URL' : 'Path'}</dt><dd class="mono">${gateway}/s/${metadata.name}/</dd></div>
+          ${gateway ? html`<div class="whole"><dt>OpenAI base URL</dt><dd class="mono">${gateway}/v1</dd></div>` : nothing}
+          <div><dt>Models</dt><dd>${status.models.join(', ')}</dd></div>
           <div><dt>Balance</dt><dd>${spec.route.balance}</dd></div><div><dt>User</dt><dd>${status.owner}</dd></div>
           <div><dt>Cold start</dt><dd>${duration(status.startSeconds)}</dd></div>
           ${status.autoscaling ? html`<div><dt>Load</dt><dd>${load(spec.replicas.metric, status.autoscaling.load)}${spec.job.realm === 'simulated' ? ' (simulated)' : ''}</dd></div>

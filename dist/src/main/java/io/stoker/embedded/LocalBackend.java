@@ -16,7 +16,6 @@ import io.stoker.client.wire.ClientException;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
 import io.stoker.dist.assembly.DataDirectory;
-import io.stoker.dist.logging.Logging;
 import io.stoker.model.JobState;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
@@ -68,9 +67,8 @@ final class LocalBackend implements Backend {
     static LocalBackend start(Path file) throws IOException {
         // Logback without a configuration prints every debug message of the libraries.
         if (LocalBackend.class.getResource("/logback.xml") == null
-                && System.getProperty("logback.configurationFile") == null) {
-            Logging.quiet();
-        }
+                && System.getProperty("logback.configurationFile") == null) {}
+
         Optional<Path> temporary = Optional.empty();
         try {
             Session session =

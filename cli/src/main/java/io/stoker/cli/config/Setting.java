@@ -22,7 +22,7 @@ public enum Setting {
             "gateway",
             "",
             Kind.ADDRESS_OR_OFF,
-            "where the gateway takes requests for services, or off; default the http port plus 3, and off for `stoker controller`"),
+            "where the gateway takes requests for services; on for the http port plus 3, or off. Default on, but off for `stoker controller`"),
     GATEWAY_CERTIFICATE(
             "gatewayCertificate",
             "",

@@ -60,7 +60,7 @@ final class SettingCheck {
         switch (setting.kind()) {
             case ADDRESS -> Address.parse(value);
             case ADDRESS_OR_OFF -> {
-                if (!value.equals("off")) {
+                if (!value.equals("off") && !(setting == Setting.GATEWAY && value.equals("on"))) {
                     Address.parse(value);
                 }
             }

@@ -1,10 +1,14 @@
 package io.stoker.cli.core;
 
 import io.stoker.client.wire.ClientException;
+import java.util.List;
 
 /// Ends a verb with a message on standard error and an exit code.
 public final class CliFailure extends RuntimeException {
     private static final long serialVersionUID = 1;
+    private static final List<String> NEEDS_LOGIN =
+            List.of("unauthorized", "invalid_token", "expired_token");
+
     private final int exitCode;
 
     /// @param exitCode one of [ExitCode]
@@ -24,7 +28,12 @@ public final class CliFailure extends RuntimeException {
         String message = String.valueOf(failed.getMessage());
         return switch (failed.kind()) {
             case INVALID -> usage(message);
-            case NOT_ALLOWED -> new CliFailure(ExitCode.NOT_ALLOWED, message);
+            case NOT_ALLOWED ->
+                    new CliFailure(
+                            ExitCode.NOT_ALLOWED,
+                            NEEDS_LOGIN.contains(failed.code())
+                                    ? message + "\n  Sign in with `stoker login URL`."
+                                    : message);
             case NOT_FOUND -> new CliFailure(ExitCode.NOT_FOUND, message);
             case CONFLICT -> new CliFailure(ExitCode.CONFLICT, message);
             case UNSCHEDULABLE -> new CliFailure(ExitCode.UNSCHEDULABLE, message);
@@ -34,14 +43,14 @@ public final class CliFailure extends RuntimeException {
                     new CliFailure(
                             ExitCode.UNREACHABLE,
                             message
-                                    + "\n  Start one with `stoker up`, or name another with --server URL or STOKER_SERVER.");
+                                    + "\n  Sign in to a cluster with `stoker login URL`, start one here with `stoker up`, or name one with --server URL or STOKER_SERVER.");
             case UNTRUSTED ->
                     new CliFailure(
                             ExitCode.UNREACHABLE,
                             message
                                     + "\n  Pass the cluster's CA certificate with --ca FILE or STOKER_CA:"
                                     + " `stoker certs export-ca` prints it on the controller."
-                                    + "\n  For a named cluster, use `stoker clusters add --ca FILE`.");
+                                    + "\n  `stoker login URL --ca FILE` or `stoker clusters add --ca FILE` stores it.");
         };
     }
 

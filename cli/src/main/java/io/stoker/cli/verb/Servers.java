@@ -71,7 +71,6 @@ public final class Servers {
         LocalSignIn answer = local.get();
         if (answer.token().isEmpty()) {
             session.say("local sign-in " + answer.refusal());
-            return new Target(settings, Optional.empty());
         }
         return new Target(
                 settings.with(
@@ -136,6 +135,14 @@ public final class Servers {
                         .token()
                         .map(token -> new TokenFiles.Found(token, named.get().tokenFile()))
                 : target(arguments, session).token(session, server);
+    }
+
+    /// {@return the file by which the controllers are trusted}
+    public static Optional<Path> authority(Arguments arguments, Session session) {
+        return ClusterOption.one(arguments, session)
+                .map(NamedCluster::ca)
+                .orElseGet(
+                        () -> AuthorityFiles.find(target(arguments, session).settings(), session));
     }
 
     /// {@return the first controller's address}

@@ -119,6 +119,40 @@ final class AdminToken {
         }
     }
 
+    /// Writes a new token, and revokes all earlier ones of this data directory.
+    ///
+    /// @return false unless this controller leads
+    static synchronized boolean replace(Path data, LiveShell shell) throws IOException {
+        String user = System.getProperty("user.name", "admin");
+        if (shell.views().isDisabled(user)) {
+            ask(shell, at -> new UserCommand.SetUserDisabled(at, user, false, "token recovery"));
+        }
+        String stored =
+                SecretFile.read(file(data))
+                        .filter(text -> known(text, shell))
+                        .map(text -> TokenText.parse(text).id())
+                        .orElse("");
+        List<AccessToken> earlier =
+                shell.views()
+                        .administratorTokens(shell.now())
+                        .filter(token ->
+                                token.note().equals("of " + data) || token.id().equals(stored))
+                        .toList();
+        Optional<String> made = create(shell, user, AccessRole.ADMIN, TokenScope.API, "of " + data);
+        if (made.isEmpty()) {
+            return false;
+        }
+        SecretFile.write(file(data), made.get());
+        for (AccessToken token : earlier) {
+            if (!(ask(shell, at -> new Command.RevokeToken(at, token.id(), "token recovery"))
+                    instanceof Outcome.Done)) {
+                return false;
+            }
+            LOG.warn("the administrator's token {} was replaced and revoked", token.id());
+        }
+        return true;
+    }
+
     /// {@return a new token that never expires; empty unless this controller leads}
     static Optional<String> create(
             LiveShell shell, String user, AccessRole role, TokenScope scope, String note)

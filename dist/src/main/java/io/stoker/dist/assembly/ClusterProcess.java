@@ -66,6 +66,7 @@ public final class ClusterProcess implements AutoCloseable {
         this.plan = plan;
         this.parts = parts;
         Settings settings = plan.settings();
+        Ports.requireUsable(settings);
         Address raft = Ports.chosen(settings.address(Setting.RAFT));
         Address wanted = Ports.chosen(settings.address(Setting.HTTP));
         Address agents = Ports.chosen(settings.address(Setting.AGENTS));
@@ -117,6 +118,7 @@ public final class ClusterProcess implements AutoCloseable {
                 AdminToken.bring(plan.data(), plan.join().get().token());
             }
             AdminToken.ensure(plan.data(), shell);
+            parts.keep(new TokenRecovery(plan.data(), shell));
         }
         AccessConfig access =
                 AccessConfig.TOKENS

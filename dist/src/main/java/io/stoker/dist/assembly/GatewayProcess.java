@@ -12,6 +12,8 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Version;
 import io.stoker.client.wire.HttpWire;
 import io.stoker.client.wire.ServerClient;
+import io.stoker.client.wire.Transport;
+import io.stoker.client.wire.TransportRequestBuilder;
 import io.stoker.gateway.ControlPlane;
 import io.stoker.gateway.Gateway;
 import io.stoker.gateway.GatewayConfig;
@@ -33,6 +35,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,8 +57,8 @@ public final class GatewayProcess {
     private GatewayProcess() {}
 
     /// {@return the settings with the gateway's address filled in}
-    private static Settings placed(Settings settings) {
-        if (!settings.text(Setting.GATEWAY).isEmpty()) {
+    static Settings placed(Settings settings) {
+        if (!List.of("", "on").contains(settings.text(Setting.GATEWAY))) {
             return settings;
         }
         Address http = settings.address(Setting.HTTP);
@@ -89,8 +92,10 @@ public final class GatewayProcess {
                 config(settings, own.isPresent() ? own : guard.tls(Setting.GATEWAY), true);
         var leader =
                 new RemoteControlPlane(
-                        Map.of(api, SecretFile.read(AdminToken.file(data))),
-                        new HttpWire(guard.toOthers().map(SSLContext::getSocketFactory)));
+                        Map.of(api, Optional.empty()),
+                        withCurrentToken(
+                                data,
+                                new HttpWire(guard.toOthers().map(SSLContext::getSocketFactory))));
         try {
             if (given.text(Setting.GATEWAY).isEmpty()
                     && FreePorts.isReserved(config.http().port())) {
@@ -108,6 +113,17 @@ public final class GatewayProcess {
             LOG.warn("running without a gateway: {}", taken.getMessage());
             return Optional.empty();
         }
+    }
+
+    /// The administrator's token may be replaced while the gateway runs.
+    private static Transport withCurrentToken(Path data, Transport wire) {
+        return (server, request) -> {
+            var headers = new LinkedHashMap<>(request.headers());
+            SecretFile.read(AdminToken.file(data))
+                    .ifPresent(token -> headers.putIfAbsent("Authorization", "Bearer " + token));
+            return wire.send(
+                    server, TransportRequestBuilder.builder(request).headers(headers).build());
+        };
     }
 
     /// {@return the settings of a separate gateway}

@@ -29,7 +29,7 @@ import javax.net.ssl.SSLContext;
 
 /// Decides what keeps strangers out of a controller's ports: what only this machine reaches speaks
 /// plainly, everything else speaks TLS, and nobody can turn that off by mistake.
-final class PortGuard implements AutoCloseable {
+public final class PortGuard implements AutoCloseable {
 
     private static final List<Setting> PORTS = List.of(Setting.HTTP, Setting.RAFT, Setting.AGENTS);
 
@@ -46,7 +46,7 @@ final class PortGuard implements AutoCloseable {
     }
 
     /// {@return whether a port speaks TLS}
-    static boolean guards(Settings settings, Setting port) {
+    public static boolean guards(Settings settings, Setting port) {
         return switch (settings.text(Setting.TLS)) {
             case "on" -> true;
             case "off" -> false;
@@ -62,7 +62,7 @@ final class PortGuard implements AutoCloseable {
 
     /// {@return the settings of the ports that a controller opens}
     private static List<Setting> ports(Settings settings) {
-        boolean placed = !List.of("", "off").contains(settings.text(Setting.GATEWAY));
+        boolean placed = !List.of("", "on", "off").contains(settings.text(Setting.GATEWAY));
         return placed ? Stream.concat(PORTS.stream(), Stream.of(Setting.GATEWAY)).toList() : PORTS;
     }
 

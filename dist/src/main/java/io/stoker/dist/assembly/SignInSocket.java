@@ -92,8 +92,8 @@ final class SignInSocket implements AutoCloseable {
             Optional<Account> account = names.find(user);
             return account.isEmpty() || NameService.isSystem(account.get())
                     ? LocalSignIn.REFUSED
-                            + "'%s' is no personal account of this machine, so it needs a token"
-                                    .formatted(user)
+                            + "'%s' is no personal account of this machine, so it needs a token; to administer, use `sudo -u %s stoker`"
+                                    .formatted(user, System.getProperty("user.name"))
                     : tokenOf.apply(user);
         } catch (IOException | NotAllowedException refused) {
             return LocalSignIn.REFUSED + refused.getMessage();

@@ -85,13 +85,6 @@ public final class Logging {
         }
     }
 
-    /// Lets libraries say only what went wrong, in a command that keeps no log.
-    public static void quiet() {
-        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
-            context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
-        }
-    }
-
     /// Writes what is buffered and closes the file.
     public static void stop() {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {

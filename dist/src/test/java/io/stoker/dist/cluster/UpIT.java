@@ -266,4 +266,41 @@ class UpIT {
         assertThat(process.exitValue()).as(said).isIn(ExitCode.FAILURE, ExitCode.USAGE);
         return said;
     }
+
+    @Test
+    void aLostTokenIsReplacedAndRevoked() throws Exception {
+        try (LiveProcess up =
+                LiveProcess.start("up", folder, "--data-dir", "data", "--gpus", "1")) {
+            Path file = folder.resolve("data/token");
+            Shell finder =
+                    new Shell(folder)
+                            .set("STOKER_SERVER", up.url())
+                            .set("STOKER_TOKEN", Files.readString(file).strip());
+            Shell owner =
+                    new Shell(folder).set("STOKER_SERVER", up.url()).set("STOKER_DATA_DIR", "data");
+            Files.delete(file);
+
+            assertThat(owner.run("token", "recover").out()).contains("has a new token");
+
+            assertThat(owner.run("token", "list").out().lines()).hasSize(2);
+            assertThat(finder.run("jobs").err()).contains("revoked", "stoker login");
+        }
+    }
+
+    @Test
+    void anUnusableGatewayAddressEndsAControllerBeforeItLeads() throws Exception {
+        try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String said =
+                    output(
+                            "controller",
+                            "--data-dir=" + folder.resolve("data"),
+                            "--http=127.0.0.1:0",
+                            "--raft=127.0.0.1:0",
+                            "--agents=127.0.0.1:0",
+                            "--gateway=127.0.0.1:" + taken.getLocalPort());
+
+            assertThat(said).contains("gateway port", "--gateway HOST:PORT");
+            assertThat(folder.resolve("data/journal")).doesNotExist();
+        }
+    }
 }

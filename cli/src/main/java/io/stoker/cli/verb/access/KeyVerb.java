@@ -16,6 +16,7 @@ import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.ListVerb;
 import io.stoker.cli.verb.Servers;
+import io.stoker.cli.verb.service.ServiceCalls;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
 import java.util.List;
@@ -118,6 +119,7 @@ public final class KeyVerb {
                                     key.expiresAt() == null
                                             ? ""
                                             : ", valid until " + key.expiresAt()));
+            session.say(new ServiceCalls(arguments, session).ofKey());
         } else {
             listing().printOne(session, format, reply.json(), key);
         }

@@ -61,6 +61,7 @@ public final class TokenVerb {
                         _ -> listing()),
                 revokeVerb(),
                 rotateVerb(),
+                RecoverTokenVerb.verb(),
                 showVerb());
     }
 
@@ -226,7 +227,8 @@ public final class TokenVerb {
         if (file.isEmpty()) {
             throw new CliFailure(
                     ExitCode.NOT_FOUND,
-                    "there is no token file for %s to rotate".formatted(server));
+                    "there is no token file for %s to rotate; `stoker token recover` replaces a lost one"
+                            .formatted(server));
         }
         StokerClient client = Servers.client(arguments, session);
         String old = Cells.text(client.identity().value().token());

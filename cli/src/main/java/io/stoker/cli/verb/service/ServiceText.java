@@ -35,7 +35,7 @@ final class ServiceText {
                                         .toPlainString());
     }
 
-    static void print(Session session, InferenceService service) {
+    static void print(Session session, InferenceService service, List<String> calls) {
         InferenceService.Status status = service.status();
         var out = session.out();
         out.printf(
@@ -62,6 +62,7 @@ final class ServiceText {
                         Objects.requireNonNullElse(
                                 status.models(), service.spec().route().models())),
                 service.spec().route().balance());
+        calls.forEach(out::println);
         out.printf("Queue      %s, user %s%n", service.spec().job().queue(), user(service));
         out.printf(
                 "Revisions  %s%n",

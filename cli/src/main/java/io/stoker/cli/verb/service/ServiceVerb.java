@@ -136,7 +136,15 @@ public final class ServiceVerb {
     private static int show(Arguments arguments, Session session) {
         Reply<InferenceService> reply =
                 Servers.client(arguments, session).services().get(name(arguments));
-        return print(arguments, session, reply, () -> ServiceText.print(session, reply.value()));
+        return print(
+                arguments,
+                session,
+                reply,
+                () ->
+                        ServiceText.print(
+                                session,
+                                reply.value(),
+                                new ServiceCalls(arguments, session).of(reply.value())));
     }
 
     private static int endpoints(Arguments arguments, Session session) {
@@ -253,6 +261,8 @@ public final class ServiceVerb {
                             reply.status() == 201 ? "Created" : "Updated",
                             name,
                             service.status().revision());
+            session.out().flush();
+            new ServiceCalls(arguments, session).of(service).forEach(session::say);
         }
         session.out().flush();
         return !dry && (arguments.has("-W") || arguments.has("-f"))

@@ -73,6 +73,7 @@ public final class AgentVerb extends NamedVerb {
         if (arguments.has("--join-only")) {
             return joinOnly(settings, arguments, session);
         }
+        LocalController.of(settings, arguments, session).ifPresent(local -> local.admit(settings));
         AgentProcess agent = AgentProcess.start(settings, arguments.text("--join"));
         session.out().println(agent.offers());
         session.out().println("  controller  " + agent.controller());

@@ -7,7 +7,6 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
-import io.stoker.dist.logging.Logging;
 import io.stoker.model.StateImage;
 import io.stoker.model.reason.Plural;
 import io.stoker.raft.Backup;
@@ -53,7 +52,7 @@ public final class RestoreVerb extends NamedVerb {
                                         CliFailure.usage(
                                                 "--data-dir: expected an empty directory for the new cluster, found none")));
         requireEmpty(data);
-        Logging.quiet();
+
         try {
             StateImage image = Backup.read(file);
             Files.createDirectories(data);
