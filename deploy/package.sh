@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Packs a build and a Java runtime into an archive and, where dpkg-deb exists, a Debian package.
-# Also writes the Python wheel. Prints their paths.
+# Also writes the Python wheel and the portable client. Prints their paths.
 # usage: deploy/package.sh BUILD JDK      (`./stoker package` builds first, and calls this)
 set -euo pipefail
 umask 022
@@ -57,10 +57,12 @@ tar -czf "$work/$archive" --sort=name --owner=0 --group=0 --numeric-owner --mtim
 mv "$work/$archive" "$dist/"
 echo "$dist/$archive"
 wheel=$(python/wheel.sh "$version" "$jdk" "$dist")
+client=$(deploy/client/package.sh "$version" "$build" "$jdk" "$dist")
 
 if ! command -v dpkg-deb >/dev/null; then
     echo "stoker: no Debian package, because there is no dpkg-deb" >&2
     echo "$wheel"
+    echo "$client"
     exit 0
 fi
 deb="$work/deb"
@@ -84,3 +86,4 @@ dpkg-deb --root-owner-group -Zgzip -z1 --build "$deb" "$work/$package" >/dev/nul
 mv "$work/$package" "$dist/"
 echo "$dist/$package"
 echo "$wheel"
+echo "$client"
