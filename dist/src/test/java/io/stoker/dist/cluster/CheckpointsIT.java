@@ -63,6 +63,11 @@ class CheckpointsIT {
             // Both nodes are on one disk here: what n2 had must not be found there.
             Files.move(folder.resolve("n2"), folder.resolve("gone"));
             // Its agent announced the stop, so the leader would wait for it.
+            org.awaitility.Awaitility.await()
+                    .until(() ->
+                            !shell.run("node", "n2", "-o", "json")
+                                    .out()
+                                    .matches("(?s).*\"state\": ?\"UP\".*"));
             assertThat(shell.run("mark-lost", "n2").out()).contains("node n2 is lost");
 
             await(shell, train, "COMPLETED");
