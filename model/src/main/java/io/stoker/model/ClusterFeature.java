@@ -142,6 +142,7 @@ public enum ClusterFeature {
     EXPIRED_LEASES(16),
     FAILING_NODE_DRAINS(16),
     REFUSED_STARTS(16),
+    USER_INFO(16),
     SETTING_CHANGES(16),
     SILENT_PEER_FAILURES(16),
     STALL_POLICIES(16, "the policies lostAfter and privateShm"),

@@ -1,8 +1,19 @@
 package io.stoker.api.access;
 
 import io.stoker.api.schema.Doc;
+import io.stoker.api.schema.Omitted;
 import org.jspecify.annotations.Nullable;
 
 @Doc("A token for this cluster, which expires with the issuer's.")
 public record OidcToken(
-        String apiVersion, String kind, String token, @Nullable String refreshToken) {}
+        String apiVersion,
+        String kind,
+        String token,
+        @Nullable String refreshToken,
+        @Doc("why the user may have fewer rights than expected") @Omitted
+                @Nullable String warning) {
+    /// The constructor of release 0.3.0.
+    public OidcToken(String apiVersion, String kind, String token, @Nullable String refreshToken) {
+        this(apiVersion, kind, token, refreshToken, null);
+    }
+}

@@ -379,12 +379,22 @@ public enum Setting {
             Kind.TEXT,
             "URL of an OpenID Connect issuer whose tokens are accepted; default none"),
     OIDC_AUDIENCE(
-            "oidc.audience", "stoker", Kind.TEXT, "required audience of OpenID Connect tokens"),
+            "oidc.audience",
+            "stoker",
+            Kind.TEXT,
+            "audience of OpenID Connect tokens, besides oidc.clientId"),
     OIDC_CLIENT_ID(
             "oidc.clientId",
             "",
             Kind.TEXT,
-            "the issuer's public client at which users sign in; default oidc.audience"),
+            "the issuer's client at which users sign in; default oidc.audience"),
+    OIDC_CLIENT_SECRET_FILE(
+            "oidc.clientSecretFile", "", Kind.TEXT, "file with that client's secret; default none"),
+    OIDC_DOMAIN(
+            "oidc.domain",
+            "",
+            Kind.TEXT,
+            "domain whose verified addresses become account names; other addresses are then refused"),
     OIDC_SCOPES(
             "oidc.scopes",
             "openid profile email offline_access",

@@ -238,6 +238,8 @@ public final class ClusterProcess implements AutoCloseable {
     public static ClusterProcess start(ClusterPlan plan) {
         plan.requireGuarded();
         FirstPolicy.requirePriorities(plan.settings());
+        // A wrong setting must end the process before it leads.
+        DaemonSettings.issuer(plan.settings());
         DataDirectory.require(plan.data());
         Parts parts = new Parts();
         try {

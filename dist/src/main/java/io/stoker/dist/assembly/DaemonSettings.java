@@ -11,7 +11,11 @@ import io.stoker.cli.core.CliFailure;
 import io.stoker.server.access.IssuerConfig;
 import io.stoker.server.history.HistoryConfig;
 import io.stoker.spec.document.Quantities;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -109,10 +113,34 @@ public final class DaemonSettings {
                                     settings.text(Setting.OIDC_CLIENT_ID).isEmpty()
                                             ? Setting.OIDC_AUDIENCE
                                             : Setting.OIDC_CLIENT_ID),
-                            settings.text(Setting.OIDC_SCOPES)));
+                            settings.text(Setting.OIDC_SCOPES),
+                            clientSecret(settings.text(Setting.OIDC_CLIENT_SECRET_FILE)),
+                            settings.text(Setting.OIDC_DOMAIN)));
         } catch (IllegalArgumentException wrong) {
             throw CliFailure.usage(String.valueOf(wrong.getMessage()));
         }
+    }
+
+    private static String clientSecret(String file) {
+        if (file.isEmpty()) {
+            return "";
+        }
+        String found;
+        try (InputStream in = Files.newInputStream(Path.of(file))) {
+            String secret =
+                    new String(in.readNBytes(4_096), StandardCharsets.UTF_8)
+                            .replace("\uFEFF", "")
+                            .strip();
+            if (secret.matches("[ -~]{1,1024}") && !secret.startsWith("{\"")) {
+                return secret;
+            }
+            found = "other content in " + file;
+        } catch (IOException unreadable) {
+            found = unreadable.toString();
+        }
+        throw CliFailure.usage(
+                "oidc.clientSecretFile: expected a file with only the secret, in at most 1024 ASCII characters, found "
+                        + found);
     }
 
     /// {@return where a controller keeps its history; empty when that is off}

@@ -12,8 +12,10 @@ import java.util.List;
 /// @param userClaim the claim that names the user
 /// @param groupsClaim the claim that lists his groups
 /// @param grants what groups may do; the first that fits holds
-/// @param clientId the public client at which users sign in
+/// @param clientId the client at which users sign in
 /// @param scopes what a sign-in requests, with spaces between them
+/// @param clientSecret empty for a public client
+/// @param domain whose verified addresses stand for account names; empty for none
 public record IssuerConfig(
         URI issuer,
         String audience,
@@ -21,7 +23,9 @@ public record IssuerConfig(
         String groupsClaim,
         List<Grant> grants,
         String clientId,
-        String scopes) {
+        String scopes,
+        String clientSecret,
+        String domain) {
 
     /// Stands for every group, and for none.
     private static final String EVERYBODY = "*";
@@ -31,7 +35,32 @@ public record IssuerConfig(
             throw new IllegalArgumentException(
                     "oidc.issuer: expected an https URL, found " + issuer);
         }
+        if (!domain.matches("[A-Za-z0-9.-]{0,253}")) {
+            throw new IllegalArgumentException(
+                    "oidc.domain: expected one domain such as example.org, found " + domain);
+        }
         grants = List.copyOf(grants);
+    }
+
+    /// A public client, without a domain.
+    public IssuerConfig(
+            URI issuer,
+            String audience,
+            String userClaim,
+            String groupsClaim,
+            List<Grant> grants,
+            String clientId,
+            String scopes) {
+        this(issuer, audience, userClaim, groupsClaim, grants, clientId, scopes, "", "");
+    }
+
+    boolean grantsByGroup() {
+        return grants.stream().anyMatch(grant -> !grant.group().equals(EVERYBODY));
+    }
+
+    @Override
+    public String toString() {
+        return "client %s of %s".formatted(clientId, issuer);
     }
 
     /// {@return whether nobody on the network can read what is sent to this URL}

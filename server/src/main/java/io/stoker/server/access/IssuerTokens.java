@@ -12,6 +12,7 @@ import com.nimbusds.jose.proc.BadJOSEException;
 import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
 import com.nimbusds.jose.proc.JWSVerificationKeySelector;
 import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
@@ -24,6 +25,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 import java.util.Date;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +61,7 @@ final class IssuerTokens {
     private final LongSupplier now;
     private final Names names;
     private final Map<String, Seen> seen = new ConcurrentHashMap<>();
+    private final Set<String> warned = ConcurrentHashMap.newKeySet();
     private volatile Optional<Verifier> verifier = Optional.empty();
 
     /// Chooses the user name of a verified person, and records their groups.
@@ -83,6 +86,7 @@ final class IssuerTokens {
         return text.startsWith("ey") && text.chars().filter(c -> c == '.').count() == 2;
     }
 
+    /// @param text a token; in a sign-in that a controller signed, a fourth part may add claims
     Tokens.Answer identify(String text) {
         long at = now.getAsLong();
         // By its hash: nobody finds tokens in this memory.
@@ -92,7 +96,21 @@ final class IssuerTokens {
             return new Tokens.Known(known.identity());
         }
         try {
-            Identity who = identity(verifier().processor().process(text, null));
+            String[] parts = text.split("\\.");
+            boolean extended = parts.length == 4;
+            Identity who =
+                    identity(
+                            verifier()
+                                    .processor()
+                                    .process(
+                                            extended
+                                                    ? text.substring(0, text.lastIndexOf('.'))
+                                                    : text,
+                                            null),
+                            extended
+                                    ? JSONObjectUtils.parse(
+                                            new Base64URL(parts[3]).decodeToString())
+                                    : Map.of());
             if (seen.size() >= MOST_KNOWN) {
                 seen.values().removeIf(one -> one.until() <= at);
             }
@@ -125,26 +143,31 @@ final class IssuerTokens {
         }
     }
 
-    private Identity identity(JWTClaimsSet claims) throws ParseException {
-        String user = Optional.ofNullable(claims.getStringClaim(config.userClaim())).orElse("");
-        if (!user.matches("[A-Za-z0-9._@+-]{1,64}")) {
-            throw new NotAllowedException(
-                    "the token's claim %s: expected a name of letters, digits and ._@+-"
-                            .formatted(config.userClaim()));
+    static String extended(String token, Map<String, Object> claims) {
+        return claims.isEmpty()
+                ? token
+                : token + "." + Base64URL.encode(JSONObjectUtils.toJSONString(claims));
+    }
+
+    private Identity identity(JWTClaimsSet claims, Map<String, Object> added) {
+        IssuerClaims person = new IssuerClaims(config, claims.getClaims()).with(added);
+        String user = person.user();
+        List<String> groups = person.groups();
+        Optional<String> missing = person.missingGroups();
+        if (missing.isPresent() && warned.size() < MOST_KNOWN && warned.add(user)) {
+            LOG.warn("sign-in of {}: {}", user, missing.get());
         }
-        List<String> groups =
-                switch (claims.getClaim(config.groupsClaim())) {
-                    case List<?> list -> list.stream().map(String::valueOf).toList();
-                    case String one -> List.of(one);
-                    case null, default -> List.of();
-                };
         IssuerConfig.Grant grant =
                 config.grants().stream()
                         .filter(one -> one.fits(groups))
                         .findFirst()
                         .orElseThrow(() ->
                                 new NotAllowedException(
-                                        "%s is in no group that has access".formatted(user)));
+                                        "%s is in no group that has access%s"
+                                                .formatted(
+                                                        user,
+                                                        missing.map(why -> ": " + why)
+                                                                .orElse(""))));
         String subject = Optional.ofNullable(claims.getSubject()).orElse("");
         return new Identity(
                 names.of(user, config.issuer().toString(), subject, groups),
@@ -182,9 +205,10 @@ final class IssuerTokens {
         made.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, source));
         var claims =
                 new DefaultJWTClaimsVerifier<SecurityContext>(
-                        config.audience(),
+                        new HashSet<>(List.of(config.audience(), config.clientId())),
                         new JWTClaimsSet.Builder().issuer(issuer).build(),
-                        Set.of("exp")) {
+                        Set.of("exp"),
+                        null) {
                     @Override
                     protected Date currentTime() {
                         return new Date(now.getAsLong());

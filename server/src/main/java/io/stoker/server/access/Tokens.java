@@ -1,6 +1,7 @@
 package io.stoker.server.access;
 
 import io.stoker.model.AccessToken;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.key.TokenScope;
 import io.stoker.server.port.Controller;
 import io.stoker.server.view.AccessBook;
@@ -103,6 +104,16 @@ public final class Tokens {
     /// has had a leader}
     public Optional<String> ofLogin(String issued) {
         return LoginTokens.of(controller.views().access(), issued);
+    }
+
+    /// {@return the same with further claims of the issuer}
+    public Optional<String> ofLogin(String issued, Map<String, Object> added) {
+        return ofLogin(IssuerTokens.extended(issued, added));
+    }
+
+    /// {@return whether all controllers read further claims}
+    public boolean takesAddedClaims() {
+        return controller.views().has(ClusterFeature.USER_INFO);
     }
 
     /// {@return whether [#ofLogin] makes tokens}

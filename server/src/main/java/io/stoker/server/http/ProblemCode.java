@@ -37,7 +37,7 @@ public enum ProblemCode {
     ISSUER_REFUSED(
             403,
             "The issuer refused the client or its scopes",
-            "An administrator checks `oidc.clientId`, `oidc.scopes`, and the client and user at the issuer."),
+            "An administrator checks `oidc.clientId`, `oidc.clientSecretFile`, `oidc.scopes`, and the client and user at the issuer."),
     ISSUER_UNAVAILABLE(
             502,
             "The OpenID Connect issuer cannot be used",

@@ -89,6 +89,7 @@ public final class LoginVerb extends NamedVerb {
                             Objects.requireNonNullElse(who.user(), "anybody"),
                             who.role(),
                             cluster.name());
+            issued.map(OidcToken::warning).ifPresent(text -> session.say("warning: " + text));
             others.forEach(url -> session.out().printf("Also stored its controller %s.%n", url));
             Settings settings = SettingsLoader.loadForClient(arguments, session);
             if (!settings.builtIn(Setting.SERVER)) {

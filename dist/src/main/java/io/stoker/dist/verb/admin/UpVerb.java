@@ -112,6 +112,8 @@ public record UpVerb(Kind kind) implements Verb {
                         Setting.OIDC_ISSUER,
                         Setting.OIDC_AUDIENCE,
                         Setting.OIDC_CLIENT_ID,
+                        Setting.OIDC_CLIENT_SECRET_FILE,
+                        Setting.OIDC_DOMAIN,
                         Setting.OIDC_SCOPES,
                         Setting.OIDC_USER_CLAIM,
                         Setting.OIDC_GROUPS_CLAIM,

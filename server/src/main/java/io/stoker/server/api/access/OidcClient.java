@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Calls an OpenID Connect issuer as a public client. Safe for any thread.
+/// Calls an OpenID Connect issuer. Safe for any thread.
 final class OidcClient {
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final int MAX_REPLY_BYTES = 1 << 20;
@@ -91,6 +91,9 @@ final class OidcClient {
     Map<String, Object> post(String endpoint, Map<String, String> form) {
         Map<String, String> fields = new HashMap<>(form);
         fields.put("client_id", config.clientId());
+        if (!config.clientSecret().isEmpty()) {
+            fields.put("client_secret", config.clientSecret());
+        }
         return call(
                 endpoint(endpoint),
                 fields.entrySet().stream()
@@ -103,7 +106,17 @@ final class OidcClient {
 
     /// @param form empty for a GET
     private Map<String, Object> call(URI url, String form) {
-        return limited(url, () -> exchange(url, form));
+        return limited(url, () -> exchange(url, form, ""));
+    }
+
+    /// {@return empty if the issuer has no such endpoint, or fails: the token alone may be enough}
+    Map<String, Object> userInfo(String accessToken) {
+        try {
+            URI url = endpoint("userinfo_endpoint");
+            return limited(url, () -> exchange(url, "", accessToken));
+        } catch (ProblemException unanswered) {
+            return Map.of();
+        }
     }
 
     interface Call<T> {
@@ -130,11 +143,14 @@ final class OidcClient {
         }
     }
 
-    private Map<String, Object> exchange(URI url, String form) throws IOException {
+    private Map<String, Object> exchange(URI url, String form, String bearer) throws IOException {
         var connection = (HttpURLConnection) url.toURL().openConnection();
         connection.setConnectTimeout(TIMEOUT_MILLIS);
         connection.setReadTimeout(TIMEOUT_MILLIS);
-        connection.setInstanceFollowRedirects(form.isEmpty());
+        connection.setInstanceFollowRedirects(form.isEmpty() && bearer.isEmpty());
+        if (!bearer.isEmpty()) {
+            connection.setRequestProperty("Authorization", "Bearer " + bearer);
+        }
         connection.setRequestProperty("Accept", "application/json");
         if (!form.isEmpty()) {
             connection.setDoOutput(true);
@@ -179,7 +195,7 @@ final class OidcClient {
                     problem(
                             ProblemCode.SIGN_IN_REFUSED,
                             "the code expired before it was confirmed");
-            case "access_denied" ->
+            case "access_denied", "authorization_declined" ->
                     problem(ProblemCode.SIGN_IN_REFUSED, "the sign-in was denied at the issuer");
             case "invalid_grant" ->
                     problem(
@@ -190,7 +206,7 @@ final class OidcClient {
             default ->
                     problem(
                             ProblemCode.ISSUER_REFUSED,
-                            "%s refused the public client %s with the scopes '%s' (%s)"
+                            "%s refused the client %s with the scopes '%s' (%s)"
                                     .formatted(url, config.clientId(), config.scopes(), said));
         };
     }

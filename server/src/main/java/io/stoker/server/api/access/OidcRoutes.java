@@ -7,6 +7,7 @@ import io.stoker.api.access.OidcGrant;
 import io.stoker.api.access.OidcProvider;
 import io.stoker.api.access.OidcToken;
 import io.stoker.model.edge.Sha256;
+import io.stoker.server.access.IssuerClaims;
 import io.stoker.server.access.IssuerConfig;
 import io.stoker.server.access.Tokens;
 import io.stoker.server.api.resource.ResourceApi;
@@ -24,6 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// `/api/v1/oidc`: signing in at the issuer. The controller makes the calls, so that clients need
 /// to reach and trust only the controller. It keeps no state, so any controller can go on.
@@ -115,6 +118,7 @@ public final class OidcRoutes implements ResourceApi {
                         verifier + required(answer, "device_code"),
                         required(answer, "user_code"),
                         text(answer, "verification_uri_complete")
+                                .or(() -> text(answer, "verification_url"))
                                 .orElseGet(() -> required(answer, "verification_uri")),
                         answer.get("expires_in") instanceof Number seconds
                                 ? seconds.longValue()
@@ -144,8 +148,7 @@ public final class OidcRoutes implements ResourceApi {
                 grant.code() != null
                         ? null
                         : text(answer, "refresh_token").orElse(grant.refreshToken());
-        return Reply.json(new OidcToken(V1, "OidcToken", accepted(answer), refreshToken))
-                .with("Cache-Control", "no-store");
+        return Reply.json(accepted(answer, refreshToken)).with("Cache-Control", "no-store");
     }
 
     /// A grant may work only once, so it is sent only when the answer can be verified and signed.
@@ -185,18 +188,49 @@ public final class OidcRoutes implements ResourceApi {
                 "expected a whole deviceCode, a refreshToken, or code with verifier and redirectUri; found none of these");
     }
 
-    /// Some issuers' access tokens are opaque, or for another audience. The ID token then counts.
-    private String accepted(Map<String, Object> answer) {
-        String refusal = "the issuer sent no token";
-        for (String name : List.of("access_token", "id_token")) {
-            Optional<String> issued = text(answer, name);
-            if (issued.isPresent()) {
-                String token = tokens.ofLogin(issued.get()).orElseThrow();
-                if (!(tokens.identify(token) instanceof Tokens.Refused(_, String message))) {
-                    return token;
-                }
+    private record Candidate(String token, IssuerClaims claims) {}
+
+    /// Some issuers' access tokens are opaque, for another audience, or without groups. The ID
+    /// token then counts.
+    private OidcToken accepted(Map<String, Object> answer, @Nullable String refreshToken) {
+        List<Candidate> candidates =
+                Stream.of("access_token", "id_token")
+                        .flatMap(name -> text(answer, name).stream())
+                        .flatMap(token ->
+                                IssuerClaims.unchecked(client().config(), token)
+                                        .map(claims -> new Candidate(token, claims))
+                                        .stream())
+                        .toList();
+        Map<String, Object> userInfo =
+                text(answer, "access_token")
+                        .filter(_ ->
+                                tokens.takesAddedClaims()
+                                        && !candidates.stream()
+                                                .allMatch(one -> one.claims().complete()))
+                        .map(client()::userInfo)
+                        .orElse(Map.of());
+        String refusal = "the issuer sent no signed token; oidc.scopes needs `openid`";
+        Optional<OidcToken> withoutGroups = Optional.empty();
+        for (Candidate one : candidates) {
+            Map<String, Object> added = one.claims().addedBy(userInfo);
+            String token = tokens.ofLogin(one.token(), added).orElseThrow();
+            var reply =
+                    new OidcToken(
+                            V1,
+                            "OidcToken",
+                            token,
+                            refreshToken,
+                            one.claims().with(added).missingGroups().orElse(null));
+            if (tokens.identify(token) instanceof Tokens.Refused(_, String message)) {
                 refusal = message;
+            } else if (reply.warning() == null) {
+                return reply;
+            } else {
+                withoutGroups = withoutGroups.or(() -> Optional.of(reply));
             }
+        }
+        if (withoutGroups.isPresent()) {
+            return withoutGroups.get();
         }
         throw OidcClient.problem(ProblemCode.FORBIDDEN, refusal);
     }
