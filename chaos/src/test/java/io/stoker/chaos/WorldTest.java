@@ -8,6 +8,7 @@ import io.stoker.testing.SeededRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,8 +93,15 @@ class WorldTest {
     @ParameterizedTest
     @CsvSource({"11, 2", "24, 7", "37, 14", "102, 15"})
     void runsJobsBeforeAndAfterAnUpgrade(long seed, int level) {
-        var events = new StringBuilder();
-        Verdict verdict = World.run(Trial.of(seed), events::append);
+        List<String> events = new ArrayList<>();
+        Pattern wanted = Pattern.compile("GangPlaced|FeatureLevelRaised\\S+");
+        Verdict verdict =
+                World.run(
+                        Trial.of(seed),
+                        line ->
+                                wanted.matcher(line)
+                                        .results()
+                                        .forEach(one -> events.add(one.group())));
 
         assertThat(verdict.violation()).isEmpty();
         String raised = "FeatureLevelRaised[level=%d]";
