@@ -12,6 +12,7 @@ import io.stoker.control.state.Attempt;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
 import io.stoker.model.Allocation;
+import io.stoker.model.Cause;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.JobKind;
@@ -181,6 +182,14 @@ final class Truth implements Machine.Watcher {
                 heldMilliMillis += was.get().milli() * (at - gone.agoMillis() - was.get().since());
                 requireHeld(key);
             }
+            case Event.JobRequeued again
+                    when replicas.contains(again.jobId()) && again.cause() == Cause.NODE ->
+                    require(
+                            processes.keySet().stream()
+                                    .noneMatch(key -> key.jobId() == again.jobId()),
+                            "I5: replica %d is queued again while it runs (epoch %d)",
+                            again.jobId(),
+                            newestEpoch);
             case Event.CheckpointReported report -> checkpoints.reported(report);
             case Event.JobSubmitted job when job.spec().kind() == JobKind.SERVICE ->
                     replicas.add(job.jobId());
