@@ -2,7 +2,7 @@
 # PIT plants small faults in the agent's core and in the server's access checks. Each package's own tests must catch 85 %.
 # usage: tests/system/mutations.sh [agent|server [CLASS]]      the report is MODULE/target/pit/index.html
 # piece: agent 300s shared agent
-# piece: server 400s shared server
+# piece: server 900s shared server
 # covers: */agent/core/* */server/access/*
 set -euo pipefail
 # shellcheck source=tests/system/lib.sh

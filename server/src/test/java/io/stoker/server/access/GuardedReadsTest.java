@@ -7,6 +7,7 @@ import static io.stoker.server.access.SharedCluster.OPERATORS;
 import static io.stoker.server.access.SharedCluster.OWNERS;
 import static io.stoker.server.access.SharedCluster.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.stoker.control.service.GatewayReport;
 import io.stoker.model.Cause;
@@ -221,5 +222,21 @@ class GuardedReadsTest {
                 .report(c.all.node(0).orElseThrow(), List.of(wait));
 
         shows("its folder", READERS, views -> views.workerWaits(0));
+    }
+
+    @Test
+    void onlyThoseWhoMayCancelAJobSignalIt() {
+        // Nothing is delivered, because the job has no workers yet.
+        assertThat(c.who(one -> !one.tell(1, null))).isEqualTo(OWNERS);
+    }
+
+    @Test
+    void aRefusalTellsNothingOfAJobInAnotherQueue() {
+        var exec = new TunnelRequest(0, 1, 1, 0, "exec", "");
+
+        assertThatThrownBy(() -> c.as("other-op", one -> one.tunnel(exec)))
+                .hasMessage("job 1 is not known here");
+        assertThatThrownBy(() -> c.as("other-op", one -> one.readLog(0, 1, 1, 0, 0, 1)))
+                .hasMessage("job 1 is not known here");
     }
 }
