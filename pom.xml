@@ -175,6 +175,11 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency>
+        <groupId>com.google.jimfs</groupId><artifactId>jimfs</artifactId><version>1.3.2</version>
+        <!-- gRPC brings Guava. -->
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency>
         <groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>2.0.8</version>
         <exclusions><exclusion><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>

@@ -96,3 +96,39 @@ jobs:
         with:
           name: packages-${{ matrix.runner }}
           path: target/dist/stoker*
+
+  # On Linux, `test` covers the client with Jimfs (PortableClientIT) and BusyBox (the suite `client`).
+  client:
+    needs: package
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 15
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.12"
+      - uses: actions/download-artifact@v4
+        with:
+          name: packages-ubuntu-24.04
+          path: packages
+      - name: Test the command
+        run: |
+          unzip -q packages/stoker-client-*.zip -d 'my programs'
+          python tests/system/client/check.py 'my programs'
+      - name: Test the wheel
+        run: |
+          python -m pip install packages/*.whl
+          python -m unittest discover -v -s python/tests -p test_portable.py

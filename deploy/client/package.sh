@@ -17,6 +17,6 @@ cp "$source/stoker" "$top/bin/"
 # cmd.exe may miss a label in a file with other line ends.
 sed 's/$/\r/' "$source/stoker.cmd" >"$top/bin/stoker.cmd"
 "$jdk/bin/jar" --create --no-manifest --no-compress --date 2026-01-01T00:00:00Z --file client.zip "$top"
-"$jdk/bin/java" "$source/MarkExecutable.java" client.zip "$top/bin/stoker"
+"$jdk/bin/java" "$source/SetModes.java" client.zip
 mv client.zip "$archive"
 echo "$archive"

@@ -13,6 +13,7 @@ from contextlib import contextmanager, nullcontext, suppress
 from itertools import islice
 from pathlib import Path
 
+from . import _platform
 from ._errors import StokerError
 from ._git import is_folder, select
 from ._transport import DATA, END, EXIT, MAX_FRAME_BYTES, READY, START, Tunnel
@@ -85,10 +86,11 @@ def _entry(path: Path, name: str, found: os.stat_result) -> Iterator[bytes]:
     if not kind:
         warnings.warn(f"upload: left out {path}, which is a pipe, socket or device", stacklevel=1)
         return
+    mode = 0o755 if _platform.WINDOWS else found.st_mode & 0o777  # Windows has no executable bit.
     # Nothing is yielded before the entry is open, because it may be gone by now.
-    head = bytes([kind]) + _java_text(name) + struct.pack(">H", found.st_mode & 0o777)
+    head = bytes([kind]) + _java_text(name) + struct.pack(">H", mode)
     if kind != _FILE:
-        yield head + (_java_text(os.readlink(path)) if kind == _LINK else b"")
+        yield head + (_java_text(_platform.with_slashes(os.readlink(path))) if kind == _LINK else b"")
     else:
         with path.open("rb") as file:
             left = os.fstat(file.fileno()).st_size
@@ -110,24 +112,36 @@ def _java_text(text: str) -> bytes:
     return struct.pack(">H", len(data)) + data
 
 
+def _link(path: Path, to: str) -> None:
+    if _platform.WINDOWS:
+        warnings.warn(f"download: left out {path}, which is a link to {to!r}", stacklevel=1)
+        return
+    with _local(path):
+        path.unlink(missing_ok=True)
+        path.symlink_to(to)
+
+
 class Receiver:
     """Does not trust the node: an entry needs a folder from the same stream, and links are made last."""
 
     def __init__(self, tunnel: Tunnel) -> None:
         self._tunnel = tunnel
         self._buffer = bytearray()
+        self._names = _platform.LocalNames()
 
     def unpack(self, target: Path) -> None:
-        folders: set[Path] = set()
+        folders: dict[str, Path] = {}
         links: dict[Path, str] = {}
         entries = 0
         while kind := self._number(1):
             name, mode = self._text(), self._number(2) & 0o777
-            path = target / name
-            inside = path.parent in folders and path.name != ".." if entries else not name and kind != _LINK
+            parent, _, last = name.rpartition("/")
+            below = parent in folders and last not in ("", ".", "..") and not name.startswith("/")
+            inside = below if entries else not name and kind != _LINK
             entries += 1
             if not inside or kind > _LINK or entries > _MAX_ENTRIES:
                 raise StokerError(f"download: expected at most 500,000 entries inside the folder, found {name!r}")
+            path = self._place(folders[parent], last) if name else target
             if kind == _FILE:
                 self._file(path, mode)
             elif kind == _LINK:
@@ -136,13 +150,18 @@ class Receiver:
                 with _local(path):
                     if not is_folder(path):
                         path.mkdir(mode | 0o700)
-                folders.add(path)
+                folders[name] = path
         for path, to in links.items():
-            with _local(path):
-                path.unlink(missing_ok=True)
-                path.symlink_to(to)
+            _link(path, to)
         for name in filter(None, self._tunnel.expect(EXIT).decode().split("\0")):
             warnings.warn(f"download: left out {name!r}, which is a pipe, socket or device", stacklevel=1)
+
+    def _place(self, folder: Path, name: str) -> Path:
+        with _local(folder):
+            chosen = self._names.choose(folder, name)
+        if chosen != name:
+            warnings.warn(f"download: renamed {name!r} to {chosen!r}, which this file system can keep", stacklevel=1)
+        return folder / chosen
 
     def _file(self, path: Path, mode: int) -> None:
         size = self._number(8)

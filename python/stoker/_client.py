@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from . import _archive, _git
+from . import _archive, _git, _platform
 from ._discovery import find_servers
 from ._job import Job
 from ._transport import Transport, with_query
@@ -96,13 +96,15 @@ class Client:
         if isinstance(file.get("spec"), Mapping):
             job = top["spec"] = dict(file["spec"])
             metadata = top["metadata"] = dict(file.get("metadata") or {})
-        upload, workdir = _path(job.get("upload")), _path(job.get("workdir"))
+        upload, workdir = _path(job.get("upload")), _platform.with_slashes(_path(job.get("workdir")))
+        if workdir:
+            job["workdir"] = workdir
         if upload and not re.fullmatch("sha256:[0-9a-f]{64}", upload):
             job["upload"] = self.upload(upload, user=job.get("user")) if send else "sha256:" + "0" * 64
             if file.get("kind") != "Service":  # A new commit would restart its replicas.
                 _add(job, "env", _git.commit_variables(Path(upload)))
         elif workdir and not upload and not workdir.startswith("/"):
-            job["workdir"] = os.path.abspath(workdir)
+            job["workdir"] = _platform.node_path(Path(os.path.abspath(workdir)))
             if os.path.normpath(workdir).split(os.sep)[0] in (".", ".."):
                 _add(metadata, "labels", {"stoker/relative-workdir": workdir})
         return top
@@ -125,4 +127,4 @@ def _add(parent: dict[str, Any], key: str, values: dict[str, str]) -> None:
 
 def _login_name() -> str | None:
     """The default owner, which counts only where the caller may choose one."""
-    return os.environ.get("USER") or None
+    return os.environ.get("USERNAME" if _platform.WINDOWS else "USER") or None

@@ -135,6 +135,8 @@ def _with_token(url: str, settings: _Settings, ca: Path | None) -> Server:
 
 def _sign_in(settings: _Settings, allowed: list[str] | None) -> list[Server]:
     """As in `LocalSignIn`: while this machine's controller is down, the last token opens the others."""
+    if not hasattr(socket, "AF_UNIX"):
+        return []
     path = os.path.abspath(settings.get("signInSocket") or "/run/stoker/sign-in.sock")
     known = _controllers(Path(path + ".controllers"))
     kept = None

@@ -13,6 +13,7 @@ from typing import Any
 
 from ._archive import Receiver
 from ._errors import JobFailed, StokerError, Unavailable
+from ._platform import local_name
 from ._transport import Transport, with_query
 
 _ACTIVE = ("PENDING", "SCHEDULED", "RUNNING")
@@ -187,8 +188,8 @@ class Job:
             return Path(to)
         path = "/".join(part for part in path.split("/") if part not in ("", "."))
         target = Path(to)
-        if target.is_dir() or os.fspath(to).endswith("/"):
-            target = target.resolve() / posixpath.basename(path)
+        if target.is_dir() or os.fspath(to).endswith(("/", os.sep)):
+            target = target.resolve() / local_name(posixpath.basename(path))
         target.parent.mkdir(parents=True, exist_ok=True)
         source = with_query(self._path + "/files", {"path": path, "rank": rank, "attempt": attempt})
         self._transport.tunnel(source, lambda tunnel: Receiver(tunnel).unpack(target))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import fcntl
 import os
 import tempfile
 import threading
@@ -10,6 +9,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from . import _platform
 from ._config import read_text
 from ._discovery import Server
 
@@ -22,7 +22,7 @@ def renew(refused: Server, post: Callable[[dict[str, str]], Any]) -> None:
     if token_file is None or not (refresh_file := Path(f"{token_file}.refresh")).exists():
         return
     with _THREADS, open(token_file.with_name(".lock"), "a") as lock:
-        fcntl.lockf(lock, fcntl.LOCK_EX)
+        _platform.lock(lock.fileno())
         if read_text(token_file).strip() == refused.token:
             reply = post({"refreshToken": read_text(refresh_file).strip()})
             replace_file(refresh_file, reply["refreshToken"])
@@ -31,8 +31,8 @@ def renew(refused: Server, post: Callable[[dict[str, str]], Any]) -> None:
 
 def replace_file(path: Path, text: str, mode: int = 0o600) -> None:
     descriptor, name = tempfile.mkstemp(dir=path.parent, prefix=".")
-    with open(descriptor, "w") as file:
-        os.fchmod(descriptor, mode)
+    with open(descriptor, "w", newline="\n") as file:
+        os.chmod(descriptor if os.chmod in os.supports_fd else name, mode)
         print(text, file=file, flush=True)
         os.fsync(descriptor)
     os.replace(name, path)

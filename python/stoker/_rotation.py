@@ -38,7 +38,8 @@ def follow_rotation(ca: Path, controller: Any) -> None:
         file = ca.resolve()
         text, status = read_text(file), file.stat()
         of_daemon = file.name == "ca.pem" and file.with_name("revoked").exists()
-        if of_daemon or status.st_uid != os.geteuid() or not os.access(file, os.W_OK) or _PEM.sub("", text).strip():
+        of_other_user = hasattr(os, "geteuid") and status.st_uid != os.geteuid()
+        if of_daemon or of_other_user or not os.access(file, os.W_OK) or _PEM.sub("", text).strip():
             return
         trusted = [_parse(pem) for pem in _PEM.findall(text)]
         verified, presented = (

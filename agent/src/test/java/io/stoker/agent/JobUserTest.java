@@ -321,6 +321,24 @@ class JobUserTest {
         assertThat(run(script(text))).isEqualTo("none\n");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "'#!/bin/sh\\r\\n', 755, ./train.sh, CRLF",
+        "set -e\\r\\n, 644, bash train.sh, CRLF",
+        "\\357\\273\\277true\\n, 644, sh train.sh, BOM",
+        "true\\n, 644, true && ./train.sh, chmod +x"
+    })
+    void namesWhatWindowsDidToAScript(String text, String mode, String command, String cause)
+            throws Exception {
+        asRoot("printf '%s' >own/train.sh; chmod %s own/train.sh".formatted(text, mode));
+        JobSpec job = in("own", script(command + " || true"));
+
+        assertThat(run(job)).contains(cause);
+
+        asRoot("echo echo fine >own/train.sh; chmod 755 own/train.sh");
+        assertThat(run(job)).isEqualTo("fine\n");
+    }
+
     @Test
     void programThatIsAPipeIsRefused() throws Exception {
         asRoot("mkfifo -m 755 own/pipe");

@@ -4,6 +4,7 @@ import io.stoker.cli.core.CommandTree;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Terminal;
+import io.stoker.cli.verb.ssh.SshVerb;
 import io.stoker.dist.Verbs;
 import io.stoker.spec.text.OwnEnvironment;
 import java.io.FileDescriptor;
@@ -22,7 +23,8 @@ public final class Main {
                     "stoker.terminal.out",
                     "stoker.terminal.err",
                     "stoker.terminal.columns",
-                    "stoker.home");
+                    "stoker.home",
+                    "os.name");
 
     private Main() {}
 
@@ -34,12 +36,17 @@ public final class Main {
         for (String name : PROPERTIES) {
             properties.put(name, System.getProperty(name, ""));
         }
+        Map<String, String> environment = new LinkedHashMap<>(OwnEnvironment.get());
         for (String name : System.getProperties().stringPropertyNames()) {
             if (name.startsWith("stoker.slurm.")) {
                 properties.put(name, System.getProperty(name, ""));
+            } else if (name.startsWith(SshVerb.VARIABLE_PROPERTY)) {
+                environment.put(
+                        name.substring(SshVerb.VARIABLE_PROPERTY.length()),
+                        System.getProperty(name, ""));
             }
         }
-        Map<String, String> environment = OwnEnvironment.get();
+
         Terminal terminal = Terminal.detect(properties, environment);
         Session session =
                 new Session(

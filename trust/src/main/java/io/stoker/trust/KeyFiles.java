@@ -1,11 +1,11 @@
 package io.stoker.trust;
 
 import io.stoker.model.edge.AtomicFile;
+import io.stoker.model.edge.FileModes;
 import io.stoker.model.edge.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /// Stores keys, certificates and invitations durably, readable by their owner only.
 final class KeyFiles {
@@ -21,10 +21,7 @@ final class KeyFiles {
     static void write(Path file, String text) throws IOException {
         Path directory = file.toAbsolutePath().resolveSibling(".").normalize();
         if (!Files.isDirectory(directory)) {
-            Files.createDirectories(
-                    directory,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectories(directory, FileModes.attributes(directory, 0700));
         }
         AtomicFile.secret(file).writeDurably(text);
     }

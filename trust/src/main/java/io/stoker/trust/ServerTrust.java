@@ -1,6 +1,7 @@
 package io.stoker.trust;
 
 import io.stoker.model.edge.AtomicFile;
+import io.stoker.model.edge.FileModes;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -114,9 +115,13 @@ public final class ServerTrust extends X509ExtendedTrustManager {
     private void replaceFile(Trust next) {
         try {
             Path real = file.toRealPath();
-            if (Files.isWritable(real)
-                    && Files.getOwner(real).getName().equals(System.getProperty("user.name"))
-                    && KeyFiles.read(real).strip().equals(controllers.authoritiesPem().strip())) {
+            if (!Files.isWritable(real)
+                    || !KeyFiles.read(real).strip().equals(controllers.authoritiesPem().strip())) {
+                return;
+            }
+            if (!FileModes.supported(real)) {
+                AtomicFile.secret(real).writeDurably(next.authoritiesPem());
+            } else if (Files.getOwner(real).getName().equals(System.getProperty("user.name"))) {
                 var permissions = Files.getPosixFilePermissions(real);
                 AtomicFile.secret(real)
                         .writeDurably(unfinished ->

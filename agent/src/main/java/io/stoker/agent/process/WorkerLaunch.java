@@ -28,6 +28,7 @@ import io.stoker.agent.sandbox.Enclosure;
 import io.stoker.agent.sandbox.Handover;
 import io.stoker.agent.sandbox.JobUser;
 import io.stoker.agent.sandbox.Program;
+import io.stoker.agent.sandbox.ScriptWarnings;
 import io.stoker.agent.sandbox.Secrets;
 import io.stoker.agent.sandbox.Shim;
 import io.stoker.agent.sandbox.ShortTmp;
@@ -212,6 +213,7 @@ record WorkerLaunch(
             }
         }
         start.step("its workdir", work);
+        new ScriptWarnings(directory, enclosure, user).write(order.spec(), work);
         Optional<Path> setup =
                 setups.open(
                         order.spec(),

@@ -1,5 +1,6 @@
 package io.stoker.cli.config;
 
+import io.stoker.cli.core.Platform;
 import io.stoker.cli.core.Session;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -42,7 +43,10 @@ public record LocalSignIn(String url, Optional<String> token, String refusal, Pa
     /// stopped controller has named others}
     public static Optional<Path> socket(Settings settings, Session session) {
         String named = settings.text(Setting.SIGN_IN_SOCKET);
-        return Optional.of(session.path(named.isEmpty() ? PACKAGED : named))
+        // No controller runs elsewhere, and on Windows any user could create that path.
+        return Optional.of(named.isEmpty() ? PACKAGED : named)
+                .filter(_ -> session.platform() == Platform.LINUX)
+                .map(session::path)
                 .filter(path -> Files.exists(path) || Files.exists(controllers(path)));
     }
 

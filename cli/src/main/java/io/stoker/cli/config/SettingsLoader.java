@@ -254,10 +254,9 @@ public final class SettingsLoader {
 
     /// {@return the user's directory of this kind (XDG base directories)}
     static Path directory(Session session, String variable, String belowHome) {
-        Path home = Path.of(variable(session, "HOME").orElse(System.getProperty("user.home", ".")));
         return variable(session, variable)
-                .map(Path::of)
-                .orElse(home.resolve(belowHome))
+                .map(session::path)
+                .orElse(session.home().resolve(belowHome))
                 .resolve("stoker");
     }
 

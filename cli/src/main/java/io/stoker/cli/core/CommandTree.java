@@ -4,6 +4,7 @@ import io.stoker.client.wire.ClientException;
 import io.stoker.spec.document.Suggestions;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +73,12 @@ public final class CommandTree {
             return fail(CliFailure.of(failed), painted);
         } catch (CommandLine.ParameterException misuse) {
             return misuse(misuse, painted);
+        } catch (InvalidPathException illegal) {
+            return fail(
+                    CliFailure.usage(
+                            "expected a path that this system allows, found '%s': %s"
+                                    .formatted(illegal.getInput(), illegal.getReason())),
+                    painted);
         } catch (IOException broken) {
             painted.say(painted.errInk().red("error: ") + broken);
             return ExitCode.FAILURE;
@@ -148,6 +155,7 @@ public final class CommandTree {
             throw CliFailure.usage(
                     "stoker %s takes no command after --".formatted(String.join(" ", path)));
         }
+        session.platform().requireSupport(path.getFirst());
         rest.forEach(CommandTree::checkArgumentFile);
         CommandLine line = new CommandLine(spec(verb, path));
         Arguments arguments = new Arguments(line.parseArgs(rest.toArray(String[]::new)), command);

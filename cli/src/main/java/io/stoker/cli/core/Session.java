@@ -75,4 +75,21 @@ public record Session(
     public Path path(String name) {
         return workingDirectory.resolve(name);
     }
+
+    public Platform platform() {
+        return Platform.named(properties.getOrDefault("os.name", ""));
+    }
+
+    /// {@return the user's home folder, as OpenSSH and Python find it}
+    public Path home() {
+        String named =
+                environment.getOrDefault(
+                        platform() == Platform.WINDOWS ? "USERPROFILE" : "HOME", "");
+        return path(named.isBlank() ? System.getProperty("user.home", ".") : named);
+    }
+
+    /// {@return a path that a user typed, with slashes for this system's separators}
+    public String withSlashes(String path) {
+        return path.replace(workingDirectory.getFileSystem().getSeparator(), "/");
+    }
 }

@@ -1,5 +1,6 @@
 package io.stoker.cli.core;
 
+import java.io.Console;
 import java.util.Map;
 
 /// What the two outputs are connected to. The launcher looks, because it can do so without loading
@@ -34,7 +35,7 @@ public record Terminal(
                         || "dumb".equals(environment.get("TERM"));
         boolean dumb = "dumb".equals(environment.get("TERM"));
         return new Terminal(
-                out,
+                out || isWindowsConsole(properties),
                 err && !dumb,
                 forced || out && !refused,
                 forced || err && !refused,
@@ -44,6 +45,14 @@ public record Terminal(
     /// {@return the same terminal without colour}
     public Terminal plain() {
         return new Terminal(outInteractive, errInteractive, false, false, columns);
+    }
+
+    /// {@return whether standard input and output are a console of Windows, which a batch file
+    /// cannot tell} It gets no colour, because it may print escape sequences as text.
+    public static boolean isWindowsConsole(Map<String, String> properties) {
+        return Platform.named(properties.getOrDefault("os.name", "")) == Platform.WINDOWS
+                && System.console() instanceof Console console
+                && console.isTerminal();
     }
 
     private static boolean set(Map<String, String> environment, String name) {

@@ -329,7 +329,7 @@ class SubmitTest {
                         workers: 2
                         cpus: 1
                         onePerNode: true
-                        workdir: %1$s
+                        workdir: "."
                         env:
                           SLURM_SUBMIT_DIR: %1$s
                         launcher: batch

@@ -5,7 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.StandardOpenOption;
 
 /// Replaces a file by writing a temporary one and renaming it, so a reader sees the old content or
 /// the new. `write` survives a crash of the process; `writeDurably` also survives a power failure.
@@ -39,10 +39,7 @@ public final class AtomicFile {
     /// Gives a file that every user can read this text, unless it has it already.
     public static void publish(Path file, String text) throws IOException {
         if (!Files.exists(file) || !Files.readString(file).equals(text)) {
-            of(file).write(unfinished ->
-                    Files.setPosixFilePermissions(
-                            Files.writeString(unfinished, text),
-                            PosixFilePermissions.fromString("rw-r--r--")));
+            of(file).write(unfinished -> FileModes.set(Files.writeString(unfinished, text), 0644));
         }
     }
 
@@ -82,7 +79,13 @@ public final class AtomicFile {
     }
 
     private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path)) {
+        // Windows cannot open a folder, and flushes only a file that is open for writing.
+        boolean unix = path.getFileSystem().supportedFileAttributeViews().contains("unix");
+        if (!unix && Files.isDirectory(path)) {
+            return;
+        }
+        try (FileChannel channel =
+                FileChannel.open(path, unix ? StandardOpenOption.READ : StandardOpenOption.WRITE)) {
             channel.force(true);
         }
     }

@@ -1,5 +1,7 @@
 package io.stoker.protocol.files;
 
+import io.stoker.model.edge.FileModes;
+import io.stoker.model.edge.NodePaths;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -16,29 +18,31 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Unpacks what an [ArchiveWriter] wrote, and does not trust it: an entry is made only in a folder
 /// that the same stream has named, and links are made last, so nothing is written through one.
 public final class ArchiveReader {
     private static final int MAX_PATH_CHARS = 4_096;
+    private static final int MAX_NOTES = 100;
 
     /// Bounds the memory for the names of folders and links.
     private static final int MAX_KEPT_CHARS = 32 << 20;
 
     private final DataInputStream in;
     private final FileRights rights;
-    private final Set<String> folders = new HashSet<>();
+    private final LocalNames localNames = new LocalNames();
+    private final List<String> notes = new ArrayList<>();
+
+    /// From a folder's path in the archive to its path below the target.
+    private final Map<String, String> folders = new HashMap<>();
+
     private final Map<String, String> links = new LinkedHashMap<>();
     private final byte[] buffer = new byte[256 << 10];
     private long keptChars;
@@ -46,7 +50,9 @@ public final class ArchiveReader {
     private long bytes;
 
     /// The regular files that were unpacked.
-    public record Totals(int files, long bytes) {}
+    ///
+    /// @param notes what was renamed or left out, because this file system cannot hold it
+    public record Totals(int files, long bytes, List<String> notes) {}
 
     public ArchiveReader(InputStream in, FileRights rights) {
         this.in = new DataInputStream(in);
@@ -66,9 +72,11 @@ public final class ArchiveReader {
                 entry(kind, in.readUTF(), entries == 1, target);
             }
             for (Map.Entry<String, String> link : links.entrySet()) {
-                link(target.resolve(link.getKey()), Path.of(link.getValue()));
+                link(
+                        target.resolve(link.getKey()),
+                        target.getFileSystem().getPath(link.getValue()));
             }
-            return new Totals(files, bytes);
+            return new Totals(files, bytes, List.copyOf(notes));
         } catch (EOFException early) {
             throw new IOException("the files end too early; try again", early);
         } catch (InvalidPathException unmappable) {
@@ -82,13 +90,13 @@ public final class ArchiveReader {
         boolean placed =
                 first
                         ? path.isEmpty() && kind != ArchiveWriter.LINK
-                        : folders.contains(
-                                String.join("/", names(path).subList(0, names(path).size() - 1)));
+                        : folders.containsKey(parent(path));
         if (!placed) {
             throw new IOException(
                     "'%s': expected a path in a folder that came before it".formatted(path));
         }
-        Path place = target.resolve(path);
+        String local = first || rights != FileRights.OWN ? path : localPath(path, target);
+        Path place = target.resolve(local);
         int mode = in.readUnsignedShort();
         switch (kind) {
             case ArchiveWriter.FOLDER -> {
@@ -96,19 +104,47 @@ public final class ArchiveReader {
                 rights.run(() ->
                         Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS)
                                 ? place
-                                : Files.createDirectory(place, permissions(mode | 0700)));
-                folders.add(path);
+                                : Files.createDirectory(
+                                        place, FileModes.attributes(place, mode | 0700)));
+                folders.put(path, local);
             }
             case ArchiveWriter.FILE -> file(place, mode);
             case ArchiveWriter.LINK -> {
                 String to = in.readUTF();
                 keep(path + to);
-                links.put(path, to);
+                if (NodePaths.isWindows(target)) {
+                    note("Skipped %s: it is a link to %s.".formatted(path, to));
+                } else {
+                    links.put(local, to);
+                }
             }
             default ->
                     throw new IOException(
                             "'%s': expected a file, folder or link, found kind %d"
                                     .formatted(path, kind));
+        }
+    }
+
+    private static String parent(String path) throws IOException {
+        List<String> names = names(path);
+        return String.join("/", names.subList(0, names.size() - 1));
+    }
+
+    private String localPath(String path, Path target) throws IOException {
+        String folder = folders.getOrDefault(parent(path), "");
+        String name = NodePaths.fileName(path);
+        String chosen = localNames.choose(target.resolve(folder), name);
+        if (!chosen.equals(name)) {
+            note(
+                    "Renamed %s to %s: this file system cannot keep its name."
+                            .formatted(path, chosen));
+        }
+        return folder.isEmpty() ? chosen : folder + "/" + chosen;
+    }
+
+    private void note(String text) {
+        if (notes.size() <= MAX_NOTES) {
+            notes.add(notes.size() < MAX_NOTES ? text : "More files were renamed or skipped.");
         }
     }
 
@@ -131,7 +167,7 @@ public final class ArchiveReader {
                         Files.newByteChannel(
                                 part,
                                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                                permissions(mode)))) {
+                                FileModes.attributes(part, mode)))) {
             OutputStream out = Channels.newOutputStream(file);
             for (long left = size; left > 0; left -= buffer.length) {
                 int count = (int) Math.min(left, buffer.length);
@@ -160,14 +196,6 @@ public final class ArchiveReader {
             throw new IOException(
                     "%s is a folder, and is not replaced by a file or link".formatted(place));
         }
-    }
-
-    /// The umask applies, and there are no setuid bits.
-    private static FileAttribute<Set<PosixFilePermission>> permissions(int mode) {
-        return PosixFilePermissions.asFileAttribute(
-                Stream.of(PosixFilePermission.values())
-                        .filter(one -> (mode & 0400 >> one.ordinal()) != 0)
-                        .collect(Collectors.toSet()));
     }
 
     /// {@return the parts of a relative path that stays below where it begins}

@@ -1,22 +1,18 @@
 package io.stoker.protocol.files;
 
+import io.stoker.model.edge.NodePaths;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SecureDirectoryStream;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
 
@@ -62,10 +58,9 @@ public final class ArchiveWriter {
     /// @throws NoSuchFileException when nothing lies there; nothing has been written then
     public void write(Path root, String path) throws IOException {
         descend(
-                root,
-                open(root),
+                OpenFolder.of(root, rights),
                 names(path),
-                (place, folder, name, found) -> entry(place, folder, name, found, "", 0));
+                (folder, name, found) -> entry(folder, name, found, "", 0));
         out.write(END);
         out.flush();
     }
@@ -74,15 +69,14 @@ public final class ArchiveWriter {
     public List<FolderEntry> list(Path root, String path, int max) throws IOException {
         List<FolderEntry> listed = new ArrayList<>();
         descend(
-                root,
-                open(root),
+                OpenFolder.of(root, rights),
                 names(path),
-                (_, parent, name, found) -> {
+                (parent, name, found) -> {
                     if (!found.isDirectory()) {
                         throw new IOException(
                                 "'%s': expected a folder, found a file".formatted(path));
                     }
-                    try (SecureDirectoryStream<Path> folder = inside(parent, name)) {
+                    try (OpenFolder folder = inside(parent, name)) {
                         for (Path child : sortedNames(folder).stream().limit(max).toList()) {
                             try {
                                 listed.add(
@@ -102,37 +96,18 @@ public final class ArchiveWriter {
     }
 
     private interface Visitor {
-        void visit(
-                Path place,
-                SecureDirectoryStream<Path> parent,
-                Path name,
-                PosixFileAttributes found)
-                throws IOException;
+        void visit(OpenFolder parent, Path name, BasicFileAttributes found) throws IOException;
     }
 
-    private SecureDirectoryStream<Path> open(Path root) throws IOException {
-        DirectoryStream<Path> opened = rights.run(() -> Files.newDirectoryStream(root));
-        if (opened instanceof SecureDirectoryStream<Path> secure) {
-            return secure;
-        }
-        opened.close();
-        throw new IOException("this operating system cannot read folders without following links");
-    }
-
-    private void descend(
-            Path place, SecureDirectoryStream<Path> folder, List<String> names, Visitor visitor)
+    private void descend(OpenFolder folder, List<String> names, Visitor visitor)
             throws IOException {
         try (folder) {
-            Path name = Path.of(names.getFirst());
-            PosixFileAttributes found = attributes(folder, name);
+            Path name = folder.path().getFileSystem().getPath(names.getFirst());
+            BasicFileAttributes found = attributes(folder, name);
             if (names.size() > 1 && found.isDirectory()) {
-                descend(
-                        place.resolve(name),
-                        inside(folder, name),
-                        names.subList(1, names.size()),
-                        visitor);
+                descend(inside(folder, name), names.subList(1, names.size()), visitor);
             } else if (names.size() == 1 && (found.isDirectory() || found.isRegularFile())) {
-                visitor.visit(place, folder, name, found);
+                visitor.visit(folder, name, found);
             } else {
                 throw new IOException(
                         "'%s': expected a file or folder, found %s"
@@ -147,47 +122,34 @@ public final class ArchiveWriter {
         }
     }
 
-    private PosixFileAttributes attributes(SecureDirectoryStream<Path> folder, Path name)
-            throws IOException {
-        return rights.run(() ->
-                folder.getFileAttributeView(
-                                name, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-                        .readAttributes());
+    private BasicFileAttributes attributes(OpenFolder folder, Path name) throws IOException {
+        return rights.run(() -> folder.attributes(name));
     }
 
-    private SecureDirectoryStream<Path> inside(SecureDirectoryStream<Path> folder, Path name)
-            throws IOException {
-        return rights.run(() -> folder.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS));
+    private OpenFolder inside(OpenFolder folder, Path name) throws IOException {
+        return rights.run(() -> folder.folder(name));
     }
 
     private void entry(
-            Path place,
-            SecureDirectoryStream<Path> folder,
-            Path name,
-            PosixFileAttributes found,
-            String path,
-            int depth)
+            OpenFolder folder, Path name, BasicFileAttributes found, String path, int depth)
             throws IOException {
         if (depth > MAX_DEPTH) {
             throw new IOException(
                     "'%s': expected at most %d nested folders".formatted(path, MAX_DEPTH));
         }
         if (found.isDirectory()) {
-            try (SecureDirectoryStream<Path> inner = inside(folder, name)) {
+            try (OpenFolder inner = inside(folder, name)) {
                 head(FOLDER, path, found);
-                children(place.resolve(name), inner, path, depth);
+                children(inner, path, depth);
             }
         } else if (found.isSymbolicLink()) {
             String target =
-                    rights.run(() -> Files.readSymbolicLink(place.resolve(name))).toString();
+                    NodePaths.of(
+                            rights.run(() -> Files.readSymbolicLink(folder.path().resolve(name))));
             head(LINK, path, found);
             out.writeUTF(target);
         } else if (found.isRegularFile()) {
-            try (SeekableByteChannel file =
-                    rights.run(() ->
-                            folder.newByteChannel(
-                                    name,
-                                    Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)))) {
+            try (SeekableByteChannel file = rights.run(() -> folder.file(name))) {
                 head(FILE, path, found);
                 content(file, path.isEmpty() ? name.toString() : path);
             }
@@ -196,10 +158,10 @@ public final class ArchiveWriter {
         }
     }
 
-    private List<Path> sortedNames(SecureDirectoryStream<Path> folder) throws IOException {
+    private List<Path> sortedNames(OpenFolder folder) throws IOException {
         List<Path> names =
                 rights.run(() ->
-                        StreamSupport.stream(folder.spliterator(), false)
+                        StreamSupport.stream(folder.entries().spliterator(), false)
                                 .limit(MAX_ENTRIES + 1L)
                                 .map(Path::getFileName)
                                 .sorted()
@@ -210,14 +172,13 @@ public final class ArchiveWriter {
         return names;
     }
 
-    private void children(Path place, SecureDirectoryStream<Path> folder, String path, int depth)
-            throws IOException {
+    private void children(OpenFolder folder, String path, int depth) throws IOException {
         for (Path name : sortedNames(folder)) {
             String inner = path.isEmpty() ? name.toString() : path + "/" + name;
             try {
-                PosixFileAttributes found = attributes(folder, name);
+                BasicFileAttributes found = attributes(folder, name);
                 if (filter.includes(inner, found.isDirectory())) {
-                    entry(place, folder, name, found, inner, depth + 1);
+                    entry(folder, name, found, inner, depth + 1);
                 }
             } catch (NoSuchFileException deletedMeanwhile) {
                 // An entry is opened before its first byte is written, so the stream stays whole.
@@ -225,13 +186,17 @@ public final class ArchiveWriter {
         }
     }
 
-    private void head(int kind, String path, PosixFileAttributes found) throws IOException {
+    private void head(int kind, String path, BasicFileAttributes found) throws IOException {
         if (++entries > MAX_ENTRIES) {
             throw ArchiveReader.tooMany();
         }
         out.write(kind);
         out.writeUTF(path);
-        out.writeShort(found.permissions().stream().mapToInt(one -> 0400 >> one.ordinal()).sum());
+        // Windows has no executable bit, so any file may be a program.
+        out.writeShort(
+                found instanceof PosixFileAttributes posix
+                        ? posix.permissions().stream().mapToInt(one -> 0400 >> one.ordinal()).sum()
+                        : 0755);
     }
 
     /// A file that grows is cut at the size that it had when it was opened.

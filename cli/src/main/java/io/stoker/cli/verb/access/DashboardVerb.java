@@ -7,6 +7,7 @@ import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Platform;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.verb.ClusterOption;
@@ -51,7 +52,8 @@ public final class DashboardVerb extends NamedVerb {
         session.out().println(link);
         session.out().flush();
         boolean display =
-                session.environment().containsKey("DISPLAY")
+                session.platform() != Platform.LINUX
+                        || session.environment().containsKey("DISPLAY")
                         || session.environment().containsKey("WAYLAND_DISPLAY");
         if (!arguments.has("--print") && display && session.terminal().outInteractive()) {
             browse(link, session);
@@ -66,7 +68,13 @@ public final class DashboardVerb extends NamedVerb {
             Path page = TokenFiles.state(session).resolve("dashboard.html");
             SecretFile.write(
                     page, "<meta http-equiv=\"refresh\" content=\"0;url=%s\">".formatted(link));
-            new ProcessBuilder("xdg-open", page.toString())
+            String opener =
+                    switch (session.platform()) {
+                        case LINUX -> "xdg-open";
+                        case MACOS -> "open";
+                        case WINDOWS -> "explorer.exe";
+                    };
+            new ProcessBuilder(opener, page.toString())
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start();

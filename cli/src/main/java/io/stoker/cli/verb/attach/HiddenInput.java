@@ -1,6 +1,7 @@
 package io.stoker.cli.verb.attach;
 
 import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.Platform;
 import io.stoker.cli.core.Session;
 import io.stoker.spec.text.TextInput;
 import java.io.ByteArrayOutputStream;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /// Reads a token or secret, which must not be an argument: other users can list command lines.
@@ -53,12 +55,17 @@ public final class HiddenInput {
 
     /// {@return the result of an action, during which a terminal shows nothing that is typed}
     public static <T> T withoutEcho(Session session, Supplier<T> action) throws IOException {
-        try (var _ = isTerminal(session) ? LocalTerminal.with("-echo") : null) {
+        try (var _ = LocalTerminal.hasModes(session) ? LocalTerminal.with("-echo") : null) {
             return action.get();
         }
     }
 
     private static byte[] typed(String field, Session session) throws IOException {
+        if (session.platform() == Platform.WINDOWS) {
+            char[] typed =
+                    Objects.requireNonNull(System.console()).readPassword("%s (hidden): ", field);
+            return (typed == null ? "" : new String(typed)).getBytes(StandardCharsets.UTF_8);
+        }
         var line = new ByteArrayOutputStream();
         try (var _ = LocalTerminal.with("-echo")) {
             session.err().print(field + " (hidden): ");

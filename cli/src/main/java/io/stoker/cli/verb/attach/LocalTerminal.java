@@ -1,6 +1,8 @@
 package io.stoker.cli.verb.attach;
 
+import io.stoker.cli.core.Platform;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Terminal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +15,9 @@ import java.util.List;
 /// calls would slow the start of every command.
 final class LocalTerminal implements AutoCloseable {
 
+    private static final String NAME_INPUT =
+            "if [ -t 0 ]; then echo /dev/tty; elif [ /dev/fd/0 -ef /dev/null ]; then echo /dev/null; fi";
+
     private final String saved;
     private final Thread restore = new Thread(this::restore);
 
@@ -23,10 +28,16 @@ final class LocalTerminal implements AutoCloseable {
     /// {@return what standard input is, such as `/dev/pts/3`; empty when it is not this process's
     /// own}
     private static String input(Session session) {
+        if (session.in() != System.in) {
+            return "";
+        }
         try {
-            return session.in() == System.in
-                    ? Files.readSymbolicLink(Path.of("/proc/self/fd/0")).toString()
-                    : "";
+            return switch (session.platform()) {
+                case LINUX -> Files.readSymbolicLink(Path.of("/proc/self/fd/0")).toString();
+                case MACOS -> output(List.of("/bin/sh", "-c", NAME_INPUT));
+                case WINDOWS ->
+                        Terminal.isWindowsConsole(session.properties()) ? "/dev/console" : "";
+            };
         } catch (IOException unknown) {
             return "";
         }
@@ -40,7 +51,7 @@ final class LocalTerminal implements AutoCloseable {
     /// process}
     static boolean hasInput(Session session) {
         if (isInput(session)) {
-            return inForeground();
+            return inForeground(session);
         }
         try {
             return session.in() == System.in
@@ -51,8 +62,27 @@ final class LocalTerminal implements AutoCloseable {
         }
     }
 
-    private static boolean inForeground() {
+    /// {@return whether standard input is a terminal whose modes `stty` can set}
+    static boolean hasModes(Session session) {
+        return session.platform() != Platform.WINDOWS && isInput(session);
+    }
+
+    private static boolean inForeground(Session session) {
+        if (session.platform() == Platform.WINDOWS) {
+            return true;
+        }
         try {
+            if (session.platform() == Platform.MACOS) {
+                String state =
+                        output(
+                                List.of(
+                                        "ps",
+                                        "-o",
+                                        "stat=",
+                                        "-p",
+                                        "" + ProcessHandle.current().pid()));
+                return state.isEmpty() || state.contains("+");
+            }
             String stat = Files.readString(Path.of("/proc/self/stat"));
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
             return fields[2].equals(fields[5]);
@@ -69,12 +99,25 @@ final class LocalTerminal implements AutoCloseable {
                 : new java.io.FilterInputStream(session.in()) {
                     @Override
                     public int read(byte[] into, int offset, int length) throws IOException {
-                        while (!inForeground()) {
+                        while (!inForeground(session)) {
                             java.util.concurrent.locks.LockSupport.parkNanos(200_000_000);
                         }
-                        return super.read(into, offset, length);
+                        int count = super.read(into, offset, length);
+                        return session.platform() == Platform.WINDOWS
+                                ? endWithLineFeed(into, offset, count)
+                                : count;
                     }
                 };
+    }
+
+    /// {@return the length of a typed line, after its CRLF has become LF}
+    private static int endWithLineFeed(byte[] line, int offset, int count) {
+        int end = offset + count;
+        if (count < 2 || line[end - 2] != '\r' || line[end - 1] != '\n') {
+            return count;
+        }
+        line[end - 2] = '\n';
+        return count - 1;
     }
 
     /// Passes every key on unchanged until [#close], or until this process ends.
@@ -124,9 +167,14 @@ final class LocalTerminal implements AutoCloseable {
     private static String stty(String... words) throws IOException {
         List<String> command = new ArrayList<>(List.of("stty"));
         command.addAll(List.of(words));
-        Process stty =
+        return output(command);
+    }
+
+    private static String output(List<String> command) throws IOException {
+        Process process =
                 new ProcessBuilder(command).redirectInput(ProcessBuilder.Redirect.INHERIT).start();
-        return new String(stty.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
+        return new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
+                .strip();
     }
 
     private void restore() {

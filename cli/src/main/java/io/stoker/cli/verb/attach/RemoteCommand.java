@@ -27,7 +27,12 @@ public record RemoteCommand(List<String> argv, boolean terminal, boolean holds) 
     /// {@return the command's exit code}
     public int run(StokerClient client, String job, Query rank, Session session)
             throws IOException {
-        boolean raw = terminal && atTerminal(session);
+        boolean raw = terminal && LocalTerminal.hasModes(session);
+        if (terminal && !raw && atTerminal(session)) {
+            session.say(
+                    "note: on Windows, input is sent line by line. For a full terminal, use `ssh` with the host that `stoker ssh %s` writes."
+                            .formatted(job));
+        }
         try (Frames frames = client.jobs().tunnel(job, "exec", rank)) {
             List<String> words = new ArrayList<>();
             String type = session.environment().getOrDefault("TERM", "");

@@ -12,6 +12,7 @@ import io.stoker.client.Query;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import io.stoker.model.edge.Frames;
+import io.stoker.model.edge.NodePaths;
 import io.stoker.model.reason.Plural;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.protocol.files.ChunkSender;
@@ -79,7 +80,14 @@ public final class CpVerb extends NamedVerb {
         if (client.jobs().get(source[0]).value().status().tasks() != null) {
             return copyTasks(client, source, query, local, session);
         }
-        Copied copied = copy(client, source, query, local, words.getLast().endsWith("/"), session);
+        Copied copied =
+                copy(
+                        client,
+                        source,
+                        query,
+                        local,
+                        session.withSlashes(words.getLast()).endsWith("/"),
+                        session);
         session.say(
                 "Copied %s (%s) to %s."
                         .formatted(
@@ -147,6 +155,7 @@ public final class CpVerb extends NamedVerb {
                                                             .bytes())),
                                     FileRights.OWN)
                             .unpack(target);
+            totals.notes().forEach(session::say);
             ChunkSender.expect(frames, Frames.Type.EXIT).words().stream()
                     .filter(path -> !path.isEmpty())
                     .forEach(path -> session.say(skipped(path)));
@@ -167,10 +176,10 @@ public final class CpVerb extends NamedVerb {
         if (!Files.isDirectory(local)) {
             return local;
         }
-        Path name = Path.of(path).normalize().getFileName();
-        return name == null || name.endsWith("..")
+        String name = NodePaths.fileName(path);
+        return name.equals("..")
                 ? local.toRealPath()
-                : local.toRealPath().resolve(name);
+                : local.toRealPath().resolve(NodePaths.localName(local, name));
     }
 
     static String skipped(String path) {

@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.files;
 
+import io.stoker.model.edge.NodePaths;
 import io.stoker.model.edge.SmallFile;
 import io.stoker.protocol.files.ArchiveWriter;
 import java.io.IOException;
@@ -48,7 +49,7 @@ final class GitIgnore implements ArchiveWriter.Filter {
         while (!rules.isEmpty() && !file.startsWith(rules.getLast().folder())) {
             rules.removeLast();
         }
-        boolean included = !file.endsWith(".git") && decide(file.toString(), folder);
+        boolean included = !file.endsWith(".git") && decide(NodePaths.of(file), folder);
         if (included && folder) {
             read(file, ".gitignore");
         }
@@ -57,8 +58,8 @@ final class GitIgnore implements ArchiveWriter.Filter {
 
     private boolean decide(String file, boolean folder) {
         for (Rule rule : rules.reversed()) {
-            int from =
-                    rule.folder().getNameCount() == 0 ? 1 : rule.folder().toString().length() + 1;
+            String base = NodePaths.of(rule.folder());
+            int from = base.length() + (base.endsWith("/") ? 0 : 1);
             if ((folder || !rule.foldersOnly())
                     && rule.pattern().matcher(file).region(from, file.length()).matches()) {
                 return rule.includes();

@@ -119,11 +119,9 @@ final class GitSelection implements ArchiveWriter.Filter {
     }
 
     private static Optional<String> git(Path folder, String words) {
-        var command =
-                new ProcessBuilder(
-                                ("git --no-optional-locks -c core.fsmonitor= " + words).split(" "))
-                        .directory(folder.toFile())
-                        .redirectError(ProcessBuilder.Redirect.DISCARD);
+        List<String> argv = new ArrayList<>(List.of("git", "-C", folder.toString()));
+        argv.addAll(List.of(("--no-optional-locks -c core.fsmonitor= " + words).split(" ")));
+        var command = new ProcessBuilder(argv).redirectError(ProcessBuilder.Redirect.DISCARD);
         // Inside a hook these name one repository for all folders.
         command.environment()
                 .keySet()

@@ -5,6 +5,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
 import io.stoker.client.StokerClient;
 import io.stoker.model.edge.Frames;
+import io.stoker.model.edge.NodePaths;
 import io.stoker.model.files.JobFiles;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.protocol.files.ArchiveWriter;
@@ -55,6 +56,18 @@ public final class LocalFiles {
         }
     }
 
+    /// {@return a word of a command, with slashes if it is a relative path to a local file}
+    /// PowerShell completes `train.py` with a dot and a backslash before it.
+    public static String argument(String word, Session session) {
+        String portable = session.withSlashes(word);
+        try {
+            boolean relative = !portable.equals(word) && !portable.matches("/.*|.:.*");
+            return relative && Files.exists(session.path(word)) ? portable : word;
+        } catch (InvalidPathException noPath) {
+            return word;
+        }
+    }
+
     private Json document(Json file) {
         if (!(file instanceof Json.Obj(var members))) {
             return file;
@@ -92,6 +105,12 @@ public final class LocalFiles {
 
     /// {@return the `workdir` as written, where it also names a folder of a new worker}
     private Optional<Json> job(Map<String, Json> job, Json file) {
+        job.computeIfPresent(
+                "workdir",
+                (_, path) ->
+                        path instanceof Json.Str
+                                ? Json.of(session.withSlashes(path.text()))
+                                : path);
         Optional<String> upload = text(job, "upload");
         if (upload.isPresent()) {
             if (JobFiles.id(upload.get()).isEmpty()) {
@@ -119,9 +138,14 @@ public final class LocalFiles {
         }
         Optional<String> relative = text(job, "workdir").filter(path -> !path.startsWith("/"));
         relative.ifPresent(
-                path -> job.put("workdir", Json.of(session.path(path).normalize().toString())));
-        return relative.filter(
-                        path -> Path.of(path).normalize().toString().matches("|\\.\\.(/.*)?"))
+                path -> job.put("workdir", Json.of(NodePaths.of(session.path(path).normalize()))));
+        return relative.filter(path ->
+                        NodePaths.of(
+                                        session.workingDirectory()
+                                                .getFileSystem()
+                                                .getPath(path)
+                                                .normalize())
+                                .matches("\\.?|\\.\\.(/.*)?"))
                 .map(Json::of);
     }
 

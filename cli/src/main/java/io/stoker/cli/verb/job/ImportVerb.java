@@ -6,6 +6,7 @@ import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
+import io.stoker.model.edge.FileModes;
 import io.stoker.model.reason.Plural;
 import io.stoker.spec.document.FileProblem;
 import io.stoker.spec.document.Format;
@@ -28,7 +29,6 @@ import io.stoker.spec.site.SlurmSite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -104,8 +104,7 @@ public final class ImportVerb extends NamedVerb {
             for (Map.Entry<String, String> file : site.files().entrySet()) {
                 Files.writeString(out.resolve(file.getKey()), file.getValue());
             }
-            Files.setPosixFilePermissions(
-                    out.resolve(SlurmSite.SCRIPT), PosixFilePermissions.fromString("rwxr-xr-x"));
+            FileModes.set(out.resolve(SlurmSite.SCRIPT), 0755);
             site.leftOut().stream().limit(MAX_SHOWN).forEach(session::say);
             session.out()
                     .printf(
@@ -179,7 +178,7 @@ public final class ImportVerb extends NamedVerb {
         for (ForeignSystem known : ForeignSystem.values()) {
             if (known.word().equals(system)) {
                 try {
-                    return known.read(file.text(), session.workingDirectory(), home(session));
+                    return known.read(file.text(), session.workingDirectory(), session.home());
                 } catch (ImportException wrong) {
                     throw CliFailure.usage(file.name() + ": " + wrong.getMessage());
                 }
@@ -190,11 +189,6 @@ public final class ImportVerb extends NamedVerb {
         throw CliFailure.usage(
                 "expected one of %s, found %s%s"
                         .formatted(String.join(", ", all), system, Suggestions.hint(system, all)));
-    }
-
-    private static Path home(Session session) {
-        return session.path(
-                session.environment().getOrDefault("HOME", System.getProperty("user.home", "/")));
     }
 
     /// {@return what a person must still write or mend}

@@ -8,12 +8,14 @@ import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.verb.Destination;
+import io.stoker.cli.verb.JobVariables;
 import io.stoker.cli.verb.files.LocalFiles;
 import io.stoker.client.Reply;
 import io.stoker.client.StokerClient;
 import io.stoker.client.Submission;
 import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.ServerClient;
+import io.stoker.model.edge.NodePaths;
 import io.stoker.spec.document.BeginTimes;
 import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.json.Json;
@@ -21,7 +23,6 @@ import io.stoker.spec.json.JsonWriter;
 import io.stoker.spec.json.TreeJson;
 import io.stoker.spec.sbatch.PassedOn;
 import io.stoker.spec.sbatch.SlurmScript;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.LinkedHashMap;
@@ -42,7 +43,11 @@ import picocli.CommandLine.Model.CommandSpec;
 /// @param script what became of a batch script's options, when it came from one
 /// @param asWritten whether the body is the user's file, so that its lines mean something to them
 public record JobRequest(
-        String body, String origin, Optional<SlurmScript.Job> script, boolean asWritten) {
+        String body,
+        String origin,
+        Optional<SlurmScript.Job> script,
+        boolean asWritten,
+        JobVariables variables) {
 
     static void declare(CommandSpec spec) {
         Options.text(spec, "NAME", "The job's name.", "-n", "--name");
@@ -98,6 +103,7 @@ public record JobRequest(
                 "An environment variable; NAME alone passes yours on.",
                 "-e",
                 "--env");
+        JobVariables.declare(spec);
         Options.texts(spec, "KEY=VALUE", "A label.", "-l", "--label");
         Options.texts(
                 spec, "NAME", "A port that the node chooses; the job finds it in $PORT.", "--port");
@@ -125,14 +131,15 @@ public record JobRequest(
                 "--export");
     }
 
-    /// A job that was put together here, and came from no batch script.
-    JobRequest(String body, String origin) {
-        this(body, origin, Optional.empty(), false);
+    public JobRequest(
+            String body, String origin, Optional<SlurmScript.Job> script, boolean asWritten) {
+        this(body, origin, script, asWritten, JobVariables.NONE);
     }
 
     /// {@return the job of a file, with the flags applied}
     static JobRequest ofFile(SubmittedFile file, Arguments arguments, Session session) {
-        Map<String, Json> flags = flags(arguments, session);
+        JobVariables variables = JobVariables.of(arguments, session);
+        Map<String, Json> flags = flags(arguments, variables, session);
 
         arguments
                 .text("--canary")
@@ -146,7 +153,12 @@ public record JobRequest(
             throw CliFailure.usage(
                     file.name() + ":1:1: expected a job file, `key: value` on each line");
         }
-        return new JobRequest(JsonWriter.line(merged(members, flags)), file.name());
+        return new JobRequest(
+                JsonWriter.line(merged(members, flags)),
+                file.name(),
+                Optional.empty(),
+                false,
+                variables);
     }
 
     /// {@return the job of a batch script as it is}
@@ -164,7 +176,7 @@ public record JobRequest(
     }
 
     private static void allowOwnDirectory(Map<String, Json> file, Session session) {
-        file.replace("workdir", Json.of(session.workingDirectory().toString()), Json.of("."));
+        file.replace("workdir", Json.of(NodePaths.of(session.workingDirectory())), Json.of("."));
     }
 
     /// {@return the job of a batch script, with the flags applied}
@@ -172,11 +184,12 @@ public record JobRequest(
             SlurmScript.Job script, String name, Arguments arguments, Session session) {
         Map<String, Json> file = new LinkedHashMap<>(TreeJson.of(script.file()).fields());
         if (arguments.has("--upload") || file.containsKey("upload")) {
-            file.remove("workdir", Json.of(session.workingDirectory().toString()));
+            file.remove("workdir", Json.of(NodePaths.of(session.workingDirectory())));
         } else {
             allowOwnDirectory(file, session);
         }
-        Map<String, Json> flags = flags(arguments, session);
+        JobVariables variables = JobVariables.of(arguments, session);
+        Map<String, Json> flags = flags(arguments, variables, session);
         // The flag is a number, and must leave what the script's exit codes mean.
         flags.computeIfPresent(
                 "retries",
@@ -187,12 +200,16 @@ public record JobRequest(
                     retries.put("max", max);
                     return new Json.Obj(retries);
                 });
+        file.computeIfPresent("env", (_, inherited) -> variables.withoutSecrets(inherited));
         Json job = merged(file, flags);
-        return new JobRequest(JsonWriter.line(job), name, Optional.of(script), false);
+        return new JobRequest(JsonWriter.line(job), name, Optional.of(script), false, variables);
     }
 
     /// {@return the job that runs a command line}
-    static JobRequest ofCommand(List<String> command, Arguments arguments, Session session) {
+    static JobRequest ofCommand(List<String> typed, Arguments arguments, Session session) {
+        List<String> command =
+                typed.stream().map(word -> LocalFiles.argument(word, session)).toList();
+        JobVariables variables = JobVariables.of(arguments, session);
         Map<String, Json> job = new LinkedHashMap<>();
         job.put("name", Json.of(nameOf(command)));
         job.put("gpus", Json.of(0));
@@ -200,7 +217,12 @@ public record JobRequest(
         if (!arguments.has("--upload")) {
             job.put("workdir", Json.of("."));
         }
-        return new JobRequest(JsonWriter.line(merged(job, flags(arguments, session))), "");
+        return new JobRequest(
+                JsonWriter.line(merged(job, flags(arguments, variables, session))),
+                "",
+                Optional.empty(),
+                false,
+                variables);
     }
 
     /// Submits the job; see [Jobs#submit] for the reply.
@@ -209,6 +231,9 @@ public record JobRequest(
         String sent =
                 new LocalFiles(session, dryRun ? Optional.empty() : Optional.of(target.client()))
                         .resolve(body);
+        if (!dryRun) {
+            variables.storeSecrets(target.client(), session);
+        }
         Reply<? extends Record> reply =
                 naming(
                         sent,
@@ -260,8 +285,8 @@ public record JobRequest(
     }
 
     private static String nameOf(List<String> command) {
-        Path program = Path.of(command.getFirst()).getFileName();
-        String name = program == null ? "job" : program.toString();
+        String program = NodePaths.fileName(command.getFirst());
+        String name = program.isEmpty() ? "job" : program;
         return name.length() > 100 ? name.substring(0, 100) : name;
     }
 
@@ -315,7 +340,8 @@ public record JobRequest(
                 : key.equals("retries") ? "faultTolerance" : key + " ";
     }
 
-    private static Map<String, Json> flags(Arguments arguments, Session session) {
+    private static Map<String, Json> flags(
+            Arguments arguments, JobVariables variables, Session session) {
         Map<String, Json> flags = new LinkedHashMap<>();
         text(arguments, "-n", flags, "name");
         arguments.text("-g").ifPresent(gpus -> flags.put("gpus", scalar(gpus)));
@@ -351,13 +377,17 @@ public record JobRequest(
                                 "workdir",
                                 Json.of(
                                         arguments.has("--upload")
+                                                        || NodePaths.isWindows(
+                                                                session.workingDirectory())
                                                 ? dir
                                                 : session.path(dir).normalize().toString())));
         text(arguments, "--upload", flags, "upload");
         time(arguments, flags);
         arguments.text("--export").ifPresent(names -> flags.put("env", exported(names, session)));
+        variables.keys().forEach((key, value) -> put(flags, key, value));
         pairs(arguments.texts("-e"), "-e", session.environment())
                 .ifPresent(environment -> put(flags, "env", environment));
+        flags.computeIfPresent("env", (_, all) -> variables.withoutSecrets(all));
         pairs(arguments.texts("-l"), "-l", Map.of())
                 .ifPresent(labels -> flags.put("labels", labels));
         return flags;
@@ -378,7 +408,12 @@ public record JobRequest(
     }
 
     private static Json exported(String names, Session session) {
-        PassedOn passed = PassedOn.of(names, session.environment());
+        PassedOn passed =
+                PassedOn.of(
+                        names,
+                        names.matches("(?is)ALL(,.*)?")
+                                ? session.platform().exportable(session.environment())
+                                : session.environment());
         if (!passed.secrets().isEmpty()) {
             session.say(
                     "Not passed on, because they look like secrets: %1$s. Use `secrets`, or --export ALL,%1$s."

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -200,7 +201,12 @@ public final class RunVerb extends NamedVerb {
     private static JobRequest with(JobRequest request, String key, Json value) {
         Map<String, Json> job = new LinkedHashMap<>(JsonReader.read(request.body()).fields());
         job.put(key, value);
-        return new JobRequest(JsonWriter.line(new Json.Obj(job)), request.origin());
+        return new JobRequest(
+                JsonWriter.line(new Json.Obj(job)),
+                request.origin(),
+                Optional.empty(),
+                false,
+                request.variables());
     }
 
     private static void cancel(

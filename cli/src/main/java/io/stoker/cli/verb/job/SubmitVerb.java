@@ -247,7 +247,7 @@ public final class SubmitVerb extends NamedVerb {
                             all,
                             List.of(),
                             "",
-                            session.environment(),
+                            session.platform().exportable(session.environment()),
                             session.workingDirectory(),
                             arguments.has("--lenient"));
             return JobRequest.ofScript(script, file.name(), arguments, session);

@@ -3,6 +3,7 @@ package io.stoker.cli.verb.job;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
+import io.stoker.model.edge.NodePaths;
 import io.stoker.model.edge.SmallFile;
 import io.stoker.spec.document.MalformedException;
 import io.stoker.spec.document.Suggestions;
@@ -73,7 +74,7 @@ public record SubmittedFile(String name, String text) {
                                 options,
                                 output,
                                 environment,
-                                directory.toString(),
+                                NodePaths.of(directory),
                                 System.currentTimeMillis(),
                                 ZoneId.systemDefault(),
                                 lenient));

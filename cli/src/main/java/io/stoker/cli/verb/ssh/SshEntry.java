@@ -1,20 +1,22 @@
 package io.stoker.cli.verb.ssh;
 
+import io.stoker.cli.core.Platform;
 import io.stoker.model.edge.AtomicFile;
+import io.stoker.model.edge.FileModes;
 import io.stoker.model.edge.SmallFile;
 import io.stoker.spec.text.ShellText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A job's `Host` entry, in a file of its own that OpenSSH's `config` includes.
 ///
 /// @param folder the user's `.ssh`
-record SshEntry(Path folder, String host, List<String> proxyCommand) {
+record SshEntry(Path folder, String host, List<String> proxyCommand, Platform platform) {
     private static final int MAX_ENTRIES = 50;
     private static final int MAX_CONFIG_BYTES = 16 << 20;
 
@@ -31,15 +33,15 @@ record SshEntry(Path folder, String host, List<String> proxyCommand) {
     /// {@return whether anything has changed}
     boolean write() throws IOException {
         Path entries = folder.resolve("stoker");
+        // Relative to `.ssh`, because the OpenSSH of Git for Windows knows no drive letters.
+        String included = platform == Platform.WINDOWS ? "stoker" : entries.toString();
         // OpenSSH has no way to quote these.
-        if ((proxyCommand + entries.toString()).matches("(?s).*\\p{Cntrl}.*")
-                || entries.toString().matches(".*[\"\\\\*?\\[].*")) {
+        if ((proxyCommand + included).matches("(?s).*\\p{Cntrl}.*")
+                || included.matches(".*[\"\\\\*?\\[].*")) {
             throw new IOException("a path or setting has a character that OpenSSH cannot read");
         }
-        Files.createDirectories(
-                entries,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        String text = TEXT.formatted(host, ShellText.line(proxyCommand).replace("%", "%%"));
+        Files.createDirectories(entries, FileModes.attributes(entries, 0700));
+        String text = TEXT.formatted(host, commandLine().replace("%", "%%"));
         boolean changed = !read(entries.resolve(host)).equals(text);
         AtomicFile.secret(entries.resolve(host)).write(text);
         try (Stream<Path> all = Files.list(entries)) {
@@ -49,7 +51,15 @@ record SshEntry(Path folder, String host, List<String> proxyCommand) {
                     .skip(MAX_ENTRIES)
                     .forEach(java.io.File::delete);
         }
-        return include("Include \"%s/stoker-*\"".formatted(entries)) || changed;
+        return include("Include \"%s/stoker-*\"".formatted(included)) || changed;
+    }
+
+    private String commandLine() {
+        return platform == Platform.WINDOWS
+                ? proxyCommand.stream()
+                        .map(word -> word.replace('\\', '/').replace("\"", "\\\""))
+                        .collect(Collectors.joining("\" \"", "\"", "\""))
+                : ShellText.line(proxyCommand);
     }
 
     /// At the top, because after a `Host` line it would hold for that host only.

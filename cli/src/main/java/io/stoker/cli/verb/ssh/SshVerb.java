@@ -5,6 +5,7 @@ import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
+import io.stoker.cli.core.Platform;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.ClusterOption;
 import io.stoker.cli.verb.Servers;
@@ -22,6 +23,9 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /// `stoker ssh`: a shell in a running job, and an entry by which OpenSSH's tools reach it.
 public final class SshVerb extends NamedVerb {
+    /// Before a name, the system property that stands for that variable. Windows has no `env`.
+    public static final String VARIABLE_PROPERTY = "stoker.env.";
+
     /// Variables by which this command finds its controller. A token itself is never written.
     private static final List<String> VARIABLES =
             List.of(
@@ -107,12 +111,13 @@ public final class SshVerb extends NamedVerb {
                         + cluster.map(name -> name + "-").orElse("")
                         + job
                         + arguments.text("--rank").map(rank -> "-" + rank).orElse("");
-        String home = session.environment().getOrDefault("HOME", System.getProperty("user.home"));
+
         try {
             if (new SshEntry(
-                            session.path(home).resolve(".ssh"),
+                            session.home().resolve(".ssh"),
                             host.replaceAll("[^\\w.-]", "_"),
-                            proxyCommand(job, cluster, arguments, session))
+                            proxyCommand(job, cluster, arguments, session),
+                            session.platform())
                     .write()) {
                 session.say(
                         "ssh, rsync, scp and VS Code now reach this job as the host %s."
@@ -126,19 +131,23 @@ public final class SshVerb extends NamedVerb {
     /// Editors start `ssh` in another directory, and without the variables of this shell.
     private static List<String> proxyCommand(
             String job, Optional<String> cluster, Arguments arguments, Session session) {
-        List<String> words = new ArrayList<>();
-        VARIABLES.stream()
-                .filter(session.environment()::containsKey)
-                .forEach(name -> words.add(name + "=" + session.environment().get(name)));
-        words.add(
-                Path.of(session.properties().getOrDefault("stoker.home", ""))
-                        .resolve("stoker")
-                        .toString());
-        words.addAll(List.of("ssh", "--stdio", job));
+        List<String> variables =
+                VARIABLES.stream()
+                        .filter(session.environment()::containsKey)
+                        .map(name -> name + "=" + session.environment().get(name))
+                        .toList();
+        List<String> words = new ArrayList<>(List.of("ssh", "--stdio", job));
         cluster.ifPresent(name -> words.add("--cluster=" + name));
         for (String option : List.of("--rank", "--server", "--ca", "--config")) {
             arguments.text(option).ifPresent(value -> words.add(option + "=" + value));
         }
+        Path bin = session.path(session.properties().getOrDefault("stoker.home", "")).normalize();
+        if (session.platform() == Platform.WINDOWS) {
+            words.addAll(0, javaCommand(bin.resolveSibling("lib"), variables, session));
+            return words;
+        }
+        words.addFirst(bin.resolve("stoker").toString());
+        words.addAll(0, variables);
         boolean needsDirectory =
                 Stream.concat(
                                 Stream.of("stoker.yaml"),
@@ -146,10 +155,28 @@ public final class SshVerb extends NamedVerb {
                                         .filter(word -> word.matches("[^=]+=[^/].*"))
                                         .map(word -> word.split("=", 2)[1]))
                         .anyMatch(name -> Files.exists(session.path(name)));
-        if (needsDirectory) {
-            words.addAll(0, List.of("-C", session.workingDirectory().toString()));
-        }
         words.addFirst("env");
+        if (needsDirectory) {
+            // `env -C` is not POSIX.
+            words.addAll(
+                    0,
+                    List.of(
+                            "sh",
+                            "-c",
+                            "cd \"$0\" && exec \"$@\"",
+                            session.workingDirectory().toString()));
+        }
+        return words;
+    }
+
+    /// On Windows OpenSSH starts the command without a shell, and `stoker.cmd` needs one.
+    private static List<String> javaCommand(Path lib, List<String> variables, Session session) {
+        List<String> words = new ArrayList<>();
+        words.add(System.getProperty("java.home") + "/bin/java.exe");
+        words.add("@" + lib.resolve("java.options"));
+        words.add("-Duser.dir=" + session.workingDirectory());
+        variables.forEach(variable -> words.add("-D" + VARIABLE_PROPERTY + variable));
+        words.addAll(List.of("-cp", lib + "/*", "io.stoker.cli.Main"));
         return words;
     }
 }

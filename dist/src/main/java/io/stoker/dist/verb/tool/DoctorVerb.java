@@ -12,6 +12,7 @@ import io.stoker.cli.core.Ink;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
+import io.stoker.cli.core.Platform;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
@@ -84,6 +85,9 @@ public final class DoctorVerb extends NamedVerb {
 
     /// Without settings of its own, it checks the packaged daemons that have run here.
     private static List<Check> checks(Arguments arguments, Session session) {
+        if (session.platform() != Platform.LINUX) {
+            return ClusterChecks.of(() -> Servers.client(arguments, session));
+        }
         Settings own = SettingsLoader.load(arguments, session);
         Set<Check> checks = new LinkedHashSet<>();
         if (own.builtIn(Setting.DATA_DIR) && Role.of(own).isEmpty()) {

@@ -19,7 +19,7 @@ public record LauncherVerb(String name, Group group, String summary, String need
             new LauncherVerb(
                     "package",
                     Group.DEVELOPMENT,
-                    "Build the archive and the Debian package of a checkout, in target/dist.",
+                    "Build the archives, the Debian package and the wheel of a checkout, in target/dist.",
                     "a checkout; run ./stoker package there");
 
     /// `stoker optimize`.
