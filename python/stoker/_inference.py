@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import queue
+import shutil
 import sys
 import threading
 import time
@@ -117,9 +118,24 @@ class _Batch:
             self._logged_at = self._reported_at
 
 
+def _files() -> tuple[str, str]:
+    """Returns the submitter's requests and results where this node shares them, and else the uploaded copies."""
+    shared = os.environ["BATCH_INPUT"], os.environ["BATCH_OUTPUT"]
+    usable = os.access(shared[0], os.R_OK) and os.access(shared[1], os.W_OK)
+    inodes = [int(one) % 2**64 for one in os.environ.get("BATCH_INODES", "").split()]
+    if "STOKER_UPLOAD" not in os.environ or usable and [os.stat(path).st_ino for path in shared] == inodes:
+        return shared
+    output = os.path.join(os.environ["STOKER_OUTPUT_DIR"], os.environ["BATCH_OUTPUT_NAME"])
+    if not os.path.exists(output):
+        os.replace(shutil.copy("results", output + ".part"), output)
+    job = os.environ["STOKER_JOB_ID"]
+    print(f"this node does not share the files; after --detach or Ctrl-C, `stoker cp {job}: .` fetches the results")
+    return "requests", output
+
+
 def main() -> None:
     try:
-        _Batch(os.environ["BATCH_INPUT"], os.environ["BATCH_OUTPUT"], os.environ.get("BATCH_MODEL", "")).run()
+        _Batch(*_files(), os.environ.get("BATCH_MODEL", "")).run()
     except (StokerError, OSError, UnicodeError) as failed:
         print(failed, file=sys.stderr, flush=True)
         # Threads may still be inside OpenSSL, which a normal exit would unload.

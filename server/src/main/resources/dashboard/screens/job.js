@@ -107,7 +107,7 @@ class JobScreen extends Part {
       <span class="grow"></span>
       ${status.state === 'PENDING' ? (status.heldBy ? button('release', 'Release') : button('hold', 'Hold')) : ''}
       ${status.state === 'RUNNING' || status.state === 'SCHEDULED' ? button('requeue', 'Requeue') : ''}
-      ${isLive(status.state) ? button('cancel', 'Cancel', true) : ''}</div>`;
+      ${isLive(status.state) ? button('cancel', 'Cancel', true) : button('requeue', status.tasks ? 'Run failed tasks again' : 'Run again')}</div>`;
   }
 
   summary(job) {

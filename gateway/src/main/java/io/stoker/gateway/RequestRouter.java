@@ -158,7 +158,7 @@ final class RequestRouter {
             return new GatewayError(
                     404,
                     "not_supported",
-                    "URL: %s is not served, because the gateway stores no files, batches or other objects; an engine that does is at /s/SERVICE/v1/..., and a job with `map` runs a batch"
+                    "URL: %s is not served, because the gateway stores no files, batches or other objects; an engine that does is at /s/SERVICE/v1/..., and `stoker batch` runs a file of requests"
                             .formatted(GatewayError.quoted(path)));
         }
         if (fields.malformed()) {

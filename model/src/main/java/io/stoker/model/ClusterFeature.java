@@ -143,6 +143,7 @@ public enum ClusterFeature {
     FAILING_NODE_DRAINS(16),
     REFUSED_STARTS(16),
     USER_INFO(16),
+    RERUNS(16),
     SETTING_CHANGES(16),
     SILENT_PEER_FAILURES(16),
     STALL_POLICIES(16, "the policies lostAfter and privateShm"),

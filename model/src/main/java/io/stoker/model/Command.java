@@ -96,9 +96,16 @@ public sealed interface Command
     /// Stops a live attempt and puts the job back into its queue.
     record RequeueJob(long at, long jobId, String by, String reason) implements JobCommand {}
 
-    /// Puts a batch script that has ended back into its queue; of an array, its ended tasks. Needs
-    /// [FeatureLevel#RELEASE_0_3].
-    record ReopenJob(long at, long jobId, boolean held, String by) implements JobCommand {}
+    /// Puts a job that has ended back into its queue; of an array, its ended tasks.
+    ///
+    /// @param failedOnly whether an array's completed tasks stay as they are
+    record ReopenJob(long at, long jobId, boolean held, String by, boolean failedOnly)
+            implements JobCommand {
+        /// The constructor of release 0.3.0.
+        public ReopenJob(long at, long jobId, boolean held, String by) {
+            this(at, jobId, held, by, false);
+        }
+    }
 
     /// An update that changes further fields with it, all or none. Needs
     /// [FeatureLevel#RELEASE_0_3].

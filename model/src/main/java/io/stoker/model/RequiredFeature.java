@@ -57,7 +57,8 @@ public final class RequiredFeature {
             case Command.FreeMemory _ -> ClusterFeature.MEMORY_RELEASES;
             case Command.RemoveNotifications _ -> ClusterFeature.STORED_NOTIFICATIONS;
             case Command.ForceCancelJob _ -> ClusterFeature.FORCED_CANCELLATIONS;
-            case Command.ReopenJob _ -> ClusterFeature.ENDED_JOB_REQUEUES;
+            case Command.ReopenJob c ->
+                    c.failedOnly() ? ClusterFeature.RERUNS : ClusterFeature.ENDED_JOB_REQUEUES;
             case Command.AmendJob _ -> ClusterFeature.JOB_AMENDMENTS;
             case Command.ChangeKey _ -> ClusterFeature.KEY_CHANGES;
             case UserCommand.DeleteUser _ -> ClusterFeature.DELETED_USERS;

@@ -119,11 +119,13 @@ final class JobUpdateCodec {
         return CommandRecord.ReopenJob.newBuilder()
                 .setJobId(c.jobId())
                 .setHeld(c.held())
+                .setFailedOnly(c.failedOnly())
                 .setBy(c.by());
     }
 
     static Command decode(long at, CommandRecord.ReopenJob body) {
-        return new Command.ReopenJob(at, body.getJobId(), body.getHeld(), body.getBy());
+        return new Command.ReopenJob(
+                at, body.getJobId(), body.getHeld(), body.getBy(), body.getFailedOnly());
     }
 
     static CommandRecord.AmendJob.Builder encode(Command.AmendJob c) {

@@ -88,7 +88,8 @@ final class RandomCommands extends RandomCluster {
             case 2 ->
                     at % 2 == 0
                             ? new Command.HoldJob(at, number(), text(0, 9))
-                            : new Command.ReopenJob(at, number(), at % 3 == 0, text(0, 9));
+                            : new Command.ReopenJob(
+                                    at, number(), at % 3 == 0, text(0, 9), at % 5 == 0);
             case 3 ->
                     at % 2 == 0
                             ? new Command.ReleaseJob(at, number(), text(0, 9))

@@ -17,12 +17,15 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Sends what a running or ended worker has made, read with its user's rights.
 ///
@@ -44,13 +47,19 @@ public record WorkerOutputs(Directories directories, Enclosure enclosure) {
         return directories.outputs().resolve(Asked.of(argument).outputs());
     }
 
-    /// Deletes the job's `STOKER_OUTPUT_DIR`, and returns its path.
-    public Path delete(String argument) throws IOException {
-        Path folder = folder(argument);
-        if (Files.exists(folder)) {
-            Trees.delete(folder);
+    /// Deletes the job's `STOKER_OUTPUT_DIR` and its workers' own working directories, and returns
+    /// the former's path.
+    public Path delete(WorkerKey key, String argument) throws IOException {
+        List<Path> folders = new ArrayList<>(List.of(folder(argument)));
+        try (var workers = Files.newDirectoryStream(directories.workers(), key.jobId() + ".*")) {
+            workers.forEach(one -> folders.add(new WorkerDirectory(one).work()));
         }
-        return folder;
+        for (Path folder : folders) {
+            if (Files.exists(folder)) {
+                Trees.delete(folder);
+            }
+        }
+        return folders.getFirst();
     }
 
     /// Sends an archive as `DATA`, and then `EXIT` with the paths that it has left out.
@@ -62,11 +71,14 @@ public record WorkerOutputs(Directories directories, Enclosure enclosure) {
         Path outputs = folder(argument);
         List<Path> roots =
                 asked.path().isEmpty() ? List.of(outputs) : List.of(outputs, directory.work());
+        var written = new WrittenFiles(directory, rights);
         List<String> skipped = new ArrayList<>();
         for (Path root : roots) {
             if (path.isAbsolute() && !path.startsWith(root)) {
                 continue;
             }
+            String below = (path.isAbsolute() ? root.relativize(path) : path).toString();
+            boolean merges = root.equals(outputs) && !path.isAbsolute();
             try {
                 new ArchiveWriter(
                                 data(frames),
@@ -77,7 +89,11 @@ public record WorkerOutputs(Directories directories, Enclosure enclosure) {
                                         skipped.add(one);
                                     }
                                 })
-                        .write(root, (path.isAbsolute() ? root.relativize(path) : path).toString());
+                        .write(
+                                root,
+                                below,
+                                directory.work(),
+                                (entry, _) -> merges && written.includes(below, entry));
             } catch (NoSuchFileException notHere) {
                 continue;
             } catch (IOException failed) {
@@ -91,23 +107,40 @@ public record WorkerOutputs(Directories directories, Enclosure enclosure) {
                         .formatted(asked.path(), outputs));
     }
 
-    /// {@return the entries of a folder in the job's outputs, as words}
+    /// {@return the entries of a folder in the job's outputs and of what it wrote into its own
+    /// directory, as words}
     public String[] list(WorkerKey key, String argument) throws IOException {
         Asked asked = Asked.of(argument);
         if (!Files.exists(folder(argument))) {
             return new String[0];
         }
-        FileRights rights =
-                new UserRights(user(WorkerDirectory.of(directories.workers(), key), asked.user()));
+        WorkerDirectory directory = WorkerDirectory.of(directories.workers(), key);
+        FileRights rights = new UserRights(user(directory, asked.user()));
+        var written = new WrittenFiles(directory, rights);
+        var reader =
+                new ArchiveWriter(OutputStream.nullOutputStream(), rights, (_, _) -> true, _ -> {});
+        boolean hasOwn =
+                rights.run(() ->
+                        Files.isDirectory(
+                                directory.work().resolve(asked.path()), LinkOption.NOFOLLOW_LINKS));
+        Map<String, String> words = new TreeMap<>();
         try {
-            return new ArchiveWriter(
-                            OutputStream.nullOutputStream(), rights, (_, _) -> true, _ -> {})
-                    .list(folder(argument), asked.path(), FolderEntry.MAX_LISTED + 1).stream()
-                            .map(FolderEntry::word)
-                            .toArray(String[]::new);
+            if (!hasOwn || rights.run(() -> Files.exists(folder(argument).resolve(asked.path())))) {
+                reader.list(folder(argument), asked.path(), FolderEntry.MAX_LISTED + 1)
+                        .forEach(one -> words.put(one.name(), one.word()));
+            }
+            if (hasOwn) {
+                for (FolderEntry one :
+                        reader.list(directory.work(), asked.path(), ArchiveWriter.MAX_ENTRIES)) {
+                    if (written.includes(asked.path(), one.name())) {
+                        words.putIfAbsent(one.name(), one.word());
+                    }
+                }
+            }
         } catch (IOException failed) {
             throw new IOException(ArchiveReader.describe(failed), failed);
         }
+        return words.values().stream().limit(FolderEntry.MAX_LISTED + 1).toArray(String[]::new);
     }
 
     /// Outputs may be kept for longer than the worker's directory.

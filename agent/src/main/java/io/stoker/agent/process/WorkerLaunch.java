@@ -7,6 +7,7 @@ import io.stoker.agent.core.WorkerKey;
 import io.stoker.agent.device.NodeDevices;
 import io.stoker.agent.device.WorkerGpus;
 import io.stoker.agent.files.NodeUploads;
+import io.stoker.agent.files.WrittenFiles;
 import io.stoker.agent.launch.BatchScript;
 import io.stoker.agent.launch.HostFile;
 import io.stoker.agent.launch.LongVariables;
@@ -211,6 +212,9 @@ record WorkerLaunch(
                     user.get().own(BatchScript.file(directory.path()));
                 }
             }
+        }
+        if (unpacked.get() > 0) {
+            WrittenFiles.begin(directory);
         }
         start.step("its workdir", work);
         new ScriptWarnings(directory, enclosure, user).write(order.spec(), work);

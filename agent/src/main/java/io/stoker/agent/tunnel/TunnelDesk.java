@@ -79,7 +79,7 @@ public final class TunnelDesk implements AutoCloseable {
                 case "delete-outputs" ->
                         frames.write(
                                 Frames.Type.EXIT,
-                                workers.outputs().delete(request.getArgument()).toString());
+                                workers.outputs().delete(key, request.getArgument()).toString());
                 case "port" ->
                         new PortForward(workers, key, frames, used).run(request.getArgument());
                 default ->

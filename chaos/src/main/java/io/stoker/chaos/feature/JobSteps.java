@@ -72,6 +72,7 @@ final class JobSteps {
             case "workflow" -> workflow(step);
             case "cancel" -> client.send(at -> new Command.CancelJob(at, id, BY, ""));
             case "force" -> client.send(at -> new Command.ForceCancelJob(at, id, BY, ""));
+            case "rerun" -> client.send(at -> new Command.ReopenJob(at, id, false, BY, true));
             case "reopen" -> client.send(at -> new Command.ReopenJob(at, id, false, BY));
             case "amend" -> client.send(at -> amend(at, id, step));
             case "requeue" -> client.send(at -> new Command.RequeueJob(at, id, BY, ""));

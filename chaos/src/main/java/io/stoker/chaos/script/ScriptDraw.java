@@ -66,6 +66,9 @@ public final class ScriptDraw {
             script.steps.add(new Step(SPAN_SECONDS / 2, "bulky big held: true; run: x"));
         }
         UpgradeDraw.addTo(script.steps, script.draw);
+        if (seed % 13 == 12) {
+            script.reruns();
+        }
         script.steps.stream()
                 .sorted(Comparator.comparingLong(Step::seconds))
                 .map(Step::line)
@@ -400,6 +403,16 @@ public final class ScriptDraw {
     private void add(int seconds, Feature feature, double probability, String... alternatives) {
         if (draw.uses(feature, probability)) {
             steps.add(new Step(seconds, draw.oneOf(alternatives)));
+        }
+    }
+
+    /// Runs jobs of every kind again, if they have ended by then.
+    private void reruns() {
+        for (Step step : List.copyOf(steps)) {
+            String[] words = step.text().split(" ");
+            if (words[0].equals("submit") && draw.chance(0.5)) {
+                steps.add(new Step(step.seconds() + 200 + draw.below(1_200), "rerun " + words[1]));
+            }
         }
     }
 }

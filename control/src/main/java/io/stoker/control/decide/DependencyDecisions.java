@@ -58,18 +58,27 @@ public final class DependencyDecisions {
                             job.state(),
                             "only a pending job can be made to wait for others"));
         }
-        Optional<Rejection> unknown = unknown(state, job.spec().withDependencies(c.dependencies()));
-        if (unknown.isPresent()) {
-            return Decision.refused(unknown.get());
+        return refuses(state, job, c.dependencies())
+                .map(Decision::refused)
+                .orElseGet(() ->
+                        Decision.done(
+                                List.of(
+                                        new Event.DependenciesChanged(
+                                                job.id(), c.dependencies(), c.by())),
+                                job.id()));
+    }
+
+    /// {@return why a job cannot wait by these rules}
+    static Optional<Rejection> refuses(ClusterState state, Job job, DependencyRules rules) {
+        Optional<Rejection> unknown = unknown(state, job.spec().withDependencies(rules));
+        if (unknown.isPresent() || rules.isNone()) {
+            return unknown;
         }
         state.waits().listNames(state);
-        List<Long> circle = circle(state, job, c.dependencies());
-        if (!circle.isEmpty()) {
-            return Decision.refused(new Rejection.DependencyCycle(circle));
-        }
-        return Decision.done(
-                List.of(new Event.DependenciesChanged(job.id(), c.dependencies(), c.by())),
-                job.id());
+        List<Long> circle = circle(state, job, rules);
+        return circle.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Rejection.DependencyCycle(circle));
     }
 
     /// {@return the jobs from `job` back to itself when it waits by these rules, none when it can

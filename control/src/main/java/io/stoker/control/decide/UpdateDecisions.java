@@ -6,6 +6,7 @@ import io.stoker.control.state.Job;
 import io.stoker.control.state.WaitingCounts;
 import io.stoker.model.Allocation;
 import io.stoker.model.ArrayRules;
+import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
 import io.stoker.model.Event;
 import io.stoker.model.JobSpec;
@@ -18,6 +19,7 @@ import io.stoker.model.TimeRules;
 import io.stoker.model.feature.JobChanges;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.JobQueues;
+import io.stoker.model.feature.RefusedNodes;
 import io.stoker.scheduler.rule.Run;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -171,8 +173,7 @@ final class UpdateDecisions {
                 : refusal;
     }
 
-    /// Lets a batch script that has ended run again; of an array, each ended task that has a
-    /// record.
+    /// Lets a job that has ended run again; of an array, each ended task that has a record.
     static Decision reopen(ClusterState state, Command.ReopenJob c) {
         Job job = state.jobs().get(c.jobId());
         if (job == null) {
@@ -184,25 +185,32 @@ final class UpdateDecisions {
                         .boxed()
                         .flatMap(id -> Stream.ofNullable(state.jobs().get(id)))
                         .filter(one -> one.tasks() == null && one.state().terminal())
+                        .filter(one ->
+                                !c.failedOnly() || one == job || one.state() != JobState.COMPLETED)
                         .toList();
+        if (ended.isEmpty() && c.failedOnly() && job.state().terminal()) {
+            return Decision.refused(
+                    new Rejection.WrongState(
+                            job.id(),
+                            job.state(),
+                            "no failed task of it is recorded; name tasks, or submit it again"));
+        }
         if (ended.isEmpty()) {
             return Decision.nothing("job %d has nothing to run again".formatted(job.id()));
         }
         Job array = ended.getFirst().array();
         Optional<Rejection> refusal =
-                ended.stream().allMatch(one -> mayRunAgain(state, one))
-                        ? JobAdmission.refusesAgain(state, ended.getFirst().spec())
-                                .or(() ->
-                                        QueueChecks.tooManyWaiting(state, job.spec(), ended.size()))
-                        : refusal(
-                                "job %d cannot run again: it is no batch script, never became eligible, or has a deadline or an upload; submit it again",
-                                job.id());
+                ended.stream()
+                        .flatMap(one -> refusesRerun(state, job, one).stream())
+                        .findFirst()
+                        .or(() -> JobAdmission.refusesAgain(state, ended.getFirst().spec()))
+                        .or(() -> QueueChecks.tooManyWaiting(state, job.spec(), ended.size()));
         var events = new ArrayList<Event>();
         if (array != null && array.state().terminal()) {
-            events.add(new Event.JobReopened(array.id(), c.by()));
+            events.addAll(reopened(state, array, c.by()));
         }
         for (Job one : ended) {
-            events.add(new Event.JobReopened(one.id(), c.by()));
+            events.addAll(reopened(state, one, c.by()));
             missedThrottle(one, c.by()).ifPresent(events::add);
             if (c.held() && one.heldBy().isEmpty()) {
                 events.add(new Event.JobHeld(one.id(), c.by()));
@@ -226,7 +234,56 @@ final class UpdateDecisions {
                                 by));
     }
 
-    /// The files of an upload may be gone by now.
+    /// A deadline and the refusals of nodes belong to the earlier run.
+    private static List<Event> reopened(ClusterState state, Job job, String by) {
+        var events = new ArrayList<Event>(List.of(new Event.JobReopened(job.id(), by)));
+        if (!state.has(ClusterFeature.RERUNS)) {
+            return events;
+        }
+        if (job.spec().time().deadlineAt() != 0) {
+            events.add(
+                    new Event.JobAmended(
+                            job.id(),
+                            new TreeMap<>(Collections.singletonMap(JobChanges.DEADLINE_AT, "0")),
+                            by));
+        }
+        if (!RefusedNodes.of(job.spec()).isEmpty()) {
+            events.add(new Event.RefusedNodesChanged(job.id(), List.of(), 0));
+        }
+        if (!job.spec().dependencies().isNone()) {
+            events.add(new Event.DependenciesChanged(job.id(), job.spec().dependencies(), ""));
+        }
+        return events;
+    }
+
+    private static Optional<Rejection> refusesRerun(ClusterState state, Job named, Job job) {
+        if (!state.has(ClusterFeature.RERUNS)) {
+            return mayRunAgain(state, job)
+                    ? Optional.empty()
+                    : refusal(
+                            "job %d cannot run again: it is no batch script, never became eligible, or has a deadline or an upload; submit it again",
+                            named.id());
+        }
+        JobSpec spec = job.spec();
+        Job array = job.array();
+        if (spec.labels().containsKey(ReplicaTemplate.SERVICE) || JobFeature.standsForPods(spec)) {
+            return refusal(
+                    "job %d cannot run again: its service or Kubernetes replaces it", job.id());
+        }
+        if (job.state() == JobState.REJECTED
+                || spec.task().filter(task -> state.jobs().get(task.arrayId()) == null).isPresent()
+                || array != null
+                        && (!spec.dependencies().isNone()
+                                || array.state().terminal()
+                                        && !array.spec().dependencies().isNone())) {
+            return refusal(
+                    "job %d cannot run again: it was rejected, or its array is no longer recorded or has unmet dependencies; submit it again",
+                    job.id());
+        }
+        return DependencyDecisions.refuses(state, job, spec.dependencies());
+    }
+
+    /// The rule before [ClusterFeature#RERUNS].
     private static boolean mayRunAgain(ClusterState state, Job job) {
         JobSpec spec = job.spec();
         return spec.launch().launcher() == LaunchRules.Launcher.BATCH

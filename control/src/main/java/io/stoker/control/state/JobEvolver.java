@@ -1,6 +1,7 @@
 package io.stoker.control.state;
 
 import io.stoker.control.bounds.Invariant;
+import io.stoker.model.Admission;
 import io.stoker.model.Checkpoints;
 import io.stoker.model.Event;
 import io.stoker.model.FailingNodesChanged;
@@ -10,6 +11,8 @@ import io.stoker.model.NodeSelector;
 import io.stoker.model.PodEvent;
 import io.stoker.model.ReplacementEvent;
 import io.stoker.model.StopRules;
+import io.stoker.model.TimeRulesBuilder;
+import io.stoker.model.cost.WaitFor;
 import io.stoker.model.feature.JobChanges;
 import io.stoker.model.feature.OperatorSetting;
 import io.stoker.model.feature.RefusedNodes;
@@ -156,6 +159,15 @@ final class JobEvolver {
         job.cancelSource = CancelSource.OTHER;
         job.checkpoints = Checkpoints.NONE;
         job.keptMillis = 0;
+        if (job.spec.time().deadlineAt() != 0) {
+            job.spec =
+                    job.spec.withTime(
+                            TimeRulesBuilder.builder(job.spec.time())
+                                    .deadlineAt(0)
+                                    .admission(Admission.NONE)
+                                    .waitFor(WaitFor.NONE)
+                                    .build());
+        }
         state.scheduling.windows().selections().count(job.spec, 1);
         state.waits.refresh(job);
         reindex(state, job);

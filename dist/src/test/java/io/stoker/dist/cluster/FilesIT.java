@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -368,5 +369,71 @@ class FilesIT {
         shell().run("cancel", held);
         assertThat(shell().run("wait", held, "--timeout", "0s").code()).isEqualTo(8);
         assertThat(shell().run("wait", array + "_0", array + "_1", held).code()).isEqualTo(9);
+    }
+
+    @Test
+    void whatAJobWroteIntoItsOwnDirectoryIsAResult() throws IOException {
+        write("code/runs/uploaded", "old");
+        String job =
+                completed(
+                        """
+                        upload: code
+                        run: |
+                          mkdir .venv "$STOKER_OUTPUT_DIR/runs"; touch .venv/pyvenv.cfg
+                          echo own | tee runs/model runs/both; echo output >"$STOKER_OUTPUT_DIR/runs/both"
+                        """);
+
+        assertThat(shell().run("cp", job + ":", "got").err()).contains("Copied 2 files");
+        assertThat(folder.resolve("got/runs/model")).hasContent("own");
+        assertThat(folder.resolve("got/runs/both")).hasContent("output");
+        try (InputStream listed =
+                URI.create(cluster.url() + "/api/v1/jobs/" + job + "/outputs/list?path=runs")
+                        .toURL()
+                        .openStream()) {
+            assertThat(listed)
+                    .asString(StandardCharsets.UTF_8)
+                    .contains("model")
+                    .containsOnlyOnce("both")
+                    .doesNotContain("uploaded");
+        }
+
+        assertThat(shell().run("delete-outputs", job).code()).isZero();
+        assertThat(shell().run("cp", job + ":runs", "again").code()).isEqualTo(1);
+        assertThat(shell().run("cp", completed("{upload: code, run: ls}") + ":", "none").code())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void requeueRunsFailedTasksAndTheirDependantsAgain() throws IOException {
+        write(
+                "code/task.sh",
+                "cd %s; echo >>runs$STOKER_ARRAY_TASK_ID; test -e ok$STOKER_ARRAY_TASK_ID"
+                        .formatted(folder));
+        write("ok0", "");
+        String array =
+                submit("{upload: code, array: 0-1, retries: 0, run: sh task.sh}", "--deadline=1h")
+                        .out()
+                        .strip();
+        String next = submit("{run: 'true'}", "--dependency", "afterok:" + array).out().strip();
+        shell().run("wait", array);
+        shell().run("cancel", next);
+
+        write("ok1", "");
+        assertThat(shell().run("requeue", array, next).err()).isEmpty();
+
+        assertThat(shell().run("wait", next).code()).isZero();
+        assertThat(folder.resolve("runs0")).hasSize(1);
+        assertThat(folder.resolve("runs1")).hasSize(2);
+        assertThat(shell().run("requeue", array).err()).contains("no failed task");
+    }
+
+    @Test
+    void requeueForgetsWhichNodesRefusedAJob() throws IOException {
+        String job = submit("{workdir: later, retries: 0, run: pwd}", "--wait").out().strip();
+        write("later/file", "");
+
+        assertThat(shell().run("requeue", job).code()).isZero();
+
+        assertThat(shell().run("wait", job).code()).isZero();
     }
 }

@@ -58,7 +58,7 @@ class StokerClientIT {
                             http);
 
             assertThatExceptionOfType(ClientException.class)
-                    .isThrownBy(() -> client.jobs().requeue("1", null))
+                    .isThrownBy(() -> client.jobs().hold("1"))
                     .returns(ClientException.Kind.NO_CONTROLLER, ClientException::kind);
         }
     }

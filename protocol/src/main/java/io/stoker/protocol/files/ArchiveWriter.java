@@ -7,12 +7,15 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
 
@@ -33,9 +36,10 @@ public final class ArchiveWriter {
 
     private final DataOutputStream out;
     private final FileRights rights;
-    private final Filter filter;
+    private Filter filter;
     private final Consumer<String> skipped;
     private final byte[] buffer = new byte[256 << 10];
+    private final Set<String> folders = new HashSet<>();
     private int entries;
 
     /// Chooses what is written. It is asked about a folder before what is in it.
@@ -61,6 +65,27 @@ public final class ArchiveWriter {
                 OpenFolder.of(root, rights),
                 names(path),
                 (folder, name, found) -> entry(folder, name, found, "", 0));
+        out.write(END);
+        out.flush();
+    }
+
+    /// The same, but a folder also gets what `added` chooses at that path below `other`.
+    public void write(Path root, String path, Path other, Filter added) throws IOException {
+        Visitor whole = (folder, name, found) -> entry(folder, name, found, "", 0);
+        descend(OpenFolder.of(root, rights), names(path), whole);
+        if (folders.contains("")
+                && rights.run(
+                        () -> Files.isDirectory(other.resolve(path), LinkOption.NOFOLLOW_LINKS))) {
+            filter =
+                    (inner, folder) ->
+                            (folder && folders.contains(inner)
+                                            || rights.run(() ->
+                                                    Files.notExists(
+                                                            root.resolve(path).resolve(inner),
+                                                            LinkOption.NOFOLLOW_LINKS)))
+                                    && added.includes(inner, folder);
+            descend(OpenFolder.of(other, rights), names(path), whole);
+        }
         out.write(END);
         out.flush();
     }
@@ -187,6 +212,9 @@ public final class ArchiveWriter {
     }
 
     private void head(int kind, String path, BasicFileAttributes found) throws IOException {
+        if (kind == FOLDER && !folders.add(path)) {
+            return;
+        }
         if (++entries > MAX_ENTRIES) {
             throw ArchiveReader.tooMany();
         }

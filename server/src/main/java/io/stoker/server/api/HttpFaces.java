@@ -85,6 +85,7 @@ public final class HttpFaces implements AutoCloseable {
     private final Pulse pulse = new Pulse();
     private final Tokens tokens;
     private final UploadRoutes uploads;
+    private final Optional<UploadStore> uploadStore;
     private final Optional<Path> data;
     private final GatewayHub gateways;
     private final Optional<AuditLog> audit;
@@ -134,6 +135,7 @@ public final class HttpFaces implements AutoCloseable {
             throws IOException {
         this.whole = whole;
         this.data = uploads.map(store -> store.root().resolveSibling(""));
+        this.uploadStore = uploads;
         this.uploads = new UploadRoutes(uploads, whole, new OtherControllers(config.others()));
         this.tokens = new Tokens(whole, config.access().issuer());
         this.gateways = new GatewayHub(whole, tokens, config.access().open());
@@ -189,7 +191,7 @@ public final class HttpFaces implements AutoCloseable {
             WhatIfRunner whatIf) {
         Asking asking = new Asking(guarded);
         EventShape events = new EventShape(guarded.views());
-        JobRoutes jobs = new JobRoutes(asking, events);
+        JobRoutes jobs = new JobRoutes(asking, events, uploadStore);
 
         List<ResourceApi> kinds =
                 List.of(

@@ -13,14 +13,12 @@ import io.stoker.client.StokerClient;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.protocol.files.ArchiveReader;
 import io.stoker.spec.json.Json;
-import io.stoker.spec.json.JsonWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -41,6 +39,18 @@ public final class BatchVerb extends NamedVerb {
         Options.text(spec, "FILE", "The results; requests that it has are skipped.", "--out");
         Options.text(spec, "NAME", "Replaces the model of every request.", "--model");
         Options.flag(spec, "Print the job's id and do not wait.", "--detach");
+        JobRequest.declare(spec);
+        // One worker writes the results, and the verb chooses its files.
+        List.of(
+                        "--workers",
+                        "--array",
+                        "--matrix",
+                        "--workdir",
+                        "--upload",
+                        "--setup",
+                        "--port",
+                        "--realm")
+                .forEach(option -> spec.remove(spec.findOption(option)));
         Options.server(spec);
     }
 
@@ -56,9 +66,8 @@ public final class BatchVerb extends NamedVerb {
             throw CliFailure.usage("expected a file of requests, found none at " + input);
         }
         StokerClient client = Servers.client(arguments, session);
-        Map<String, Json> variables = new TreeMap<>();
-        variables.put("BATCH_INPUT", Json.of(input.toRealPath().toString()));
-        variables.put("BATCH_OUTPUT", Json.of(create(session.path(out)).toString()));
+        var files = new BatchFiles(input.toRealPath(), create(session.path(out)), client, session);
+        Map<String, Json> variables = files.variables();
         arguments.text("--model").ifPresent(name -> variables.put("BATCH_MODEL", Json.of(name)));
         Map<String, Json> job = new TreeMap<>();
         job.put("name", Json.of("batch"));
@@ -66,17 +75,18 @@ public final class BatchVerb extends NamedVerb {
         job.put("retries", Json.of(6));
         job.put("run", Json.of(JobFeature.BATCH_SCRIPT));
         job.put("env", new Json.Obj(variables));
-        String id =
-                new JobRequest(JsonWriter.line(new Json.Obj(job)), "", Optional.empty(), false)
-                        .submit(client, session);
+        long bytesBefore = Files.size(files.output());
+        files.upload().ifPresent(hash -> job.put("upload", Json.of("sha256:" + hash)));
+        String id = JobRequest.ofKeys(job, arguments, session).submit(client, session);
         if (arguments.has("--detach")) {
             session.out().println(id);
             return ExitCode.OK;
         }
-        return RunVerb.watch(client, id, true, true, session);
+        int code = RunVerb.watch(client, id, true, true, session);
+        return files.fetch(id, bytesBefore) || code != ExitCode.OK ? code : ExitCode.FAILURE;
     }
 
-    /// The job never creates the file, so a node that does not share it fails at once.
+    /// The job never creates the file, so it can tell whether its node shares it.
     private static Path create(Path output) {
         if (Files.exists(output) && !Files.isRegularFile(output)) {
             throw CliFailure.usage("--out: expected a regular file, found " + output);

@@ -88,6 +88,12 @@ public final class CpVerb extends NamedVerb {
                         local,
                         session.withSlashes(words.getLast()).endsWith("/"),
                         session);
+        if (copied.files() == 0 && source[1].isEmpty()) {
+            throw new CliFailure(
+                    ExitCode.FAILURE,
+                    "job %s has written no file to $STOKER_OUTPUT_DIR or its own directory; what it wrote to a `workdir` of the node stays there"
+                            .formatted(source[0]));
+        }
         session.say(
                 "Copied %s (%s) to %s."
                         .formatted(
@@ -95,6 +101,11 @@ public final class CpVerb extends NamedVerb {
                                 size(copied.bytes()),
                                 copied.target()));
         return ExitCode.OK;
+    }
+
+    /// Copies all results of a job's first worker into a folder.
+    public static void fetch(StokerClient client, String job, Path folder, Session session) {
+        copy(client, new String[] {job, ""}, Query.NONE.with("path", ""), folder, true, session);
     }
 
     private record Copied(long files, long bytes, Path target) {}
@@ -135,7 +146,8 @@ public final class CpVerb extends NamedVerb {
                                         ? " Not run, or no longer recorded: %d."
                                                 .formatted(all.size() - ran.size())
                                         : ""));
-        return copied.isEmpty() || copied.size() < ran.size() ? ExitCode.FAILURE : ExitCode.OK;
+        boolean nothing = copied.stream().allMatch(one -> one.files() == 0 && source[1].isEmpty());
+        return nothing || copied.size() < ran.size() ? ExitCode.FAILURE : ExitCode.OK;
     }
 
     private static Copied copy(

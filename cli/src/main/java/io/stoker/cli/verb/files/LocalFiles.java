@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// The keys of a job file that mean something on the submitter's machine: `upload`, and a relative
 /// `workdir`. Both begin at the directory of the submission.
@@ -120,7 +121,12 @@ public final class LocalFiles {
                         Json.of(
                                 sent.computeIfAbsent(
                                         what,
-                                        _ -> "sha256:" + send(what.getFirst(), what.getLast()))));
+                                        _ ->
+                                                "sha256:"
+                                                        + send(
+                                                                what.getFirst(),
+                                                                what.getLast(),
+                                                                session::say))));
                 // A commit that changes none of its files must not restart a service's replicas.
                 if (!file.at("kind").equals(Json.of("Service"))) {
                     commits.computeIfAbsent(
@@ -165,7 +171,8 @@ public final class LocalFiles {
         return new Json.Obj(members);
     }
 
-    private String send(String name, String user) {
+    /// {@return the hash of a folder, once the controller has it}
+    public String send(String name, String user, Consumer<String> report) {
         if (!Files.isDirectory(session.path(name))) {
             throw CliFailure.usage(
                     "upload: expected a folder, found none at " + session.path(name).normalize());
@@ -188,7 +195,7 @@ public final class LocalFiles {
             selection
                     .leftOut()
                     .ifPresent(note -> session.say("upload %s: %s".formatted(name, note)));
-            session.say(
+            report.accept(
                     session.errInk()
                             .dim(
                                     "upload %s: sent %s of %s"

@@ -34,7 +34,10 @@ public record JobAction(Kind kind) implements Verb {
                 true),
         HOLD("Keep waiting jobs from starting.", "held", false),
         RELEASE("Let held jobs start.", "released", false),
-        REQUEUE("Stop jobs and put them back into their queue.", "requeued", true);
+        REQUEUE(
+                "Run jobs again: running or ended ones, or an array's running and failed tasks.",
+                "requeued",
+                true);
 
         private final String summary;
         private final String done;
@@ -117,6 +120,9 @@ public record JobAction(Kind kind) implements Verb {
                                 case HOLD -> jobs.hold(id);
                                 case RELEASE -> jobs.release(id);
                             };
+                    if (kind == Kind.REQUEUE) {
+                        warnOfEndedTasks(job.value(), session);
+                    }
                     JobColumns.print(
                             arguments,
                             session,
@@ -177,5 +183,18 @@ public record JobAction(Kind kind) implements Verb {
             session.say("%s has no unfinished jobs".formatted(user));
         }
         return List.copyOf(ids);
+    }
+
+    private static void warnOfEndedTasks(Job job, Session session) {
+        var tasks = job.status().tasks();
+        int left =
+                tasks == null
+                        ? 0
+                        : tasks.count() - tasks.pending() - tasks.running() - tasks.succeeded();
+        if (left > 0) {
+            session.say(
+                    "warning: tasks that were not requeued, because they never started or are no longer recorded: "
+                            + left);
+        }
     }
 }

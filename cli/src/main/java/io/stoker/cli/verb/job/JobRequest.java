@@ -49,7 +49,7 @@ public record JobRequest(
         boolean asWritten,
         JobVariables variables) {
 
-    static void declare(CommandSpec spec) {
+    public static void declare(CommandSpec spec) {
         Options.text(spec, "NAME", "The job's name.", "-n", "--name");
         Options.text(spec, "GPUS", "GPUs per worker: 2, 0.5 or H100:8.", "-g", "--gpus");
         Options.text(spec, "N", "Workers that start together.", "-N", "--workers");
@@ -209,7 +209,6 @@ public record JobRequest(
     static JobRequest ofCommand(List<String> typed, Arguments arguments, Session session) {
         List<String> command =
                 typed.stream().map(word -> LocalFiles.argument(word, session)).toList();
-        JobVariables variables = JobVariables.of(arguments, session);
         Map<String, Json> job = new LinkedHashMap<>();
         job.put("name", Json.of(nameOf(command)));
         job.put("gpus", Json.of(0));
@@ -217,6 +216,12 @@ public record JobRequest(
         if (!arguments.has("--upload")) {
             job.put("workdir", Json.of("."));
         }
+        return ofKeys(job, arguments, session);
+    }
+
+    /// {@return the job of these keys, with the flags applied}
+    public static JobRequest ofKeys(Map<String, Json> job, Arguments arguments, Session session) {
+        JobVariables variables = JobVariables.of(arguments, session);
         return new JobRequest(
                 JsonWriter.line(merged(job, flags(arguments, variables, session))),
                 "",

@@ -34,6 +34,7 @@ import io.stoker.model.JobSpec;
 import io.stoker.model.Rejection;
 import io.stoker.model.SaveReason;
 import io.stoker.model.feature.JobFeature;
+import io.stoker.protocol.files.UploadStore;
 import io.stoker.server.api.resource.EventFamily;
 import io.stoker.server.api.resource.EventShape;
 import io.stoker.server.api.resource.ResourceApi;
@@ -75,11 +76,13 @@ public final class JobRoutes implements ResourceApi {
     private static final long MOST_PATIENCE_MILLIS = 3_600_000;
 
     private final Asking asking;
+    private final JobRequeues requeues;
     private final Controller controller;
     private final Views views;
     private final EventShape events;
 
-    public JobRoutes(Asking asking, EventShape events) {
+    public JobRoutes(Asking asking, EventShape events, Optional<UploadStore> uploads) {
+        this.requeues = new JobRequeues(asking, uploads);
         this.events = events;
         this.asking = asking;
         this.controller = asking.controller();
@@ -185,7 +188,7 @@ public final class JobRoutes implements ResourceApi {
                 Route.post(
                                 "/api/v1/jobs/{id}/requeue",
                                 TAG,
-                                "Stops a job and puts it back into its queue",
+                                "Puts a running or ended job, or an array's running and failed tasks, back into the queue",
                                 this::requeue)
                         .needs(AccessRole.SUBMITTER)
                         .takes(ReasonRequest.class)
@@ -432,7 +435,8 @@ public final class JobRoutes implements ResourceApi {
     private Reply requeue(Request request) {
         long id = JobNumbers.of(request, views);
         String reason = reason(request);
-        return act(id, at -> new Command.RequeueJob(at, id, Callers.by(request), reason));
+        requeues.requeue(job(id), Callers.by(request), reason);
+        return Reply.json(new JobShape(views, controller.now()).full(job(id)));
     }
 
     private Reply checkpoint(Request request) {

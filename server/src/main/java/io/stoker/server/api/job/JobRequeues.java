@@ -1,0 +1,55 @@
+package io.stoker.server.api.job;
+
+import io.stoker.model.ClusterFeature;
+import io.stoker.model.Command;
+import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
+import io.stoker.model.Rejection;
+import io.stoker.model.files.JobFiles;
+import io.stoker.protocol.files.UploadStore;
+import io.stoker.server.http.Asking;
+import io.stoker.server.http.Problem;
+import io.stoker.server.http.ProblemException;
+import io.stoker.server.view.Views;
+import java.io.IOException;
+import java.util.Optional;
+
+/// Restarts a job that runs, and reopens one that has ended. An array gets both.
+record JobRequeues(Asking asking, Optional<UploadStore> uploads) {
+    void requeue(JobImage job, String by, String reason) {
+        Views views = asking.controller().views();
+        if (views.job(job.id()).isEmpty()) {
+            throw refused(job, "only the history has it; submit it again");
+        }
+        boolean reopens = views.has(ClusterFeature.RERUNS);
+        if (!job.state().terminal() || !reopens) {
+            asking.ask(at -> new Command.RequeueJob(at, job.id(), by, reason));
+        } else if (!hasUpload(job.spec())) {
+            throw refused(job, "its upload is no longer kept; submit it again");
+        }
+        if (reopens && (job.state().terminal() || job.tasks().isPresent())) {
+            asking.ask(at -> new Command.ReopenJob(at, job.id(), false, by, true));
+            JobImage after = views.job(job.id()).orElse(job);
+            if (after.state().terminal() && !after.spec().dependencies().isNone()) {
+                throw refused(
+                        after, "a job that it depends on has not succeeded; requeue that first");
+            }
+        }
+    }
+
+    private boolean hasUpload(JobSpec job) {
+        Optional<String> id = JobFiles.upload(job);
+        try {
+            return id.isEmpty()
+                    || uploads.isEmpty()
+                    || uploads.get().touch(new UploadStore.Key(job.user(), id.get()));
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    private static ProblemException refused(JobImage job, String why) {
+        return new ProblemException(
+                Problem.of(new Rejection.WrongState(job.id(), job.state(), why)));
+    }
+}
