@@ -1,0 +1,19 @@
+#!/bin/bash
+# A new user's first day, from a laptop that shares no folder or account with the packaged lab: projects with uv, venv
+# and conda, logs, results, a notebook, a model and a batch.
+# piece: all 300s shared
+# covers: docs/operate/lab.md deploy/config deploy/client tests/system/accounts */agent/setup/* */agent/launch/* */cli/verb/files/* */cli/verb/batch/*
+# needs: python3 python3
+# needs: /usr/lib/python3*/ensurepip python3-venv
+# needs: busybox busybox-static
+# needs: ip iproute2
+# needs: sudo sudo
+# needs: curl curl
+set -uo pipefail
+# shellcheck source=tests/system/lib.sh
+. "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+require_test_host
+tools=$STOKER_CACHE/journey-env
+conda_environment "$tools" python=3.12 uv conda jupyterlab openai
+archive=${STOKER_ARCHIVE:-$(.ci/build --package)} || exit
+TMPDIR=/var/tmp exec tests/system/test-host python3 -B tests/system/accounts/journey.py "$archive" "$tools" "$@"
