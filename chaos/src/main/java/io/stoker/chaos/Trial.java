@@ -3,7 +3,6 @@ package io.stoker.chaos;
 import static io.stoker.chaos.Happening.Kind.*;
 
 import io.stoker.chaos.Happening.Kind;
-import io.stoker.chaos.script.UpgradeDraw;
 import io.stoker.model.Draws;
 import io.stoker.model.FeatureLevel;
 import java.util.ArrayList;
@@ -103,7 +102,7 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
                             && draws.happens(0.04);
             happenings.add(changes ? draw(draws, Kind.HARDWARE, at, controllers, nodes) : next);
         }
-        int level = UpgradeDraw.firstLevel(seed);
+        int level = TrialLevels.firstLevel(seed);
         if (level != FeatureLevel.NEWEST) {
             int step = STEPS / 4 + draws.below(STEPS / 2);
             happenings.set(

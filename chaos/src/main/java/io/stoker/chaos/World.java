@@ -1,6 +1,5 @@
 package io.stoker.chaos;
 
-import io.stoker.chaos.check.LevelCheck;
 import io.stoker.chaos.history.JobModel;
 import io.stoker.chaos.history.Linearizability;
 import io.stoker.chaos.history.Watched;
@@ -301,7 +300,7 @@ public final class World implements Replica.Listener {
     @Override
     public void applied(
             Replica replica, Watched.Entry entry, Command command, List<Effect.Publish> events) {
-        LevelCheck.requireReadable(command, Math.max(firstLevel, replica.state().featureLevel()));
+        TrialLevels.requireReadable(command, Math.max(firstLevel, replica.state().featureLevel()));
         commands.committed(command);
         if (!events.isEmpty()) {
             commands.tookEffect();

@@ -2,24 +2,28 @@ package io.stoker.dist.assembly;
 
 import io.stoker.cli.config.SecretFile;
 import io.stoker.cli.config.Setting;
+import io.stoker.cli.verb.access.RecoverTokenVerb;
 import io.stoker.control.Outcome;
 import io.stoker.model.AccessRole;
 import io.stoker.model.AccessToken;
 import io.stoker.model.Command;
 import io.stoker.model.SigningKey;
 import io.stoker.model.UserCommand;
+import io.stoker.model.edge.Periodic;
 import io.stoker.model.key.TokenScope;
 import io.stoker.server.access.TokenText;
 import io.stoker.server.api.cluster.BackupParts;
 import io.stoker.server.shell.LiveShell;
 import io.stoker.trust.EncryptionKeys;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongFunction;
@@ -119,10 +123,31 @@ final class AdminToken {
         }
     }
 
+    /// Answers `stoker token recover`. Whoever can write to the data directory owns the cluster, so
+    /// a file there is the request. Its deletion is the answer.
+    static AutoCloseable answerRecoveries(Path data, LiveShell shell) {
+        var timer =
+                Executors.newSingleThreadScheduledExecutor(
+                        Thread.ofPlatform().daemon().name("token-recovery").factory());
+        Periodic.schedule(timer, () -> answerRecovery(data, shell), 1, 1, TimeUnit.SECONDS);
+        return timer::shutdown;
+    }
+
+    private static void answerRecovery(Path data, LiveShell shell) {
+        Path request = data.resolve(RecoverTokenVerb.REQUEST);
+        try {
+            if (Files.exists(request) && replace(data, shell)) {
+                Files.deleteIfExists(request);
+            }
+        } catch (IOException failed) {
+            LOG.warn("{} was not replaced: {}", file(data), failed.getMessage());
+        }
+    }
+
     /// Writes a new token, and revokes all earlier ones of this data directory.
     ///
     /// @return false unless this controller leads
-    static synchronized boolean replace(Path data, LiveShell shell) throws IOException {
+    private static synchronized boolean replace(Path data, LiveShell shell) throws IOException {
         String user = System.getProperty("user.name", "admin");
         if (shell.views().isDisabled(user)) {
             ask(shell, at -> new UserCommand.SetUserDisabled(at, user, false, "token recovery"));

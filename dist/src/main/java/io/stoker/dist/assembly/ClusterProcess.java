@@ -118,7 +118,7 @@ public final class ClusterProcess implements AutoCloseable {
                 AdminToken.bring(plan.data(), plan.join().get().token());
             }
             AdminToken.ensure(plan.data(), shell);
-            parts.keep(new TokenRecovery(plan.data(), shell));
+            parts.keep(AdminToken.answerRecoveries(plan.data(), shell));
         }
         AccessConfig access =
                 AccessConfig.TOKENS

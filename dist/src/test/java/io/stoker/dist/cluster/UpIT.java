@@ -289,7 +289,7 @@ class UpIT {
 
     @Test
     void anUnusableGatewayAddressEndsAControllerBeforeItLeads() throws Exception {
-        try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (var taken = new ServerSocket(FreePorts.next(), 1, InetAddress.getLoopbackAddress())) {
             String said =
                     output(
                             "controller",

@@ -29,11 +29,6 @@ record JobRequeues(Asking asking, Optional<UploadStore> uploads) {
         }
         if (reopens && (job.state().terminal() || job.tasks().isPresent())) {
             asking.ask(at -> new Command.ReopenJob(at, job.id(), false, by, true));
-            JobImage after = views.job(job.id()).orElse(job);
-            if (after.state().terminal() && !after.spec().dependencies().isNone()) {
-                throw refused(
-                        after, "a job that it depends on has not succeeded; requeue that first");
-            }
         }
     }
 
