@@ -31,9 +31,7 @@ import io.stoker.cli.verb.cluster.TopologyVerb;
 import io.stoker.cli.verb.files.CpVerb;
 import io.stoker.cli.verb.files.DeleteOutputsVerb;
 import io.stoker.cli.verb.job.CheckpointVerb;
-import io.stoker.cli.verb.job.ConstrainVerb;
 import io.stoker.cli.verb.job.DecisionVerb;
-import io.stoker.cli.verb.job.DependVerb;
 import io.stoker.cli.verb.job.EffVerb;
 import io.stoker.cli.verb.job.EstimateVerb;
 import io.stoker.cli.verb.job.ImportVerb;
@@ -42,7 +40,6 @@ import io.stoker.cli.verb.job.JobVerb;
 import io.stoker.cli.verb.job.JobsVerb;
 import io.stoker.cli.verb.job.LogsVerb;
 import io.stoker.cli.verb.job.RunVerb;
-import io.stoker.cli.verb.job.ScaleVerb;
 import io.stoker.cli.verb.job.ScheduleVerb;
 import io.stoker.cli.verb.job.SubmitVerb;
 import io.stoker.cli.verb.job.UpdateVerb;
@@ -126,12 +123,12 @@ public final class Verbs {
                 new JobAction(JobAction.Kind.REQUEUE),
                 new UpdateVerb(),
                 new CheckpointVerb(),
-                new ScaleVerb(),
-                new DependVerb(),
-                new ConstrainVerb(),
+                new UpdateVerb.Former("scale", "--workers", "8"),
+                new UpdateVerb.Former("depend", "--dependency", "afterok:9"),
+                new UpdateVerb.Former("constrain", "--node-selector", "zone=b"),
                 ScheduleVerb.verb(),
                 ServiceVerb.listVerb("services"),
-                ServiceVerb.verb(),
+                ServiceVerb.verb(LogsVerb::ofService),
                 new StatusVerb(),
                 new EventsVerb(),
                 NodeLists.nodes(),

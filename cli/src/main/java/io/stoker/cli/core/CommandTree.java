@@ -200,6 +200,9 @@ public final class CommandTree {
         Verb verb = found.get();
         boolean deeper =
                 !verb.verbs().isEmpty() && !rest.isEmpty() && !rest.getFirst().startsWith("-");
+        if (deeper) {
+            Grammar.complete(verb.verbs(), rest);
+        }
         return deeper ? descend(verb.verbs(), rest, path, session) : verb;
     }
 

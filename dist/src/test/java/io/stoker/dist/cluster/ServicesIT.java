@@ -7,10 +7,12 @@ import io.stoker.api.service.ServiceEndpoint;
 import io.stoker.client.Services;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.EventStream;
+import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -48,13 +50,14 @@ class ServicesIT {
                         .contains("Created service web");
                 TestWaits.await()
                         .until(
-                                () -> up.shell().run("service", "show", "web").out(),
+                                () -> up.shell().run("service", "web").out(),
                                 shown -> shown.contains("GET /ready answered 404"));
                 assertThat(services.discover("web").values()).isEmpty();
 
                 Files.createFile(files.resolve("alive"));
                 Files.createFile(files.resolve("ready"));
                 assertThat(up.shell().run("service", "wait", "web").code()).isZero();
+                assertLogsByName(up.shell());
                 ServiceEndpoint first = services.discover("web").values().getFirst();
                 assertThat(first.job())
                         .as("liveness does not count before it is ready")
@@ -78,6 +81,8 @@ class ServicesIT {
                                 "FAILED"::equals);
                 assertThat(up.shell().run("job", "1").out())
                         .contains("liveness probe: GET /alive answered 404");
+                assertNewestJobWinsOverService(up.shell());
+                assertFollowsUntilDeleted(up.shell());
             } finally {
                 up.shell().run("service", "delete", "web");
                 up.stop();
@@ -95,5 +100,31 @@ class ServicesIT {
         } catch (IOException gone) {
             return false;
         }
+    }
+
+    private static void assertLogsByName(Shell shell) {
+        assertThat(shell.run("logs", "web").out()).startsWith("[1] ").contains("GET /ready");
+        assertThat(shell.run("service", "logs", "web", "-o", "json").out())
+                .startsWith("{\"job\":\"1\"");
+        assertThat(shell.run("service", "logs", "wbe").err()).contains("wbe");
+    }
+
+    private static void assertNewestJobWinsOverService(Shell shell) {
+        shell.run("run", "--name", "web", "--", "echo", "first");
+        shell.run("run", "--name", "web", "--", "echo", "second");
+        assertThat(shell.run("logs", "web", "-f").out()).isEqualTo("second\n");
+        assertThat(shell.run("job", "web").out())
+                .contains("second")
+                .doesNotContain("stoker/relative-workdir");
+    }
+
+    private static void assertFollowsUntilDeleted(Shell shell) {
+        Shell.Running logs = shell.start("service", "logs", "web", "-f");
+        TestWaits.await()
+                .until(() ->
+                        logs.out().toString(StandardCharsets.UTF_8).matches("(?s).*\\[[2-9]] .*"));
+        shell.run("service", "delete", "web");
+        TestWaits.await().until(logs.end()::isDone);
+        assertThat(logs.end().join().code()).isZero();
     }
 }

@@ -24,6 +24,7 @@ import io.stoker.client.Jobs;
 import io.stoker.client.Query;
 import io.stoker.client.RecordJson;
 import io.stoker.client.Reply;
+import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import io.stoker.model.HostList;
 import io.stoker.model.WholeNodes;
@@ -60,14 +61,16 @@ public final class JobVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "JOB", "The job's id.");
+        Options.words(spec, "JOB", JobNames.HELP + ".");
         Options.outputAndServer(spec);
     }
 
     @Override
     public int run(Arguments arguments, Session session) {
-        String id = arguments.only("job id");
-        Jobs jobs = Servers.client(arguments, session).jobs();
+        String word = arguments.only("job id or name");
+        StokerClient client = Servers.client(arguments, session);
+        String id = JobNames.require(client, session, word);
+        Jobs jobs = client.jobs();
         Reply<Job> reply = jobs.get(id);
         JobColumns.print(
                 arguments,
@@ -378,7 +381,10 @@ public final class JobVerb extends NamedVerb {
                     ", ",
                     labels.entrySet().stream()
                             .filter(label ->
-                                    !List.of(WorkerRetries.LABEL, WholeNodes.LABEL)
+                                    !List.of(
+                                                    WorkerRetries.LABEL,
+                                                    WholeNodes.LABEL,
+                                                    JobFiles.RELATIVE_WORKDIR)
                                             .contains(label.getKey()))
                             .map(label -> label.getKey() + "=" + label.getValue())
                             .toList());

@@ -34,7 +34,7 @@ final class LinePages {
     private final LineChoice choice;
     private final Set<String> notes = new HashSet<>();
     private final Set<Integer> members = new HashSet<>();
-    private boolean ofTask;
+    private String sourceKind = "";
     private String cursor = "";
     private boolean open;
     private boolean known;
@@ -51,10 +51,14 @@ final class LinePages {
         this.query = choice.query(attempt);
     }
 
-    /// {@return these pages, whose lines now carry the name of their task}
-    LinePages ofTask() {
-        ofTask = true;
+    /// {@return these pages, whose lines now carry the id of their task or replica}
+    LinePages labelled(String kind) {
+        sourceKind = kind;
         return this;
+    }
+
+    private boolean isLabelled() {
+        return !sourceKind.isEmpty();
     }
 
     /// Prints what is new.
@@ -84,11 +88,11 @@ final class LinePages {
             String note =
                     "note: %srank %s on %s: %s"
                             .formatted(
-                                    ofTask ? "task " + jobId + ", " : "",
+                                    isLabelled() ? sourceKind + " " + jobId + ", " : "",
                                     one.rank(),
                                     one.node(),
                                     missing);
-            if (!page.items().isEmpty() || several || ofTask && !follow) {
+            if (!page.items().isEmpty() || several || isLabelled() && !follow) {
                 say(note);
             }
         }
@@ -99,11 +103,11 @@ final class LinePages {
     }
 
     private Json named(Json line) {
-        if (!ofTask) {
+        if (!isLabelled()) {
             return line;
         }
         var fields = new LinkedHashMap<>(line.fields());
-        fields.putFirst("task", Json.of(jobId));
+        fields.putFirst(sourceKind, Json.of(jobId));
         return new Json.Obj(fields);
     }
 
@@ -152,9 +156,9 @@ final class LinePages {
             text = UNFIT_FOR_TERMINALS.matcher(text).replaceAll("\ufffd");
         }
         String time = choice.form() == LineChoice.Form.TIMED && !open ? time(line) : "";
-        if (several || ofTask) {
+        if (several || isLabelled()) {
             String origin =
-                    (ofTask ? session.ink().dim("[" + jobId + "] ") : "")
+                    (isLabelled() ? session.ink().dim("[" + jobId + "] ") : "")
                             + (several ? rank(line.rank()) : "");
             session.rawOut().println(time + origin + newestOfLine(text));
             return;

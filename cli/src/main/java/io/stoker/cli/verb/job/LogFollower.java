@@ -1,6 +1,5 @@
 package io.stoker.cli.verb.job;
 
-import io.stoker.api.array.TaskSummary;
 import io.stoker.api.job.Job;
 import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.Session;
@@ -9,9 +8,12 @@ import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Prints a job's log as it grows, attempt after attempt, until the job has ended.
@@ -46,31 +48,45 @@ final class LogFollower {
         }
     }
 
-    /// Follows an array. A task is read to its end once its attempt is over, and then no more.
+    /// Follows a service's replicas, also later ones, until the service is deleted.
+    void followService(String name, LineChoice choice) throws IOException {
+        Map<String, Long> attempts = new HashMap<>();
+        Map<String, LinePages> open = new LinkedHashMap<>();
+        boolean exists = true;
+        while (exists && !session.out().checkError()) {
+            exists = reconnect.read(() -> JobNames.exists(() -> client.services().get(name)));
+            printNew(
+                    reconnect.read(() -> LogSource.replicas(client, name)), choice, attempts, open);
+            watch.pause();
+        }
+    }
+
+    /// A log is read to its end once its attempt is over, and then no more.
+    private void printNew(
+            List<LogSource> sources,
+            LineChoice choice,
+            Map<String, Long> attempts,
+            Map<String, LinePages> open) {
+        Set<String> gone = new LinkedHashSet<>(open.keySet());
+        for (LogSource source : sources) {
+            String id = source.id();
+            gone.remove(id);
+            if (source.attempt() > attempts.getOrDefault(id, 0L)) {
+                attempts.put(id, source.attempt());
+                var pages = new LinePages(client, session, id, source.attempt(), choice);
+                drain(open.put(id, pages.labelled(source.kind())), false);
+            }
+            drain(source.runs() ? open.get(id) : open.remove(id), source.runs());
+        }
+        gone.forEach(id -> drain(open.remove(id), false));
+    }
+
     private int followTasks(String id, LineChoice choice) throws IOException {
-        Map<String, Integer> attempts = new HashMap<>();
-        Map<String, LinePages> open = new HashMap<>();
+        Map<String, Long> attempts = new HashMap<>();
+        Map<String, LinePages> open = new LinkedHashMap<>();
         while (!session.out().checkError()) {
             Job array = reconnect.read(() -> client.jobs().get(id)).value();
-            for (TaskSummary task :
-                    reconnect.read(() -> client.jobs().tasks(id, Integer.MAX_VALUE)).values()) {
-                if (task.attempt() > attempts.getOrDefault(task.name(), 0)) {
-                    attempts.put(task.name(), task.attempt());
-                    drain(
-                            open.put(
-                                    task.name(),
-                                    new LinePages(
-                                                    client,
-                                                    session,
-                                                    task.name(),
-                                                    task.attempt(),
-                                                    choice)
-                                            .ofTask()),
-                            false);
-                }
-                boolean runs = List.of("SCHEDULED", "RUNNING").contains(task.state());
-                drain(runs ? open.get(task.name()) : open.remove(task.name()), runs);
-            }
+            printNew(reconnect.read(() -> LogSource.tasks(client, id)), choice, attempts, open);
             if (JobWatch.ended(array)) {
                 session.out().flush();
                 return watch.exitCode(array);

@@ -1,6 +1,5 @@
 package io.stoker.cli.verb.job;
 
-import io.stoker.api.array.TaskSummary;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.core.ExitCode;
@@ -8,6 +7,7 @@ import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
+import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.StokerClient;
@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -26,19 +27,43 @@ public final class LogsVerb extends NamedVerb {
         super(
                 "logs",
                 Group.JOBS,
-                "Show a job's output.",
+                "Show the output of a job or a service.",
                 List.of(
                         "stoker logs 12",
-                        "stoker logs 12 -f",
+                        "stoker logs train -f",
                         "stoker logs 12 --rank 3 --tail 20",
                         "stoker logs 12 --since 10m --grep 'nan|error' --times",
                         "stoker logs 12 --attempt 1"));
     }
 
+    /// {@return `stoker service logs`}
+    public static Verb ofService() {
+        return Verb.of(
+                "logs",
+                "Show the output of a service's replicas.",
+                List.of("stoker service logs chat -f"),
+                spec -> {
+                    Options.words(spec, "SERVICE", "Service name.");
+                    declareOptions(spec);
+                },
+                (arguments, session) -> {
+                    LineChoice choice = choice(arguments);
+                    StokerClient client = Servers.client(arguments, session);
+                    String name = arguments.only("service").replaceFirst("^service/", "");
+                    client.services().get(name);
+                    return printService(client, arguments, session, name, choice);
+                });
+    }
+
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "JOB", "The job's id; that of an array shows all its tasks.");
-        Options.flag(spec, "Follow the output until the job ends.", "-f", "--follow");
+        Options.words(
+                spec, "JOB", JobNames.HELP + ", else for a service. An array shows all its tasks.");
+        declareOptions(spec);
+    }
+
+    private static void declareOptions(CommandSpec spec) {
+        Options.flag(spec, "Follow the output until the job or service ends.", "-f", "--follow");
         Options.text(
                 spec,
                 "N",
@@ -64,13 +89,44 @@ public final class LogsVerb extends NamedVerb {
 
     @Override
     public int run(Arguments arguments, Session session) throws IOException {
-        String id = arguments.only("job id");
+        String word = arguments.only("job id or name");
         StokerClient client = Servers.client(arguments, session);
         LineChoice choice = choice(arguments);
+        Optional<String> id = JobNames.find(client, session, word);
+        if (id.isPresent()) {
+            return printJob(client, arguments, session, id.get(), choice);
+        }
+        String service = word.replaceFirst("^service/", "");
+        if (!JobNames.exists(() -> client.services().get(service))) {
+            throw new CliFailure(
+                    ExitCode.NOT_FOUND,
+                    "no job of yours and no service is named %s; see `stoker jobs --all` and `stoker services`"
+                            .formatted(word));
+        }
+        return printService(client, arguments, session, service, choice);
+    }
+
+    private static int printService(
+            StokerClient client,
+            Arguments arguments,
+            Session session,
+            String name,
+            LineChoice choice)
+            throws IOException {
         if (arguments.has("-f")) {
-            if (arguments.has("--attempt")) {
-                throw CliFailure.usage("-f follows the newest attempt; leave out --attempt");
-            }
+            new LogFollower(client, session).followService(name, choice);
+        } else if (!printAll(
+                client, session, LogSource.replicas(client, name), attempt(arguments), choice)) {
+            throw new CliFailure(
+                    ExitCode.NOT_FOUND, "no replica of service %s has a log yet".formatted(name));
+        }
+        return ExitCode.OK;
+    }
+
+    private static int printJob(
+            StokerClient client, Arguments arguments, Session session, String id, LineChoice choice)
+            throws IOException {
+        if (arguments.has("-f")) {
             int code = new LogFollower(client, session).follow(id, choice);
             // A job's own exit code can be the same number.
             boolean rejected =
@@ -78,7 +134,7 @@ public final class LogsVerb extends NamedVerb {
                             && client.jobs().get(id).value().status().state().equals("REJECTED");
             return rejected ? code : ExitCode.OK;
         }
-        long attempt = arguments.whole("--attempt", 1, 1_000_000).orElse(0L);
+        long attempt = attempt(arguments);
         LinePages pages = new LinePages(client, session, id, attempt, choice);
         try {
             pages.printPast();
@@ -102,22 +158,40 @@ public final class LogsVerb extends NamedVerb {
 
     private static int printTasks(
             StokerClient client, Session session, String id, long attempt, LineChoice choice) {
-        boolean known = false;
-        for (TaskSummary task : client.jobs().tasks(id, Integer.MAX_VALUE).values()) {
-            if (task.attempt() >= Math.max(1, attempt) && !session.out().checkError()) {
-                LinePages pages =
-                        new LinePages(client, session, task.name(), attempt, choice).ofTask();
-                pages.printPast();
-                known |= pages.known();
-            }
-        }
-        if (!known) {
+        if (!printAll(client, session, LogSource.tasks(client, id), attempt, choice)) {
             throw new CliFailure(ExitCode.NOT_FOUND, "no task of array %s has a log".formatted(id));
         }
         return ExitCode.OK;
     }
 
+    /// {@return whether any of them has a log}
+    private static boolean printAll(
+            StokerClient client,
+            Session session,
+            List<LogSource> sources,
+            long attempt,
+            LineChoice choice) {
+        boolean known = false;
+        for (LogSource source : sources) {
+            if (source.attempt() >= Math.max(1, attempt) && !session.out().checkError()) {
+                LinePages pages =
+                        new LinePages(client, session, source.id(), attempt, choice)
+                                .labelled(source.kind());
+                pages.printPast();
+                known |= pages.known();
+            }
+        }
+        return known;
+    }
+
+    private static long attempt(Arguments arguments) {
+        return arguments.whole("--attempt", 1, 1_000_000).orElse(0L);
+    }
+
     private static LineChoice choice(Arguments arguments) {
+        if (arguments.has("-f") && arguments.has("--attempt")) {
+            throw CliFailure.usage("-f follows the newest attempt; leave out --attempt");
+        }
         LineChoice.Form form = LineChoice.Form.TEXT;
         if (Listing.format(arguments) == OutputFormat.JSON) {
             form = LineChoice.Form.JSON;

@@ -4,14 +4,16 @@ import io.stoker.api.job.Job;
 import io.stoker.api.job.JobUpdate;
 import io.stoker.cli.core.Arguments;
 import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.NamedVerb;
 import io.stoker.cli.core.Options;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.verb.EachName;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Jobs;
-import io.stoker.client.Reply;
 import io.stoker.model.TimeRules;
+import io.stoker.model.reason.Plural;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -24,10 +26,13 @@ public final class UpdateVerb extends NamedVerb {
         super(
                 "update",
                 Group.JOBS,
-                "Change the time limit, priority or queue of jobs.",
+                "Change the time limit, priority, queue, size, nodes or dependencies of jobs.",
                 List.of(
                         "stoker update 12 --time +4h",
-                        "stoker update 12 13 --queue nlp --priority low"));
+                        "stoker update 12 13 --queue nlp --priority low",
+                        "stoker update 12 --workers 8",
+                        "stoker update 12 --dependency afterok:9",
+                        "stoker update 12 --node-selector 'hostname=n[1-8]' --role trainer"));
     }
 
     @Override
@@ -41,7 +46,22 @@ public final class UpdateVerb extends NamedVerb {
                 "--time");
         Options.text(spec, "PRIORITY", "A class such as high, or a number.", "-p", "--priority");
         Options.text(spec, "QUEUE", "New queue of a waiting job.", "-q", "--queue");
+        Options.text(
+                spec,
+                "N",
+                "Workers of an elastic job, also while it runs, or auto.",
+                "-N",
+                "--workers");
+        Options.text(
+                spec, "LABELS", "New node selector of a waiting job, or none.", "--node-selector");
+        declareRole(spec);
+        Options.text(
+                spec, "JOBS", "New dependencies of a waiting job, or none.", "-d", "--dependency");
         Options.outputAndServer(spec);
+    }
+
+    private static void declareRole(CommandSpec spec) {
+        Options.text(spec, "NAME", "Change this role's selector instead of the job's.", "--role");
     }
 
     @Override
@@ -49,27 +69,49 @@ public final class UpdateVerb extends NamedVerb {
         List<String> ids =
                 arguments.names(
                         "job", "expected the id of a job, such as `stoker update 12 --time 8h`");
-        if (Stream.of("-t", "-p", "-q").noneMatch(arguments::has)) {
-            throw CliFailure.usage("expected what to change: --time, --priority or --queue");
-        }
-        var update =
-                new JobUpdate(
-                        arguments.textOrNull("-t"),
-                        arguments.textOrNull("-p"),
-                        arguments.textOrNull("-q"));
+        List<JobEdit> edits = edits(arguments);
         Jobs jobs = Servers.client(arguments, session).jobs();
         return EachName.run(
                 "job",
                 ids,
                 session,
                 id -> {
-                    Reply<Job> job = jobs.update(id, update);
-                    JobColumns.print(
-                            arguments,
-                            session,
-                            job,
-                            () -> session.out().println(line(id, job.value())));
+                    for (int i = 0; i < edits.size(); i++) {
+                        edits.get(i).apply(jobs, id, i == edits.size() - 1, arguments, session);
+                    }
                 });
+    }
+
+    private static List<JobEdit> edits(Arguments arguments) {
+        if (arguments.has("--role") && !arguments.has("--node-selector")) {
+            throw CliFailure.usage("--role: expected --node-selector with it");
+        }
+        List<JobEdit> edits = new ArrayList<>();
+        if (Stream.of("-t", "-p", "-q").anyMatch(arguments::has)) {
+            var update =
+                    new JobUpdate(
+                            arguments.textOrNull("-t"),
+                            arguments.textOrNull("-p"),
+                            arguments.textOrNull("-q"));
+            edits.add(new JobEdit((jobs, id) -> jobs.update(id, update), UpdateVerb::line));
+        }
+        // Dependencies come last: without them, the job may start at once.
+        for (String option : List.of("--workers", "--node-selector", "--dependency")) {
+            arguments.text(option).ifPresent(value -> edits.add(edit(option, value, arguments)));
+        }
+        if (edits.isEmpty()) {
+            throw CliFailure.usage(
+                    "expected what to change: --time, --priority, --queue, --workers, --node-selector or --dependency");
+        }
+        return edits;
+    }
+
+    private static JobEdit edit(String option, String value, Arguments arguments) {
+        return switch (option) {
+            case "--workers" -> JobEdit.size(value);
+            case "--dependency" -> JobEdit.dependency(value);
+            default -> JobEdit.nodeSelector(value, arguments.textOrNull("--role"));
+        };
     }
 
     private static String line(String id, Job job) {
@@ -81,5 +123,49 @@ public final class UpdateVerb extends NamedVerb {
                         TimeRules.limitText(Math.round(1_000 * seconds)),
                         job.spec().priority(),
                         job.spec().queue());
+    }
+
+    /// A released verb that is now an option of `update`.
+    public static final class Former extends NamedVerb {
+        private final String option;
+
+        public Former(String name, String option, String example) {
+            super(
+                    name,
+                    Group.JOBS,
+                    "The same as `stoker update JOB " + option + " VALUE`.",
+                    List.of("stoker " + name + " 12 " + example));
+            this.option = option;
+        }
+
+        @Override
+        public boolean hidden() {
+            return true;
+        }
+
+        @Override
+        public void declare(CommandSpec spec) {
+            Options.words(spec, "JOB VALUE", "A job's id, and the new value.");
+            if (option.equals("--node-selector")) {
+                declareRole(spec);
+            }
+            Options.outputAndServer(spec);
+        }
+
+        @Override
+        public int run(Arguments arguments, Session session) {
+            List<String> words = arguments.positionals();
+            if (words.size() != 2) {
+                throw CliFailure.usage(
+                        "expected a job and a value, such as `%s`, found %s"
+                                .formatted(
+                                        examples().getFirst(),
+                                        Plural.of(words.size(), "argument")));
+            }
+            String id = arguments.names("job").getFirst();
+            edit(option, words.getLast(), arguments)
+                    .apply(Servers.client(arguments, session).jobs(), id, true, arguments, session);
+            return ExitCode.OK;
+        }
     }
 }

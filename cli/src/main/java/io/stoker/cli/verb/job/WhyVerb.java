@@ -13,6 +13,7 @@ import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Table;
 import io.stoker.cli.verb.Servers;
 import io.stoker.client.Reply;
+import io.stoker.client.StokerClient;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
@@ -30,16 +31,19 @@ public final class WhyVerb extends NamedVerb {
 
     @Override
     public void declare(CommandSpec spec) {
-        Options.words(spec, "JOB", "The job's id.");
+        Options.words(spec, "JOB", JobNames.HELP + ".");
         Options.flag(spec, "Show the job's priority factors and queue position.", "--priority");
         Options.outputAndServer(spec);
     }
 
     @Override
     public int run(Arguments arguments, Session session) {
-        String id = arguments.only("job id");
-        Reply<Why> reply = Servers.client(arguments, session).jobs().why(id);
+        String word = arguments.only("job id or name");
+        StokerClient client = Servers.client(arguments, session);
+        String id = JobNames.require(client, session, word);
+        Reply<Why> reply = client.jobs().why(id);
         Why why = reply.value();
+        String shownId = id.matches("\\d+_\\d+") ? id : String.valueOf(why.job());
         Listing.printDocument(
                 session,
                 Listing.format(arguments),
@@ -47,7 +51,7 @@ public final class WhyVerb extends NamedVerb {
                 () -> {
                     session.out()
                             .println(
-                                    session.ink().bold("Job " + why.job())
+                                    session.ink().bold("Job " + shownId)
                                             + "  "
                                             + session.ink().state(why.state()));
                     if (arguments.has("--priority")) {

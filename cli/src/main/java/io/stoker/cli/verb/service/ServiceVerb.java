@@ -21,6 +21,7 @@ import io.stoker.client.Reply;
 import io.stoker.client.Services;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -40,28 +41,30 @@ public final class ServiceVerb {
                 _ -> listing());
     }
 
-    public static Verb verb() {
+    /// @param logs makes `service logs`
+    public static Verb verb(Supplier<Verb> logs) {
         return Verb.group(
                 "service",
                 Verb.Group.SERVICES,
                 "Show, scale, roll back and delete services.",
                 List.of(
                         "stoker submit chat.yaml   # a file with `kind: Service` creates or updates one",
-                        "stoker service show chat",
+                        "stoker service chat",
                         "stoker service scale chat 4",
                         "stoker service rollback chat"),
-                ServiceVerb::verbs);
+                () -> verbs(logs.get()));
     }
 
-    private static List<Verb> verbs() {
+    private static List<Verb> verbs(Verb logs) {
         return List.of(
                 listVerb("list"),
                 Verb.of(
                         "show",
                         "Show one service: its replicas and scaling decisions.",
-                        List.of("stoker service show chat", "stoker service show chat -o yaml"),
+                        List.of("stoker service chat", "stoker service show chat -o yaml"),
                         ServiceVerb::oneService,
                         ServiceVerb::show),
+                logs,
                 Verb.of(
                         "endpoints",
                         "List the addresses of the replicas that are ready.",
