@@ -27,7 +27,7 @@ trap : HUP TERM USR1 USR2 ALRM XCPU EXIT; trap - EXIT HUP TERM USR1 USR2 ALRM XC
 case $_text in *'. '* | *activate*)
     _start=$_start'
 _stoker_failed() {
-  [[ $1 = */* && ! -e $1 && ! -e ${OLDPWD-}/$1 && $2 != *" "*" "* ]] || return 0
+  [[ $1 = */* && ! -e $1 && ! -e ${OLDPWD-}/$1 && ( $2 != *" "*" "* || $1 = */activate ) ]] || return 0
   [[ $2 != ". "* && "$2 $1" != "source "*/activate ]] || exit 2
 }
 trap "{ _stoker_failed \"\$_\" \"\$BASH_COMMAND\"; } 2>/dev/null" ERR'

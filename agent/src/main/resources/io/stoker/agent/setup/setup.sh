@@ -80,6 +80,8 @@ _run() {
     if [ "$(_list_worker after)" != "$_files" ] || _links_to_worker ||
         { [ -n "$STOKER_SETUP_CONTAINED" ] && [ ! -s "$_entry/made" ] && _is_empty; }; then
         printf '%s\n' "$_worker" >"$_entry/only-for"
+    elif [ -n "$STOKER_SETUP_CONTAINED" ]; then
+        _say "later jobs get \$STOKER_SETUP_DIR from the cache, but no other change to this container"
     fi
 }
 
@@ -143,7 +145,7 @@ if [ ! -e "$_own/ready" ]; then
         if [ -e "$_entry/superseded" ] || _lost_a_file; then rm -f "$_entry/done"; fi
     fi
     _require "running once for this node, in $STOKER_SETUP_DIR"
-    if _is_for_another || _lost_a_file; then true >"$_own/used"; fi
+    if _is_for_another || _lost_a_file || { [ -e "$_entry/superseded" ] && [ -s "$_entry/made" ] && [ ! -e "$_own/told" ]; }; then true >"$_own/used"; fi
 fi
 if [ -e "$_own/used" ]; then
     # shellcheck disable=SC2123 # The agent has put the shared entry on it.

@@ -382,7 +382,7 @@ public enum Setting {
             "oidc.audience",
             "stoker",
             Kind.TEXT,
-            "audience of OpenID Connect tokens, besides oidc.clientId"),
+            "required audience of OpenID Connect tokens; beside the default, oidc.clientId counts too"),
     OIDC_CLIENT_ID(
             "oidc.clientId",
             "",

@@ -50,7 +50,7 @@ public final class PortGuard implements AutoCloseable {
         return switch (settings.text(Setting.TLS)) {
             case "on" -> true;
             case "off" -> false;
-            default -> !settings.address(port).loopback();
+            default -> !GatewayProcess.placed(settings).address(port).loopback();
         };
     }
 

@@ -64,7 +64,7 @@ public record IssuerClaims(IssuerConfig config, Map<String, Object> values) {
                     "the token has no claim %s; set oidc.userClaim to one that it has, or oidc.domain to use its email"
                             .formatted(claim));
         }
-        boolean mapped = !config.domain().isEmpty() && name.contains("@");
+        boolean mapped = !config.domain().isEmpty();
         if (mapped ? !isVerified(name) : claim.equals(EMAIL) && text(VERIFIED).equals("false")) {
             throw new NotAllowedException(
                     "the token's claim %s: expected a verified address; verify it at the issuer"
@@ -84,7 +84,7 @@ public record IssuerClaims(IssuerConfig config, Map<String, Object> values) {
         // A private Google account can have any address; `hd` names the organization that owns it.
         boolean foreign =
                 "accounts.google.com".equals(config.issuer().getHost()) && text("hd").isEmpty();
-        if (at == 0 || foreign || !address.substring(at + 1).equalsIgnoreCase(config.domain())) {
+        if (at < 1 || foreign || !address.substring(at + 1).equalsIgnoreCase(config.domain())) {
             throw new NotAllowedException(
                     "expected an account of %s (oidc.domain), found another; sign in with yours there"
                             .formatted(config.domain()));
@@ -92,8 +92,9 @@ public record IssuerClaims(IssuerConfig config, Map<String, Object> values) {
         return address.substring(0, at);
     }
 
+    /// With a domain only an address counts, since a person may choose any other name.
     private String nameClaim() {
-        return values.containsKey(config.userClaim()) || config.domain().isEmpty()
+        return config.domain().isEmpty() || text(config.userClaim()).contains("@")
                 ? config.userClaim()
                 : EMAIL;
     }

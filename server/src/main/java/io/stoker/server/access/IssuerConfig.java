@@ -54,6 +54,12 @@ public record IssuerConfig(
         this(issuer, audience, userClaim, groupsClaim, grants, clientId, scopes, "", "");
     }
 
+    /// An ID token names the client. An audience that was chosen may restrict access, so it counts
+    /// alone.
+    List<String> audiences() {
+        return audience.equals("stoker") ? List.of(audience, clientId) : List.of(audience);
+    }
+
     boolean grantsByGroup() {
         return grants.stream().anyMatch(grant -> !grant.group().equals(EVERYBODY));
     }

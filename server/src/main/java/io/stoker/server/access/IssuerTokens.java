@@ -205,7 +205,7 @@ final class IssuerTokens {
         made.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, source));
         var claims =
                 new DefaultJWTClaimsVerifier<SecurityContext>(
-                        new HashSet<>(List.of(config.audience(), config.clientId())),
+                        new HashSet<>(config.audiences()),
                         new JWTClaimsSet.Builder().issuer(issuer).build(),
                         Set.of("exp"),
                         null) {

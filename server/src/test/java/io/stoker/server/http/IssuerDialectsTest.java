@@ -139,14 +139,14 @@ class IssuerDialectsTest {
                     "email": "o'hara@x.org", "email_verified": true, "groups": ["lab"] | | o_hara submitter
                     "preferred_username": "ada@x.org", "tid": "t", "_claim_names": {} | | ada viewer the issuer left the groups out
                     "preferred_username": "ada@x.org" | "sub": "1", "email": "ada@x.org", "email_verified": true, "groups": ["lab"] | ada submitter
-                    "preferred_username": "ada" | "sub": "2", "groups": ["lab"] | ada viewer
-                    "preferred_username": "ada" | "error": "server_error" | ada viewer
+                    "preferred_username": "root", "email": "ada@x.org", "email_verified": true | "sub": "2", "groups": ["lab"] | ada viewer
+                    "preferred_username": "root", "email": "ada@x.org", "email_verified": true | "error": "server_error" | ada viewer
                     "preferred_username": "ada@x.org", "tid": "t", "idp": "guest" | | expected a verified address
                     "preferred_username": "ada@x.org", "email": "eve@x.org", "email_verified": true | | expected a verified address
                     "email": "ada@x.org", "tid": "t" | "sub": "1", "email": "eve@x.org", "email_verified": true | expected a verified address
                     "email": "ada@x.org", "email_verified": false | | expected a verified address
                     "email": "ada@notx.org", "email_verified": true | | expected an account of x.org
-                    "name": "Ada" | | has no claim email
+                    "preferred_username": "ada" | | has no claim email
                     """)
     void namesThePersonOrSaysWhyNot(String claims, String more, String expected) throws Exception {
         JsonNode reply = signIn(claims, more);
@@ -165,7 +165,10 @@ class IssuerDialectsTest {
 
     @Test
     void onlyAControllerAddsClaims() throws Exception {
-        String token = signIn("\"preferred_username\": \"ada\"", "").path("token").asText();
+        String token =
+                signIn("\"email\": \"ada@x.org\", \"email_verified\": true", "")
+                        .path("token")
+                        .asText();
         String added = "." + Base64URL.encode("{\"groups\": [\"lab\"]}");
 
         assertThat(List.of(token, idToken, token + added, idToken + added))

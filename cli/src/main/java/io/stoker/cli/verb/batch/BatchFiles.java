@@ -91,7 +91,7 @@ record BatchFiles(Path input, Path output, StokerClient client, Session session)
                 }
                 session.say("Copied the results to " + output + ".");
             }
-            return true;
+            return Files.size(output) > 0;
         } catch (CliFailure | ClientException failed) {
             session.say(
                     "warning: %s; `stoker cp %s: .` fetches results that are still on the node"

@@ -35,7 +35,9 @@ record JobRequeues(Asking asking, Optional<UploadStore> uploads) {
     private boolean hasUpload(JobSpec job) {
         Optional<String> id = JobFiles.upload(job);
         try {
+            // Another controller may have it; if none does, the job fails and says so.
             return id.isEmpty()
+                    || asking.controller().members().several()
                     || uploads.isEmpty()
                     || uploads.get().touch(new UploadStore.Key(job.user(), id.get()));
         } catch (IOException unreadable) {
