@@ -67,8 +67,8 @@ def running(**keys: Any) -> str:
 
 
 def setup_runs_once_for_each_user_and_content() -> None:
-    setup = 'mkdir "$STOKER_SETUP_DIR/bin"; printf "#!/bin/sh\\necho $(id -u) $STOKER_JOB_ID $(cat needs.txt)" >tool'
-    setup += '; chmod +x tool; cp tool "$STOKER_SETUP_DIR/bin"'
+    setup = 'mkdir "$STOKER_SETUP_DIR/bin"; printf "#!/bin/sh\\necho $(id -u) $STOKER_JOB_ID $(cat needs.txt)"'
+    setup += ' >"$STOKER_SETUP_DIR/bin/tool"; chmod +x "$STOKER_SETUP_DIR/bin/tool"'
     for image in (None, "small"):
         keys: dict[str, Any] = {"setup": setup, "run": ["tool"], "upload": "project", "image": image}
         for user in USERS:

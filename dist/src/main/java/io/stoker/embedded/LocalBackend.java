@@ -65,9 +65,6 @@ final class LocalBackend implements Backend {
     }
 
     static LocalBackend start(Path file) throws IOException {
-        // Logback without a configuration prints every debug message of the libraries.
-        if (LocalBackend.class.getResource("/logback.xml") == null
-                && System.getProperty("logback.configurationFile") == null) {}
 
         Optional<Path> temporary = Optional.empty();
         try {

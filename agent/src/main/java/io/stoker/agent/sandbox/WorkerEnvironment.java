@@ -143,6 +143,9 @@ public record WorkerEnvironment(
             // Python says where it stands when it is stopped for hanging.
             variables.put("PYTHONFAULTHANDLER", "1");
         }
+        if (!order.spec().environment().containsKey("PYTHONUNBUFFERED")) {
+            variables.put("STOKER_PYTHON_LINES", "1");
+        }
         variables.putAll(order.spec().environment());
         String tools = places.tools().toString();
         if (order.spec().launch().launcher() == LaunchRules.Launcher.BATCH) {

@@ -42,6 +42,7 @@ public final class PythonPackage {
                         source("stoker/" + name));
             }
             Notifier.install(top, "stoker.py", source("job_import"));
+            Notifier.install(top, "sitecustomize.py", source("line_buffering"));
         } catch (IOException failed) {
             LOG.warn("jobs cannot import stoker until this agent restarts: {}", failed.toString());
         }

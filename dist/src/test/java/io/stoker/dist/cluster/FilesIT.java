@@ -436,4 +436,16 @@ class FilesIT {
 
         assertThat(shell().run("wait", job).code()).isZero();
     }
+
+    @Test
+    void pythonWritesWholeLinesAtOnceAndKeepsItsOwnSitecustomize() throws IOException {
+        write("code/later/sitecustomize.py", "print('customized')");
+        write(
+                "code/main.py",
+                "import os; print('a', end=' '); os.write(1, b'other\\n'); print('b'); os._exit(0)");
+
+        String job = completed("{upload: code, run: 'PYTHONPATH+=:later python3 main.py'}");
+
+        assertThat(shell().run("logs", job).out()).isEqualTo("customized\nother\na b\n");
+    }
 }

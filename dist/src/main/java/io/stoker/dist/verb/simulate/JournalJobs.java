@@ -72,6 +72,9 @@ final class JournalJobs implements JournalReplay.Watcher {
                     Optional.ofNullable(live.get(e.arrayId()))
                             .ifPresent(array ->
                                     live.put(e.jobId(), new Known(array.spec, array.submittedAt)));
+            case Event.JobReopened e ->
+                    state.jobImage(e.jobId())
+                            .ifPresent(job -> live.put(e.jobId(), new Known(job.spec(), at)));
             case Event.JobStarted e ->
                     Optional.ofNullable(live.get(e.jobId())).ifPresent(job -> job.startedAt = at);
             case Event.AttemptEnded e ->

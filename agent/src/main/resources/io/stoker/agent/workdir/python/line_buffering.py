@@ -1,0 +1,20 @@
+"""The `sitecustomize` of jobs. Unbuffered, `print` writes a line in pieces, and those of ranks would mix in the log."""
+
+import io
+import os
+import sys
+
+if os.environ.get("STOKER_PYTHON_LINES") and "-u" not in getattr(sys, "orig_argv", ()):
+    for _stream in (sys.stdout, sys.stderr):
+        if isinstance(_stream, io.TextIOWrapper) and hasattr(_stream, "reconfigure"):
+            _stream.reconfigure(line_buffering=True, write_through=False)
+
+# This module hides the installation's own, which must still run. Python ignores the error if there is none.
+_folder = os.path.dirname(__file__)
+_place = sys.path.index(_folder)
+_module = sys.modules.pop(__name__)
+del sys.path[_place]
+try:
+    __import__(__name__)
+finally:
+    sys.path.insert(_place, _folder)
