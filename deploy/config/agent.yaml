@@ -1,6 +1,6 @@
 # Settings of stoker-agent.service. Restart it after a change. Running jobs go on, unless the node's name, address,
 # lease, resources or choice of GPUs change: then the agent stops its workers.
-# `stoker config view --origin --config FILE` lists every setting.
+# `stoker config show --origin --config FILE` lists every setting.
 
 # This node's key, and the logs, outputs and checkpoints of its jobs.
 dataDir: /var/lib/stoker-agent

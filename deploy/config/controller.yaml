@@ -1,5 +1,5 @@
 # Settings of stoker-controller.service. Restart it after a change; running jobs are not affected.
-# `stoker config view --origin --config FILE` lists every setting.
+# `stoker config show --origin --config FILE` lists every setting.
 
 # The journal, the certificate authority and the administrator's token. Back it up.
 dataDir: /var/lib/stoker

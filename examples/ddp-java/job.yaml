@@ -1,6 +1,6 @@
 # Data-parallel training in plain Java that goes on while workers join and leave:
 #   stoker submit job.yaml --workdir .
-#   stoker scale JOB 8
+#   stoker update JOB --workers 8
 name: ddp-java
 kind: training
 workers: 4

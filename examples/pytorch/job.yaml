@@ -1,6 +1,6 @@
 # Data-parallel training with PyTorch that continues while workers fail, join and leave:
 #   stoker submit job.yaml --workdir .
-#   stoker scale JOB 8
+#   stoker update JOB --workers 8
 name: ddp-pytorch
 kind: training
 workers: 4

@@ -58,7 +58,7 @@ echo secret-of-ada | as_ada secret set hf
 await "the checkpoint" prints "step 7" cli job 2
 cli drain n1
 cli requeue 2
-await "job 2 to wait" prints " PD " cli jobs
+await "job 2 to wait" prints ,PD, cli jobs -o csv
 as_ada hold 2
 cli update 2 --queue nlp --time 3h
 as_ada constrain 2 zone=a
@@ -104,7 +104,7 @@ for name in pod-0 pod-1; do kube patch pod $name --subresource status -p '{"stat
 await "the pods" job_is 7 "RUNNING 1"
 kube create poddisruptionbudget pods --selector stoker.io/gang=pods --min-available 2
 kube patch pod pod-1 --subresource status -p '{"status": {"phase": "Succeeded"}}'
-await "free GPUs" prints 2/6/0/8 cli nodes
+await "free GPUs" prints 2/6/0/8 cli nodes -o csv
 
 echo "-- a topology, a hard budget, a changed key and a deleted user"
 echo 'SwitchName=leaf7 Nodes=n[1-2]' >topology.conf

@@ -13,7 +13,7 @@
 {{- $name := printf "%s-controller" .Release.Name }}
 {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 }}
 {{- if gt (int $running) (int .Values.controllers.replicas) }}
-{{- fail (printf "controllers.replicas: expected %v, found %v, which would lose the majority; first run `stoker controllers remove` for %s-2 and %s-1, then `kubectl scale statefulset %s --replicas 1`" $running .Values.controllers.replicas $name $name $name) }}
+{{- fail (printf "controllers.replicas: expected %v, found %v, which would lose the majority; first run `stoker controllers delete` for %s-2 and %s-1, then `kubectl scale statefulset %s --replicas 1`" $running .Values.controllers.replicas $name $name $name) }}
 {{- end }}
 {{- range $variable, $value := dict "STOKER_KUBE_BINDING" "binding" "STOKER_KUBE_SCHEDULER_NAMES" "names" }}
 {{- if hasKey $.Values.controllers.env $variable }}

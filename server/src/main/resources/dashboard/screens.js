@@ -40,7 +40,7 @@ export const SCREENS = [
   { name: 'cost', title: 'Cost', key: 'c', daily: true, view: () => html`<cost-screen></cost-screen>`, topics: () => [], cli: (_, { by }) => `stoker usage --by ${by === 'user' || by === 'gpu-type' ? by : 'queue'}`, icon: 'M8 1.5v13M11 4.5H6.8a1.8 1.8 0 000 3.5h2.4a1.8 1.8 0 010 3.5H4.5' },
   { name: 'whatif', title: 'What-if', key: 'w', offered: seesAll, help: 'what-if', view: () => html`<whatif-screen></whatif-screen>`, topics: () => [], cli: () => 'stoker whatif', icon: 'M2 8h4l4-4.5h4M6 8l4 4.5h4M12 1.5l2 2-2 2M12 10.5l2 2-2 2' },
   { name: 'health', title: 'Health', key: 'e', view: () => html`<health-screen></health-screen>`, topics: () => [], cli: (_, { open }) => `stoker health ${/^\w[\w.-]*$/.test(open ?? '') ? open : ''}`.trim(), icon: 'M1.5 8.5h3l2-5 3 9 2-4h3' },
-  { name: 'faults', title: 'Faults', key: 'f', view: () => html`<faults-screen></faults-screen>`, topics: () => [...nodes(), 'faults', 'events'], cli: () => 'stoker fault ls', icon: 'M9 1.5L3 9h4.2L6.5 14.5 13 6.5H8.6z' },
+  { name: 'faults', title: 'Faults', key: 'f', view: () => html`<faults-screen></faults-screen>`, topics: () => [...nodes(), 'faults', 'events'], cli: () => 'stoker fault list', icon: 'M9 1.5L3 9h4.2L6.5 14.5 13 6.5H8.6z' },
   { name: 'simulator', title: 'Simulator', key: 's', offered: simulates, view: () => html`<simulator-screen></simulator-screen>`, topics: () => [...nodes(), 'events'], cli: () => 'stoker sim status', icon: 'M2.5 5h6m3 0h2M2.5 11h2m3 0h6M10 3.5v3M6 9.5v3' },
 ];
 

@@ -52,7 +52,7 @@ class HelpTest {
         assertThat(lines)
                 .filteredOn(line -> line.startsWith("  stoker "))
                 .map(line -> line.strip().split(" ", 3)[1])
-                .contains("submit", "jobs", "cancel")
+                .contains("submit", "jobs", "cancel", "login", "service")
                 .isSubsetOf(Verbs.all().stream().map(Verb::name).toList());
     }
 
@@ -92,7 +92,7 @@ class HelpTest {
                             echo "${COMPREPLY[@]}"
                         }
                         ask su; ask jobs --qu; ask queue create --quo; ask logs 1
-                        ask tokens --js; ask pool se; ask gpu l; ask job li; ask job list --qu; ask job 1
+                        ask tokens --js; ask service se; ask gpu l; ask job li; ask job list --qu; ask job 1
                         """
                                 .formatted(file));
 
@@ -117,7 +117,7 @@ class HelpTest {
         assertThat(new Shell(folder).run("completion", "fish").out())
                 .contains("-a submit")
                 .contains("-l queue")
-                .contains("from pool' -a set");
+                .contains("from service' -a set");
         assertThat(new Shell(folder).run("completion", "fihs").err())
                 .contains("did you mean fish?");
     }

@@ -129,7 +129,7 @@ public sealed interface Rejection {
         }
 
         public String message() {
-            return "fault %d is not open; `stoker fault ls` lists the ones that are"
+            return "fault %d is not open; `stoker fault list` lists the ones that are"
                     .formatted(faultId);
         }
     }

@@ -430,7 +430,7 @@ public final class Authority {
         void make(Trust before) throws IOException, GeneralSecurityException;
     }
 
-    /// `stoker certs revoke` is another process than the controller, and neither may write over
+    /// `stoker certs delete` is another process than the controller, and neither may write over
     /// what the other has just changed.
     private synchronized void change(Change change) throws IOException {
         try (FileChannel file =

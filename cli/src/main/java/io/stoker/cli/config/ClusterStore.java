@@ -88,7 +88,7 @@ public final class ClusterStore {
             if (before.find(name).isPresent()) {
                 throw new CliFailure(
                         ExitCode.CONFLICT,
-                        "cluster %1$s exists; `stoker clusters remove %1$s` removes it"
+                        "cluster %1$s exists; `stoker clusters delete %1$s` removes it"
                                 .formatted(name));
             }
             ClusterFile after =

@@ -71,7 +71,7 @@ final class ConfigFile {
         }
         if (setting.isEmpty()) {
             throw CliFailure.usage(
-                    "%s: unknown setting %s%s%n  `stoker config view` lists all of them."
+                    "%s: unknown setting %s%s%n  `stoker config show` lists all of them."
                             .formatted(keyMark.place(), key, Suggestions.hint(key, known())));
         }
         if (!(value instanceof Tree.Scalar scalar)) {

@@ -14,7 +14,7 @@ import java.util.Optional;
 /// @param optionsOnly whether parameters are refused, because they would turn a read into a change
 public record Alias(List<String> words, List<String> target, boolean optionsOnly) {
 
-    /// All aliases, in the order of the reference page.
+    /// The aliases of the help, in the order of the reference page.
     public static final List<Alias> ALL =
             List.of(
                     of("job list", "jobs"),
@@ -28,31 +28,20 @@ public record Alias(List<String> words, List<String> target, boolean optionsOnly
                     of("node show", "node"),
                     of("node delete", "decommission"),
                     of("gpu list", "gpus"),
-                    of("pool set", "pool update"),
-                    of("queue update", "queue set"),
                     of("reservations", "reservation list"),
                     readOnly("policy list", "policy"),
                     readOnly("policy show", "policy"),
                     of("policy set", "policy"),
-                    of("price show", "price list"),
-                    of("price delete", "price unset"),
-                    of("power show", "power list"),
-                    of("power delete", "power lift"),
                     readOnly("controller list", "controllers"),
-                    of("controller delete", "controllers remove"),
                     readOnly("controllers list", "controllers"),
-                    of("controllers delete", "controllers remove"),
                     of("tokens", "token list"),
-                    of("token delete", "token revoke"),
-                    of("certs show", "certs list"),
-                    of("certs delete", "certs revoke"),
-                    of("audit list", "audit show"),
-                    of("clusters delete", "clusters remove"),
-                    of("config list", "config view"),
-                    of("config show", "config view"),
-                    of("faults", "fault ls"),
-                    of("fault list", "fault ls"),
-                    of("fault delete", "fault clear"));
+                    of("faults", "fault list"));
+
+/// Released spellings, which work but are in no help.
+public static final List<Alias> FORMER = List.of(of("token revoke", "token delete"),of("key revoke", "key delete"),of("certs revoke", "certs delete"),of("price unset", "price delete"),of("power lift", "power delete"),of("clusters remove", "clusters delete"),of("fault clear", "fault delete"),of("fault ls", "fault list"),of("config view", "config show"));
+
+/// Nouns whose verb is their plural. `controller` with options alone runs one.
+private static final List<String> SINGULARS = List.of("controller", "cluster", "gpu");
 
     private static Alias of(String words, String target) {
         return new Alias(List.of(words.split(" ")), List.of(target.split(" ")), false);
@@ -64,12 +53,10 @@ public record Alias(List<String> words, List<String> target, boolean optionsOnly
 
     /// {@return the alias that a command line begins with}
     static Optional<Alias> find(List<String> line) {
-        for (Alias alias : ALL) {
-            if (startsWith(line, alias.words)) {
-                return Optional.of(alias);
-            }
-        }
-        return Optional.empty();
+        for (List<Alias> aliases : List.of(ALL, FORMER)) { for (Alias alias : aliases) {
+if (startsWith(line, alias.words)) { return Optional.of(alias); } } }
+return line.size() > 1 && SINGULARS.contains(line.getFirst()) && line.get(1).matches("\\w.*")
+? Optional.of(of(line.getFirst(), line.getFirst() + "s")) : Optional.empty();
     }
 
     /// {@return the command line with this alias replaced by its target}

@@ -24,13 +24,14 @@ final class Help {
         out.println(ink.bold("Jobs"));
         example(out, "stoker submit job.yaml", "submit a job file or a Slurm batch script");
         example(out, "stoker run --gpus 1 -- python3 train.py", "run a command, show its output");
-        example(out, "stoker jobs", "list pending and running jobs");
+        example(out, "stoker run --upload . -- python3 train.py", "send this folder along with it");
+example(out, "stoker jobs", "list pending and running jobs");
         example(out, "stoker job 12", "show one job");
         example(out, "stoker why 12", "explain why a job is pending");
         example(out, "stoker logs 12 -f", "follow a job's output");
         example(out, "stoker exec 12", "open a shell in a running job");
         example(out, "stoker cp 12: results", "copy a job's outputs to this machine");
-        example(out, "stoker cancel 12", "cancel a job");
+        example(out, "stoker cancel 12", "cancel a job"); example(out, "stoker service chat", "show a submitted service and how to call it");
         out.println();
         out.println(ink.bold("Cluster"));
         example(out, "stoker status", "show a summary of the cluster");
@@ -40,7 +41,8 @@ final class Help {
         example(out, "stoker dashboard", "open the dashboard in a browser");
         out.println();
         out.println(ink.bold("Getting started"));
-        example(out, "stoker up", "run a cluster on this machine");
+        example(out, "stoker login https://head:8000", "sign in to a cluster");
+example(out, "stoker up", "run a cluster on this machine");
         example(out, "stoker demo", "run a simulated cluster with example jobs");
         example(out, "stoker doctor", "check this machine");
         out.println();
@@ -64,7 +66,7 @@ final class Help {
             }
         }
         out.println();
-        out.println("Most nouns also take list, show, set and delete, as in `stoker node list`.");
+        out.println("`stoker NOUN NAME` shows one. Nouns also take list and delete.");
         out.println("`stoker help VERB` shows a verb's examples, options and aliases.");
     }
 

@@ -93,4 +93,7 @@ public final class Options {
                         .description(description)
                         .build());
     }
+
+/// Adds the names that narrow a list, by which `stoker NOUN NAME` shows one item.
+public static void names(CommandSpec spec) { words(spec, "[NAME...]", "Only these."); }
 }

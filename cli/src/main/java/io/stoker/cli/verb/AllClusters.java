@@ -130,13 +130,7 @@ public final class AllClusters<R> {
         columns.add(Listing.Column.left("CLUSTER", Row::cluster));
         for (Listing.Column<T> column : listing.columns()) {
             columns.add(
-                    new Listing.Column<>(
-                            column.title(),
-                            column.right(),
-                            column.wide(),
-                            column.added(),
-                            column.paint(),
-                            row -> column.cell().apply(row.value())));
+                    column.within(Row::value));
         }
         // A bare id, piped to `stoker cancel`, would hit a job of another cluster.
         return new Listing<>(

@@ -30,7 +30,7 @@ public final class ListVerb<T> extends NamedVerb {
     }
 
     /// Options that choose what a list shows.
-    public enum Filter {
+    public enum Filter { NAMES,
         NODES,
         OPEN,
         REALM,
@@ -67,7 +67,8 @@ public final class ListVerb<T> extends NamedVerb {
     public void declare(CommandSpec spec) {
         for (Filter filter : filters) {
             switch (filter) {
-                case NODES -> Options.words(spec, "[NODE...]", "Only GPUs of these nodes.");
+                case NAMES -> Options.names(spec);
+case NODES -> Options.words(spec, "[NODE...]", "Only GPUs of these nodes.");
                 case OPEN -> {
                     Options.flag(spec, "Only open faults.", "--open");
                     Options.text(
@@ -92,7 +93,7 @@ public final class ListVerb<T> extends NamedVerb {
 
     @Override
     public int run(Arguments arguments, Session session) {
-        List<String> nodes = arguments.positionals();
+        List<String> nodes = filters.contains(Filter.NODES) ? arguments.positionals() : List.of();
         Query query =
                 Query.NONE
                         .with("node", nodes.isEmpty() ? null : String.join(",", nodes))
@@ -117,7 +118,7 @@ public final class ListVerb<T> extends NamedVerb {
             }
         }
         Items<T> items = source.list(Servers.client(arguments, session), query, MAX_ITEMS);
-        listing.apply(session.ink()).print(session, Listing.format(arguments), items);
+        if (filters.contains(Filter.NAMES)) { listing.apply(session.ink()).printNamed(arguments, session, items); } else { listing.apply(session.ink()).print(session, Listing.format(arguments), items); }
         return ExitCode.OK;
     }
 }

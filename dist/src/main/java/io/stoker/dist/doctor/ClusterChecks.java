@@ -126,7 +126,7 @@ public final class ClusterChecks {
                 : Check.note(
                         "controllers",
                         (all.size() - away.size()) + " up" + silent,
-                        "start it, or run `stoker controllers remove NAME`");
+                        "start it, or run `stoker controllers delete NAME`");
     }
 
     private static Check nodes(StokerClient client) {

@@ -36,8 +36,8 @@ class LevelFifteenDataIT extends LevelFourteenDataIT {
                 .contains("hostname=n1", "grace 20s", "(hard)");
         assertThat(output(admin, "users")).contains("ada").doesNotContainPattern("\\beve\\b");
         assertThat(output(ada, "jobs", "--all"))
-                .containsPattern("8 +renamed +nlp +ada +real +PD")
-                .containsPattern("9 +forced +default +ada +real +CA");
+                .containsPattern("8 +renamed +nlp +ada +PENDING")
+                .containsPattern("9 +forced +default +ada +CANCELLED");
         assertThat(output(ada, "job", "8", "-o", "json")).contains("partition\": \"short");
         assertThat(output(ada, "tasks", "10")).contains("LR", "0.01");
         String series = controller.url() + "/api/v1/jobs/9/series";

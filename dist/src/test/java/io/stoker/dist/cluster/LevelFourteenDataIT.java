@@ -144,9 +144,9 @@ class LevelFourteenDataIT {
         Shell ada = shell(controller, "ada.token");
         Shell admin = shell(controller, "controller/token");
         assertThat(output(ada, "jobs", "--all"))
-                .containsPattern("1 +gang +nlp +ada +real +CD")
-                .containsPattern("2 +train +nlp +ada +real +PD +\\S+/3:00:00 .*JobHeldUser")
-                .containsPattern("7 +pods +default +k8s:default .*1x2 \\+ 1x4");
+                .containsPattern("1 +gang +nlp +ada +COMPLETED")
+                .containsPattern("2 +train +nlp +ada +PENDING +\\S+/3:00:00 .*JobHeldUser")
+                .containsPattern("7 +pods +default +k8s:default .*2 GPUs \\+ 4 GPUs");
         assertThat(output(ada, "job", "1"))
                 .containsPattern(
                         "m0 on n1 +m2 on n1 +replaced +"

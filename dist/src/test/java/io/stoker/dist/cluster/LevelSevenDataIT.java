@@ -68,7 +68,7 @@ class LevelSevenDataIT {
 
     private static void assertRecordedState(Shell admin) {
         assertThat(output(admin, "jobs", "--all"))
-                .containsPattern("1 +hello +default +ana +real +CD")
+                .containsPattern("1 +hello +default +ana +COMPLETED")
                 .containsPattern("2 +files .*JobHeldUser");
         assertThat(output(admin, "job", "2", "-o", "json")).contains("zone=a", "sha256:", "web");
         assertThat(output(admin, "service", "show", "chat")).contains("Revisions  2, 1");

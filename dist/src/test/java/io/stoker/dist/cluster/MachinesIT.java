@@ -128,7 +128,7 @@ class MachinesIT {
         agent("h2", second);
         agent("login", TestMachine.cpuNode(folder.resolve("login")));
         shows("nodes", "(?s)(automatic: NVIDIA's driver.*){2}");
-        shows("nodes", "login +real +up +0/0/0/0");
+        shows("nodes", "login +up +0 +0 +0 ");
 
         drivers.forEach(driver -> driver.say("init -1 0 0"));
         shows("nodes", "(?s)(8 GPUs not ready: the NVLink fabric.*){2}");
@@ -142,7 +142,7 @@ class MachinesIT {
         shows("nodes", "RDMA ports down: 1");
         first.driver().say("recovery 3 0 1");
         shows("fault ls -o json", "asks for a reset");
-        shows("nodes", "h1 +real +up +0/8/0/8");
+        shows("nodes", "h1 +up +8 +0 +8 ");
         submit("workers: 2, gpus: 7");
         shows("why 2", "port");
         second.port("mlx5_4", true);
@@ -169,6 +169,6 @@ class MachinesIT {
         submit("gpus: {mig: 3g.40gb}");
         shows("logs 2", "on a");
         shows("job 1 -o json", "\"attempt\": ?1\\b");
-        shows("nodes", "up +2/0/0/2");
+        shows("nodes", "up +2 +2 +0 ");
     }
 }

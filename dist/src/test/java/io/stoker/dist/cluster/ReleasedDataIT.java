@@ -93,9 +93,9 @@ class ReleasedDataIT {
                         .set("STOKER_SERVER", server.url())
                         .set("STOKER_TOKEN", Files.readString(folder.resolve("ada.token")).strip());
         assertThat(output(ada, "jobs", "--all"))
-                .containsPattern("1 +large +paused +ana +real +PD")
-                .containsPattern("1002 +hello +research +ana +real +CD")
-                .containsPattern("1003 +train +default +ana +real +PD");
+                .containsPattern("1 +large +paused +ana +PENDING")
+                .containsPattern("1002 +hello +research +ana +COMPLETED")
+                .containsPattern("1003 +train +default +ana +PENDING");
         assertThat(output(ada, "job", "1003")).contains("step 7, 18 bytes");
         assertThat(output(ada, "queue", "show", "research")).contains("weight 3", "2 GPUs");
         assertThat(output(ada, "schedule", "list")).contains("yearly");

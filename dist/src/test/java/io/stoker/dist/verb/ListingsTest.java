@@ -53,9 +53,9 @@ class ListingsTest {
         assertThat(ran.out())
                 .isEqualTo(
                         """
-                        ID  NAME   QUEUE    USER  REALM  ST  TIME/LIMIT  REQ  NODES (REASON)
-                         7  train  default  ana   real   R       1:02/-  1x1  n01
-                        12  sweep  default  ana   real   PD      0:00/-  1x1  (Fragmentation)
+                        ID  NAME   QUEUE    USER  STATE    TIME/LIMIT  REQUEST  NODES (REASON)
+                         7  train  default  ana   RUNNING      1:02/-  1 GPU    n01
+                        12  sweep  default  ana   PENDING      0:00/-  1 GPU    (Fragmentation)
                         """);
         assertThat(ran.code()).isZero();
         assertThat(ran.err()).isEmpty();
@@ -175,8 +175,8 @@ class ListingsTest {
         assertThat(shell.run("nodes").out())
                 .isEqualTo(
                         """
-                        NODE  REALM  STATE  GPUS(A/I/F/T)  TYPE          RACK  UTIL  TEMP  POWER  JOBS  AGE  REASON
-                        n01   real   up     2/5/1/8        H100 virtual  -        -   63C      -     2    -  -
+                        NODE  STATE  GPUS  USED  IDLE  FAULTY  TYPE          RACK  UTIL  TEMP  POWER  JOBS  AGE  REASON
+                        n01   up        8     2     5       1  H100 virtual  -        -   63C      -     2    -  -
                         """);
     }
 

@@ -138,7 +138,7 @@ public final class Rotation {
             exchange.get();
         }
         return force && !away.isEmpty()
-                ? "no answer from %s; start it, or run `stoker controllers remove NAME`"
+                ? "no answer from %s; start it, or run `stoker controllers delete NAME`"
                         .formatted(String.join(", ", away))
                 : "";
     }

@@ -31,7 +31,7 @@ final class ReferencePages {
         lines.add(
                 "given by `--config FILE` (or `STOKER_CONFIG`), `./stoker.yaml`, `$XDG_CONFIG_HOME/stoker/config.yaml`,");
         lines.add(
-                "the built-in value. `stoker config view --origin` prints each value and where it came from. An unknown key");
+                "the built-in value. `stoker config show --origin` prints each value and where it came from. An unknown key");
         lines.add(
                 "in a file is an error with a suggestion. Each verb takes the flags that concern it; see `stoker VERB --help`.");
         lines.add("");

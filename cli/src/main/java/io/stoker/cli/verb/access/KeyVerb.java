@@ -34,8 +34,8 @@ public final class KeyVerb {
         return Verb.group(
                 "key",
                 Verb.Group.CLUSTER,
-                "Create, list, update and revoke keys that only call models.",
-                List.of(EXAMPLE, "stoker key list", "stoker key revoke 4f0c2a9e"),
+                "Create, list, update and delete keys that only call models.",
+                List.of(EXAMPLE, "stoker key list", "stoker key delete 4f0c2a9e"),
                 KeyVerb::verbs);
     }
 
@@ -52,7 +52,7 @@ public final class KeyVerb {
                         "List keys: all for administrators, else your own.",
                         List.of("stoker key list"),
                         (client, filters, max) -> client.keys().list(filters, max),
-                        _ -> listing()),
+                        _ -> listing(), ListVerb.Filter.NAMES),
                 Verb.of(
                         "update",
                         "Change the limits of a key; the value none removes one.",
@@ -64,9 +64,9 @@ public final class KeyVerb {
                         },
                         KeyVerb::update),
                 Verb.of(
-                        "revoke",
+                        "delete",
                         "Revoke keys, with immediate effect.",
-                        List.of("stoker key revoke 4f0c2a9e"),
+                        List.of("stoker key delete 4f0c2a9e"),
                         spec -> {
                             Options.words(spec, "ID...", "Ids, as `stoker key list` shows them.");
                             Options.server(spec);

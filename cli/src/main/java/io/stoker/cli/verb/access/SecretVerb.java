@@ -54,7 +54,7 @@ public final class SecretVerb {
                         "List your secrets, without their values.",
                         List.of("stoker secret list"),
                         spec -> {
-                            declareUser(spec);
+                            Options.names(spec); declareUser(spec);
                             Options.outputAndServer(spec);
                         },
                         SecretVerb::list),
@@ -107,7 +107,7 @@ public final class SecretVerb {
                                 left(
                                         "STATE",
                                         one -> one.usable() ? "ok" : "key lost; set it again")))
-                .print(session, Listing.format(arguments), secrets(arguments, session).list());
+                .printNamed(arguments, session, secrets(arguments, session).list());
         return ExitCode.OK;
     }
 

@@ -40,12 +40,12 @@ public final class TokenVerb {
         return Verb.group(
                 "token",
                 Verb.Group.CLUSTER,
-                "Create, list, revoke and rotate access tokens.",
+                "Create, list, delete and rotate access tokens.",
                 List.of(
                         "stoker token create ada",
                         "stoker token create ci --queue research --expires 30d --note 'nightly runs'",
                         "stoker token list",
-                        "stoker token revoke 4f0c2a9e",
+                        "stoker token delete 4f0c2a9e",
                         "stoker token rotate"),
                 TokenVerb::verbs);
     }
@@ -58,7 +58,7 @@ public final class TokenVerb {
                         "List tokens: all for administrators, else your own.",
                         List.of("stoker token list", "stoker token list -o json"),
                         (client, filters, max) -> client.tokens().list(filters, max),
-                        _ -> listing()),
+                        _ -> listing(), ListVerb.Filter.NAMES),
                 revokeVerb(),
                 rotateVerb(),
                 RecoverTokenVerb.verb(),
@@ -188,9 +188,9 @@ public final class TokenVerb {
 
     private static Verb revokeVerb() {
         return Verb.of(
-                "revoke",
+                "delete",
                 "Revoke tokens, with immediate effect.",
-                List.of("stoker token revoke 4f0c2a9e"),
+                List.of("stoker token delete 4f0c2a9e"),
                 spec -> {
                     Options.words(spec, "ID...", "Ids, as `stoker token list` shows them.");
                     Options.server(spec);

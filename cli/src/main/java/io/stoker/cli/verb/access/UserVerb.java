@@ -78,7 +78,7 @@ public final class UserVerb {
                 "List users, their queues and their use.",
                 List.of("stoker users", "stoker users -o wide"),
                 (client, filters, max) -> client.users().list(filters, max),
-                _ -> listing());
+                _ -> listing(), ListVerb.Filter.NAMES);
     }
 
     private static Verb change(

@@ -1,5 +1,7 @@
 package io.stoker.cli.verb.cluster;
 
+import io.stoker.client.Items;
+
 import static io.stoker.cli.output.Listing.Column.left;
 
 import io.stoker.cli.config.ClusterStore;
@@ -66,12 +68,12 @@ public final class ClustersVerb {
                         "list",
                         "List the named clusters.",
                         List.of("stoker clusters list"),
-                        Options::output,
+                        spec -> { Options.names(spec); Options.output(spec); },
                         ClustersVerb::list),
                 Verb.of(
-                        "remove",
+                        "delete",
                         "Forget a cluster, and delete the copies of its token and certificate.",
-                        List.of("stoker clusters remove east"),
+                        List.of("stoker clusters delete east"),
                         spec -> Options.words(spec, "NAME", "The cluster."),
                         ClustersVerb::remove),
                 Verb.of(
@@ -143,7 +145,7 @@ public final class ClustersVerb {
     private static int list(Arguments arguments, Session session) {
         ClusterFile file = new ClusterStore(session).read();
         OutputFormat format = Listing.format(arguments);
-        if (file.clusters().isEmpty() && format.forPeople()) {
+        if (file.clusters().isEmpty() && format.forPeople() && arguments.positionals().isEmpty()) {
             session.say("There are no named clusters. `stoker clusters add NAME URL` adds one.");
             return ExitCode.OK;
         }
@@ -157,12 +159,7 @@ public final class ClustersVerb {
                                 left("URL", row -> row.at("url").text()),
                                 left("TOKEN", row -> row.at("tokenFile").absent() ? "" : "yes"),
                                 left("CA", row -> row.at("ca").absent() ? "" : "yes")))
-                .print(
-                        session,
-                        format,
-                        new Json.Obj(Map.of("items", new Json.Arr(rows))),
-                        rows,
-                        rows);
+                .printNamed(arguments, session, new Items<>(rows, new Json.Obj(Map.of("items", new Json.Arr(rows)))));
         return ExitCode.OK;
     }
 

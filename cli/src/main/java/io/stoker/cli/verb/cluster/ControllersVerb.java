@@ -27,14 +27,14 @@ public final class ControllersVerb extends NamedVerb {
         super(
                 "controllers",
                 Group.CLUSTER,
-                "List controllers with their role and replication lag, or remove one.",
-                List.of("stoker controllers", "stoker controllers remove c3"));
+                "List controllers with their role and replication lag, or delete one.",
+                List.of("stoker controllers", "stoker controllers delete c3"));
     }
 
     @Override
     public void declare(CommandSpec spec) {
         Options.words(
-                spec, "[remove NAME]", "Remove this controller from the cluster and stop it.");
+                spec, "[[delete] NAME]", "Show this controller, or remove it from the cluster and stop it.");
         Options.outputAndServer(spec);
     }
 
@@ -42,17 +42,16 @@ public final class ControllersVerb extends NamedVerb {
     public int run(Arguments arguments, Session session) {
         List<String> words = arguments.names("controller");
         StokerClient client = Servers.client(arguments, session);
-        if (words.isEmpty()) {
+        boolean deletes = !words.isEmpty() && List.of("delete", "remove").contains(words.getFirst());
+if (!deletes && words.size() <= 1) {
             listing()
-                    .print(
-                            session,
-                            Listing.format(arguments),
+                    .printNamed(arguments, session,
                             client.controllers().list(Query.NONE, 1_000));
             return ExitCode.OK;
         }
-        if (words.size() != 2 || !words.getFirst().equals("remove")) {
+        if (words.size() != 2 || !deletes) {
             throw CliFailure.usage(
-                    "expected nothing or remove NAME, found " + String.join(" ", words));
+                    "expected nothing, NAME or delete NAME, found " + String.join(" ", words));
         }
         client.controllers().delete(words.getLast());
         session.out().println("Removed controller " + words.getLast() + ".");

@@ -32,13 +32,13 @@ public final class FaultVerb {
     public static Verb verb() {
         return Verb.group(
                 "fault",
-                Verb.Group.WHAT_IF,
-                "Inject faults into simulated nodes, list and clear faults.",
+                Verb.Group.NODES,
+                "List and delete faults, or inject them into simulated nodes.",
                 List.of(
                         "stoker fault inject node:sim-3 --for 30s",
                         "stoker fault inject gpu:sim-3/2 --class xid79",
-                        "stoker fault ls --open",
-                        "stoker fault clear 7"),
+                        "stoker fault list --open",
+                        "stoker fault delete 7"),
                 FaultVerb::verbs);
     }
 
@@ -46,12 +46,12 @@ public final class FaultVerb {
         return List.of(
                 injectVerb(),
                 new ListVerb<>(
-                        "ls",
+                        "list",
                         "List faults, newest first.",
-                        List.of("stoker fault ls", "stoker fault ls --open"),
+                        List.of("stoker fault list", "stoker fault list --open"),
                         (client, filters, max) -> client.faults().list(filters, max),
                         _ -> listing(),
-                        ListVerb.Filter.OPEN),
+                        ListVerb.Filter.OPEN, ListVerb.Filter.NAMES),
                 clearVerb());
     }
 
@@ -136,11 +136,11 @@ public final class FaultVerb {
 
     private static Verb clearVerb() {
         return Verb.of(
-                "clear",
-                "Close faults.",
+                "delete",
+                "Close faults, which returns their GPUs to service. The history keeps them.",
                 List.of(
-                        "stoker fault clear 7",
-                        "stoker fault ls --open -o name | xargs stoker fault clear"),
+                        "stoker fault delete 7",
+                        "stoker fault list --open -o name | xargs stoker fault delete"),
                 spec -> {
                     Options.words(spec, "FAULT...", "Numbers of faults.");
                     Options.server(spec);
@@ -152,7 +152,7 @@ public final class FaultVerb {
         for (String id :
                 arguments.names(
                         "fault",
-                        "expected the number of a fault; `stoker fault ls --open` lists them")) {
+                        "expected the number of a fault; `stoker fault list --open` lists them")) {
             Servers.client(arguments, session).faults().clear(id);
             session.out().println("fault " + id + " closed");
         }

@@ -26,7 +26,7 @@ public final class NodeLists {
     public static Verb nodes() {
         return new ListVerb<>(
                 "nodes",
-                "List nodes: their state, GPUs (allocated/idle/faulted/total) and jobs.",
+                "List nodes: their state, GPUs and jobs.",
                 List.of(
                         "stoker nodes",
                         "stoker nodes -o wide",
@@ -56,9 +56,11 @@ public final class NodeLists {
                 node -> node.metadata().name(),
                 List.of(
                         left("NODE", node -> node.metadata().name()),
-                        left("REALM", node -> node.spec().realm()),
+                        left("REALM", (Node node) -> node.spec().realm()).onlyWideUnless(node -> !"real".equals(node.spec().realm())),
                         left("STATE", (Node node) -> node.status().display()).painted(ink::state),
-                        left("GPUS(A/I/F/T)", node -> counts(node.status().gpus())),
+                        left("GPUS(A/I/F/T)", (Node node) -> counts(node.status().gpus())).onlyCsv(),
+count("GPUS", Node.GpuCounts::total), count("USED", Node.GpuCounts::allocated), count("IDLE", Node.GpuCounts::idle),
+count("FAULTY", Node.GpuCounts::faulted).onlyWideUnless(node -> node.status().gpus().faulted() > 0),
                         left("TYPE", NodeLists::types),
                         left("RACK", node -> node.spec().rack()),
                         right("UTIL", node -> percent(node.status().utilizationRatio())),
@@ -125,7 +127,10 @@ public final class NodeLists {
         return right(title, gpu -> gpu.telemetry() == null ? "" : cell.apply(gpu.telemetry()));
     }
 
-    private static String counts(Node.GpuCounts gpus) {
+    private static Listing.Column<Node> count(String title, Function<Node.GpuCounts, Object> cell) {
+return right(title, (Node node) -> cell.apply(node.status().gpus())).onlyTable(); }
+
+private static String counts(Node.GpuCounts gpus) {
         return "%s/%s/%s/%s".formatted(gpus.allocated(), gpus.idle(), gpus.faulted(), gpus.total());
     }
 

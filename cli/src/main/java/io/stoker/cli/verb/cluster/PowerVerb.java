@@ -33,12 +33,12 @@ public final class PowerVerb {
         return Verb.group(
                 "power",
                 Verb.Group.ACCOUNTING,
-                "Show, set and lift power budgets of racks, blocks and the cluster.",
+                "Show, set and delete power budgets of racks, blocks and the cluster.",
                 List.of(
                         "stoker power list",
                         "stoker power set cluster 40kW",
                         "stoker power set rack b1/r2 8000",
-                        "stoker power lift rack b1/r2"),
+                        "stoker power delete rack b1/r2"),
                 PowerVerb::verbs);
     }
 
@@ -66,21 +66,21 @@ public final class PowerVerb {
     private record Change(boolean sets) implements Verb {
         @Override
         public String name() {
-            return sets ? "set" : "lift";
+            return sets ? "set" : "delete";
         }
 
         @Override
         public String summary() {
             return sets
                     ? "Set the maximum GPU power draw of a domain."
-                    : "Lift the power budget of a domain.";
+                    : "Delete the power budget of a domain.";
         }
 
         @Override
         public List<String> examples() {
             return sets
                     ? List.of("stoker power set cluster 40kW", "stoker power set rack b1/r2 8000")
-                    : List.of("stoker power lift cluster", "stoker power lift rack b1/r2");
+                    : List.of("stoker power delete cluster", "stoker power delete rack b1/r2");
         }
 
         @Override
@@ -109,7 +109,7 @@ public final class PowerVerb {
                                 .formatted(
                                         sets
                                                 ? "a domain and watts, such as `stoker power set rack b1/r2 8kW`"
-                                                : "a domain, such as `stoker power lift rack b1/r2`",
+                                                : "a domain, such as `stoker power delete rack b1/r2`",
                                         Plural.of(words.size(), "argument")));
             }
             PowerBudgets budgets = Servers.client(arguments, session).powerBudgets();
@@ -144,8 +144,8 @@ public final class PowerVerb {
         return Verb.of(
                 "list",
                 "List power budgets and the current peak draw of their domains.",
-                List.of("stoker power list", "stoker power list -o json"),
-                Options::outputAndServer,
+                List.of("stoker power list", "stoker power rack/b1/r2", "stoker power list -o json"),
+                spec -> { Options.names(spec); Options.outputAndServer(spec); },
                 PowerVerb::show);
     }
 
@@ -155,11 +155,11 @@ public final class PowerVerb {
                         .powerBudgets()
                         .list(Query.NONE, Integer.MAX_VALUE);
         OutputFormat format = Listing.format(arguments);
-        if (format.forPeople() && found.values().isEmpty()) {
+        if (format.forPeople() && found.values().isEmpty() && arguments.positionals().isEmpty()) {
             session.out().println("no domain has a power budget");
             return ExitCode.OK;
         }
-        listing().print(session, format, found);
+        listing().printNamed(arguments, session, found);
         return ExitCode.OK;
     }
 }

@@ -153,7 +153,7 @@ public final class StatusVerb extends NamedVerb {
         line(
                 session,
                 "faults",
-                faults == 0 ? "none open" : faults + " open (stoker fault ls --open)");
+                faults == 0 ? "none open" : faults + " open (stoker fault list --open)");
     }
 
     private static String nodes(Cluster.NodeCounts nodes) {

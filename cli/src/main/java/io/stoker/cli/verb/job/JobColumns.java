@@ -1,5 +1,7 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.cli.output.RequestText;
+
 import static io.stoker.cli.output.Listing.Column.left;
 import static io.stoker.cli.output.Listing.Column.right;
 
@@ -29,14 +31,11 @@ final class JobColumns {
                         left("NAME", job -> job.metadata().name()),
                         left("QUEUE", job -> job.spec().queue()),
                         left("USER", job -> job.spec().user()),
-                        left("REALM", job -> job.spec().realm()),
-                        left("ST", JobColumns::letters).painted(ink::state),
+                        left("REALM", (Job job) -> job.spec().realm()).onlyWideUnless(job -> !"real".equals(job.spec().realm())),
+                        left("ST", JobColumns::letters).onlyCsv(), left("STATE", JobColumns::state).onlyTable().painted(ink::state),
                         right("TIME/LIMIT", JobColumns::timeAndLimit),
-                        left(
-                                "REQ",
-                                job ->
-                                        job.status().request()
-                                                + (job.status().virtual() ? " virtual" : "")),
+                        left("REQ", (Job job) -> job.status().request() + (job.status().virtual() ? " virtual" : "")).onlyCsv(),
+left("REQUEST", (Job job) -> RequestText.of(job.status().request(), job.status().virtual())).onlyTable(),
                         right("PRIO", (Job job) -> job.spec().priority()).onlyWide(),
                         right("TRY", (Job job) -> job.status().attempt()).onlyWide(),
                         right("RETRIES", (Job job) -> job.status().retries()).onlyWide(),
@@ -82,7 +81,9 @@ final class JobColumns {
         return Cells.items(status.flags()).contains("STOPPING");
     }
 
-    /// {@return Slurm's letters for the state}
+    private static String state(Job job) { return isStopping(job.status()) ? "STOPPING" : job.status().state(); }
+
+/// {@return Slurm's letters for the state}
     private static String letters(Job job) {
         if (isStopping(job.status())) {
             return "CG";

@@ -1,5 +1,7 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.cli.output.RequestText;
+
 import io.stoker.api.cluster.ClusterEvent;
 import io.stoker.api.cost.JobCost;
 import io.stoker.api.job.GpuSeconds;
@@ -123,8 +125,7 @@ public final class JobVerb extends NamedVerb {
                                     + "  "
                                     + ink.state(status.state()));
             line("queue", spec.queue() + ", user " + spec.user());
-            String slots = status.virtual() ? " (virtual GPU slots)" : "";
-            line("request", status.request() + slots + ", " + spec.realm() + " nodes");
+            String realm = "real".equals(spec.realm()) ? "" : ", " + spec.realm() + " nodes"; line("request", RequestText.of(status.request(), status.virtual()) + realm);
             line("size", size(spec.elastic(), status.size()));
             if (spec.retries() != null && spec.retries().group() != null) {
                 line("retries", "scope worker, group " + spec.retries().group());

@@ -119,7 +119,7 @@ public final class CompletionVerb extends NamedVerb {
         parent.addSubcommand(name, CommandTree.spec(target(alias), alias.words()).name(name));
     }
 
-    /// The last word of a target may be a parameter, as in `controllers remove`.
+    
     private Verb target(Alias alias) {
         Verb verb = named(verbs.get(), alias.target().getFirst()).orElseThrow();
         return named(verb.verbs(), alias.target().getLast()).orElse(verb);

@@ -27,9 +27,9 @@ public final class ConfigVerb {
                 Verb.Group.TOOLS,
                 "Show the settings and where each came from.",
                 List.of(
-                        "stoker config view",
-                        "stoker config view --origin",
-                        "STOKER_HTTP=127.0.0.1:9000 stoker config view --origin"),
+                        "stoker config show",
+                        "stoker config show --origin",
+                        "STOKER_HTTP=127.0.0.1:9000 stoker config show --origin"),
                 ConfigVerb::verbs);
     }
 
@@ -39,12 +39,12 @@ public final class ConfigVerb {
 
     private static Verb viewVerb() {
         return Verb.of(
-                "view",
+                "show",
                 "Print every setting. Precedence: flag, STOKER_* variable, --config FILE, ./stoker.yaml, user file, default.",
                 List.of(
-                        "stoker config view",
-                        "stoker config view --origin",
-                        "stoker config view -o yaml > stoker.yaml"),
+                        "stoker config show",
+                        "stoker config show --origin",
+                        "stoker config show -o yaml > stoker.yaml"),
                 spec -> {
                     Options.flag(
                             spec, "Where each value came from, and how to change it.", "--origin");

@@ -44,7 +44,7 @@ public final class PriceVerb {
                 "price",
                 Verb.Group.ACCOUNTING,
                 "Set the prices of GPU types and of energy, and the carbon intensity.",
-                List.of("stoker price set H100 2.50", "stoker price unset H100"),
+                List.of("stoker price set H100 2.50", "stoker price delete H100"),
                 () ->
                         List.of(
                                 Verb.of(
@@ -58,9 +58,9 @@ public final class PriceVerb {
                                         PriceVerb::declareSet,
                                         PriceVerb::set),
                                 Verb.of(
-                                        "unset",
-                                        "Unset a price: cost is unknown from then on, unless * covers the type.",
-                                        List.of("stoker price unset H100"),
+                                        "delete",
+                                        "Delete a price: cost is unknown from then on, unless * covers the type.",
+                                        List.of("stoker price delete H100"),
                                         spec -> {
                                             Options.words(spec, "NAME", NAMES + ".");
                                             declareFrom(spec);
@@ -70,7 +70,7 @@ public final class PriceVerb {
                                         "list",
                                         "List prices.",
                                         List.of("stoker price list"),
-                                        Options::outputAndServer,
+                                        spec -> { Options.names(spec); Options.outputAndServer(spec); },
                                         PriceVerb::list)));
     }
 
@@ -198,10 +198,7 @@ public final class PriceVerb {
 
     private static int list(Arguments arguments, Session session) {
         listing()
-                .print(
-                        session,
-                        Listing.format(arguments),
-                        Servers.client(arguments, session)
+                .printNamed(arguments, session, Servers.client(arguments, session)
                                 .prices()
                                 .list(Query.NONE, Integer.MAX_VALUE));
         return ExitCode.OK;

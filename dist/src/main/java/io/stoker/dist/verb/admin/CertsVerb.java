@@ -54,11 +54,11 @@ public final class CertsVerb {
         return Verb.group(
                 "certs",
                 Verb.Group.CLUSTER,
-                "Join machines to the cluster; list, renew, revoke and rotate certificates.",
+                "Join machines to the cluster; list, renew, delete and rotate certificates.",
                 List.of(
                         "stoker certs join",
                         "stoker certs list",
-                        "stoker certs revoke n02",
+                        "stoker certs delete n02",
                         "stoker certs export-ca > ca.pem"),
                 CertsVerb::verbs);
     }
@@ -82,12 +82,12 @@ public final class CertsVerb {
         LIST(
                 "List the certificates that this controller issued, and when they expire.",
                 List.of("stoker certs list", "stoker certs list -o json")),
-        REVOKE(
+        DELETE(
                 "Revoke a member's certificates; it loses access within seconds.",
                 List.of(
-                        "stoker certs revoke n02",
-                        "stoker certs revoke --controller c3",
-                        "stoker certs revoke --scheduler kube-scheduler")),
+                        "stoker certs delete n02",
+                        "stoker certs delete --controller c3",
+                        "stoker certs delete --scheduler kube-scheduler")),
         RENEW(
                 "Renew this controller's key and certificate now. Renewal is otherwise automatic.",
                 List.of("stoker certs renew")),
@@ -151,8 +151,8 @@ public final class CertsVerb {
                             "--address");
                     Options.flag(spec, "Join a controller instead of a node.", "--controller");
                 }
-                case LIST -> Options.output(spec);
-                case REVOKE -> {
+                case LIST -> { Options.names(spec); Options.output(spec); }
+                case DELETE -> {
                     Options.words(spec, "NAME", "The node.");
                     Options.flag(spec, "It is a controller, not a node.", "--controller");
                     Options.flag(
@@ -190,7 +190,7 @@ public final class CertsVerb {
             switch (word) {
                 case JOIN -> join(arguments, session, data, authority);
                 case LIST -> list(arguments, session, authority);
-                case REVOKE -> {
+                case DELETE -> {
                     Holder holder =
                             new Holder(
                                     arguments.has("--scheduler")
@@ -207,7 +207,7 @@ public final class CertsVerb {
                     }
                     if (holder.kind() == Holder.Kind.CONTROLLER) {
                         session.say(
-                                "  Its open connections stay open until it leaves the cluster: `stoker controllers remove %s`."
+                                "  Its open connections stay open until it leaves the cluster: `stoker controllers delete %s`."
                                         .formatted(holder.name()));
                     }
                 }
@@ -329,7 +329,7 @@ public final class CertsVerb {
             }
             OutputFormat format = Listing.format(arguments);
             boolean table = format == OutputFormat.TABLE || format == OutputFormat.WIDE;
-            new Listing<Json>(
+            var listing = new Listing<Json>(
                             "certificate",
                             one -> one.at("name").text(),
                             List.of(
@@ -339,7 +339,7 @@ public final class CertsVerb {
                                     left("UNTIL", one -> one.at("until").text()),
                                     left("SHA-256", (Json one) -> one.at("sha256").text())
                                             .onlyWide()))
-                    .print(session, format, new Json.Arr(items), items);
+                    ; List<Json> named = listing.named(arguments, items); listing.print(session, format, new Json.Arr(named), named);
         }
 
         /// Scripts read `counts` in JSON and CSV, so only tables say `valid`.
