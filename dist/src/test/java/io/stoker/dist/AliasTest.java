@@ -57,7 +57,25 @@ class AliasTest {
                     "config show = config view",
                     "faults --open = fault ls --open",
                     "fault list = fault ls",
-                    "fault clear 7 = fault delete 7", "key revoke 4f0c2a9e = key delete 4f0c2a9e", "service chat = service show chat", "queue nlp = queue show nlp", "pool gpu = pool show gpu", "schedule nightly = schedule show nightly", "reservation demo = reservation show demo", "user ada = user list ada", "user show ada = user list ada", "token 4f0c2a9e = token list 4f0c2a9e", "key 4f0c2a9e = key list 4f0c2a9e", "secret hf = secret list hf", "price H100 = price list H100", "power cluster = power list cluster", "fault 7 = fault list 7", "certs n02 = certs list n02", "cluster east = clusters list east", "controller c3 = controllers c3", "gpu n01 = gpus n01");
+                    "topology unset = topology delete", "fault clear 7 = fault delete 7",
+                    "key revoke 4f0c2a9e = key delete 4f0c2a9e",
+                    "service chat = service show chat",
+                    "queue nlp = queue show nlp",
+                    "pool gpu = pool show gpu",
+                    "schedule nightly = schedule show nightly",
+                    "reservation demo = reservation show demo",
+                    "user ada = user list ada",
+                    "user show ada = user list ada",
+                    "token 4f0c2a9e = token list 4f0c2a9e",
+                    "key 4f0c2a9e = key list 4f0c2a9e",
+                    "secret hf = secret list hf",
+                    "price H100 = price list H100",
+                    "power cluster = power list cluster",
+                    "fault 7 = fault list 7",
+                    "certs n02 = certs list n02",
+                    "cluster east = clusters list east",
+                    "controller c3 = controllers c3",
+                    "gpu n01 = gpus n01");
 
     @TempDir private Path folder;
     private StubServer server;
@@ -88,21 +106,31 @@ class AliasTest {
 
     @Test
     void everyAliasHasAPair() {
-        assertThat(Stream.concat(Alias.ALL.stream(), Alias.FORMER.stream())).allSatisfy(alias ->
-assertThat(PAIRS).anyMatch(pair -> pair.contains(String.join(" ", alias.words())))); }
+        assertThat(Stream.concat(Alias.ALL.stream(), Alias.FORMER.stream()))
+                .allSatisfy(alias ->
+                        assertThat(PAIRS)
+                                .anyMatch(pair -> pair.contains(String.join(" ", alias.words()))));
+    }
 
-@Test void helpOmitsFormerSpellings() {
-for (Alias alias : Alias.FORMER) {
-assertThat(run("help " + alias.words().getFirst()).ran().out()).doesNotContain(alias.typed());
-}
-assertThat(run("help --all").ran().out()).doesNotContain("  scale ", "  depend ", "  constrain ");
-}
+    @Test
+    void helpOmitsFormerSpellings() {
+        for (Alias alias : Alias.FORMER) {
+            assertThat(run("help " + alias.words().getFirst()).ran().out())
+                    .doesNotContain(alias.typed());
+        }
+        assertThat(run("help --all").ran().out())
+                .doesNotContain("  scale ", "  depend ", "  constrain ");
+    }
 
-@ParameterizedTest
-@CsvSource({"scale 12 8, update 12 --workers 8", "depend 12 none, update 12 --dependency none", "constrain 12 zone=b --role a, update 12 --node-selector zone=b --role a"})
-void updateSendsWhatTheFormerVerbsDo(String former, String update) {
-assertThat(run(update).requests()).hasSize(1).isEqualTo(run(former).requests());
-}
+    @ParameterizedTest
+    @CsvSource({
+        "scale 12 8, update 12 --workers 8",
+        "depend 12 none, update 12 --dependency none",
+        "constrain 12 zone=b --role a, update 12 --node-selector zone=b --role a"
+    })
+    void updateSendsWhatTheFormerVerbsDo(String former, String update) {
+        assertThat(run(update).requests()).hasSize(1).isEqualTo(run(former).requests());
+    }
 
     @Test
     void noAliasHidesAVerb() {

@@ -151,7 +151,7 @@ class ExitCodesTest {
     void refusesMissingValueAndSurplusWords() {
         assertThat(shell.run("jobs", "--queue").code()).isEqualTo(ExitCode.USAGE);
         assertThat(shell.run("jobs", "surplus").err()).contains("unexpected argument surplus");
-        assertThat(shell.run("job").err()).contains("expected one job id, found none");
+        assertThat(shell.run("job").err()).contains("expected one job id or name, found none");
         assertThat(shell.run("jobs", "--", "x").err()).contains("takes no command");
     }
 

@@ -37,11 +37,21 @@ public record Alias(List<String> words, List<String> target, boolean optionsOnly
                     of("tokens", "token list"),
                     of("faults", "fault list"));
 
-/// Released spellings, which work but are in no help.
-public static final List<Alias> FORMER = List.of(of("token revoke", "token delete"),of("key revoke", "key delete"),of("certs revoke", "certs delete"),of("price unset", "price delete"),of("power lift", "power delete"),of("clusters remove", "clusters delete"),of("fault clear", "fault delete"),of("fault ls", "fault list"),of("config view", "config show"));
+    /// Released spellings, which work but are in no help.
+    public static final List<Alias> FORMER =
+            List.of(
+                    of("token revoke", "token delete"),
+                    of("key revoke", "key delete"),
+                    of("certs revoke", "certs delete"),
+                    of("price unset", "price delete"),
+                    of("power lift", "power delete"),
+                    of("clusters remove", "clusters delete"),
+                    of("fault clear", "fault delete"),
+                    of("topology unset", "topology delete"), of("fault ls", "fault list"),
+                    of("config view", "config show"));
 
-/// Nouns whose verb is their plural. `controller` with options alone runs one.
-private static final List<String> SINGULARS = List.of("controller", "cluster", "gpu");
+    /// Nouns whose verb is their plural. `controller` with options alone runs one.
+    private static final List<String> SINGULARS = List.of("controller", "cluster", "gpu");
 
     private static Alias of(String words, String target) {
         return new Alias(List.of(words.split(" ")), List.of(target.split(" ")), false);
@@ -53,10 +63,18 @@ private static final List<String> SINGULARS = List.of("controller", "cluster", "
 
     /// {@return the alias that a command line begins with}
     static Optional<Alias> find(List<String> line) {
-        for (List<Alias> aliases : List.of(ALL, FORMER)) { for (Alias alias : aliases) {
-if (startsWith(line, alias.words)) { return Optional.of(alias); } } }
-return line.size() > 1 && SINGULARS.contains(line.getFirst()) && line.get(1).matches("\\w.*")
-? Optional.of(of(line.getFirst(), line.getFirst() + "s")) : Optional.empty();
+        for (List<Alias> aliases : List.of(ALL, FORMER)) {
+            for (Alias alias : aliases) {
+                if (startsWith(line, alias.words)) {
+                    return Optional.of(alias);
+                }
+            }
+        }
+        return line.size() > 1
+                        && SINGULARS.contains(line.getFirst())
+                        && line.get(1).matches("\\w.*")
+                ? Optional.of(of(line.getFirst(), line.getFirst() + "s"))
+                : Optional.empty();
     }
 
     /// {@return the command line with this alias replaced by its target}

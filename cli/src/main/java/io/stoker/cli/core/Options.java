@@ -94,6 +94,8 @@ public final class Options {
                         .build());
     }
 
-/// Adds the names that narrow a list, by which `stoker NOUN NAME` shows one item.
-public static void names(CommandSpec spec) { words(spec, "[NAME...]", "Only these."); }
+    /// Adds the names that narrow a list, by which `stoker NOUN NAME` shows one item.
+    public static void names(CommandSpec spec) {
+        words(spec, "[NAME...]", "Only these.");
+    }
 }

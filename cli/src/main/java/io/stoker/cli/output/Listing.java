@@ -1,21 +1,14 @@
 package io.stoker.cli.output;
 
-import java.util.function.Predicate;
-
-import java.util.Map;
-
-import io.stoker.spec.document.Suggestions;
-
-import io.stoker.cli.core.ExitCode;
-
-import io.stoker.cli.core.CliFailure;
-
 import io.stoker.cli.core.Arguments;
+import io.stoker.cli.core.CliFailure;
+import io.stoker.cli.core.ExitCode;
 import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.client.Items;
 import io.stoker.client.RecordJson;
 import io.stoker.client.Reply;
+import io.stoker.spec.document.Suggestions;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
 import io.stoker.spec.json.YamlWriter;
@@ -24,7 +17,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -39,81 +34,138 @@ public record Listing<T>(String kind, Function<T, Object> name, List<Column<T>> 
     }
 
     /// Where a column is printed.
-public enum Place {
-EVERYWHERE,
-/// Newer than the others: CSV has it last, so that no column moves.
-LAST_IN_CSV,
-ONLY_CSV,
-ONLY_TABLE
-}
+    public enum Place {
+        EVERYWHERE,
+        /// Newer than the others: CSV has it last, so that no column moves.
+        LAST_IN_CSV,
+        ONLY_CSV,
+        ONLY_TABLE
+    }
 
-/// One column.
-///
-/// @param wide whether only `-o wide` shows it
-/// @param notable rows for which a table shows it although it is wide
-public record Column<T>(String title, boolean right, boolean wide, Predicate<T> notable, Place place, UnaryOperator<String> paint, Function<T, @Nullable Object> cell) {
-private Column(String title, boolean right, Function<T, @Nullable Object> cell) {
-this(title, right, false, _ -> false, Place.EVERYWHERE, UnaryOperator.identity(), cell);
-}
+    /// One column.
+    ///
+    /// @param wide whether only `-o wide` shows it
+    /// @param notable rows for which a table shows it although it is wide
+    public record Column<T>(
+            String title,
+            boolean right,
+            boolean wide,
+            Predicate<T> notable,
+            Place place,
+            UnaryOperator<String> paint,
+            Function<T, @Nullable Object> cell) {
+        private Column(String title, boolean right, Function<T, @Nullable Object> cell) {
+            this(title, right, false, _ -> false, Place.EVERYWHERE, UnaryOperator.identity(), cell);
+        }
 
-String text(T item) { return Cells.text(cell.apply(item)); }
+        String text(T item) {
+            return Cells.text(cell.apply(item));
+        }
 
-boolean inTable(boolean wideTable, List<T> items) {
-return place != Place.ONLY_CSV && (wideTable || !wide || items.stream().anyMatch(notable));
-}
+        boolean inTable(boolean wideTable, List<T> items) {
+            return place != Place.ONLY_CSV
+                    && (wideTable || !wide || items.stream().anyMatch(notable));
+        }
 
-/// {@return a column of text}
-public static <T> Column<T> left(String title, Function<T, @Nullable Object> cell) { return new Column<>(title, false, cell); }
+        /// {@return a column of text}
+        public static <T> Column<T> left(String title, Function<T, @Nullable Object> cell) {
+            return new Column<>(title, false, cell);
+        }
 
-/// {@return a column of numbers}
-public static <T> Column<T> right(String title, Function<T, @Nullable Object> cell) { return new Column<>(title, true, cell); }
+        /// {@return a column of numbers}
+        public static <T> Column<T> right(String title, Function<T, @Nullable Object> cell) {
+            return new Column<>(title, true, cell);
+        }
 
-/// {@return the same column, only shown by `-o wide`}
-public Column<T> onlyWide() { return onlyWideUnless(_ -> false); }
+        /// {@return the same column, only shown by `-o wide`}
+        public Column<T> onlyWide() {
+            return onlyWideUnless(_ -> false);
+        }
 
-public Column<T> onlyWideUnless(Predicate<T> anyRow) { return new Column<>(title, right, true, anyRow, place, paint, cell); }
+        public Column<T> onlyWideUnless(Predicate<T> anyRow) {
+            return new Column<>(title, right, true, anyRow, place, paint, cell);
+        }
 
-public Column<T> lastInCsv() { return at(Place.LAST_IN_CSV); }
+        public Column<T> lastInCsv() {
+            return at(Place.LAST_IN_CSV);
+        }
 
-public Column<T> onlyCsv() { return at(Place.ONLY_CSV); }
+        public Column<T> onlyCsv() {
+            return at(Place.ONLY_CSV);
+        }
 
-public Column<T> onlyTable() { return at(Place.ONLY_TABLE); }
+        public Column<T> onlyTable() {
+            return at(Place.ONLY_TABLE);
+        }
 
-private Column<T> at(Place newPlace) { return new Column<>(title, right, wide, notable, newPlace, paint, cell); }
+        private Column<T> at(Place newPlace) {
+            return new Column<>(title, right, wide, notable, newPlace, paint, cell);
+        }
 
-/// {@return the same column, its cells coloured}
-public Column<T> painted(UnaryOperator<String> newPaint) { return new Column<>(title, right, wide, notable, place, newPaint, cell); }
+        /// {@return the same column, its cells coloured}
+        public Column<T> painted(UnaryOperator<String> newPaint) {
+            return new Column<>(title, right, wide, notable, place, newPaint, cell);
+        }
 
-/// {@return the same column for rows that contain its items}
-public <R> Column<R> within(Function<R, T> item) {
-return new Column<>(title, right, wide, row -> notable.test(item.apply(row)), place, paint, row -> cell.apply(item.apply(row)));
-}
-}
+        /// {@return the same column for rows that contain its items}
+        public <R> Column<R> within(Function<R, T> item) {
+            return new Column<>(
+                    title,
+                    right,
+                    wide,
+                    row -> notable.test(item.apply(row)),
+                    place,
+                    paint,
+                    row -> cell.apply(item.apply(row)));
+        }
+    }
 
-/// {@return the items that the parameters name; all of them where there are no parameters}
-public List<T> named(Arguments arguments, List<T> items) {
-List<String> names = arguments.names(kind);
-List<T> found = items.stream().filter(item -> names.isEmpty() || names.contains(nameOf(item))).toList();
-for (String wanted : names) {
-if (found.stream().map(this::nameOf).noneMatch(wanted::equals)) {
-throw new CliFailure(ExitCode.NOT_FOUND, "there is no %s %s%s".formatted(kind, wanted, Suggestions.hint(wanted, items.stream().map(this::nameOf).toList())));
-}
-}
-return found;
-}
+    /// {@return the items that the parameters name; all of them where there are no parameters}
+    public List<T> named(Arguments arguments, List<T> items) {
+        List<String> names = arguments.names(kind);
+        List<T> found =
+                items.stream()
+                        .filter(item -> names.isEmpty() || names.contains(nameOf(item)))
+                        .toList();
+        for (String wanted : names) {
+            if (found.stream().map(this::nameOf).noneMatch(wanted::equals)) {
+                throw new CliFailure(
+                        ExitCode.NOT_FOUND,
+                        "there is no %s %s%s"
+                                .formatted(
+                                        kind,
+                                        wanted,
+                                        Suggestions.hint(
+                                                wanted,
+                                                items.stream().map(this::nameOf).toList())));
+            }
+        }
+        return found;
+    }
 
-private String nameOf(T item) { return name.apply(item).toString(); }
+    private String nameOf(T item) {
+        return name.apply(item).toString();
+    }
 
-/// Prints the [#named] items of a list that the server sent.
-public void printNamed(Arguments arguments, Session session, Items<T> items) {
-if (arguments.positionals().isEmpty()) { print(session, format(arguments), items); return; }
-List<T> found = named(arguments, items.values());
-List<Json> all = items.json().at("items").items();
-List<Json> lines = found.stream().map(item -> all.get(items.values().indexOf(item))).toList();
-print(session, format(arguments), new Json.Obj(Map.of("items", new Json.Arr(lines))), found, lines);
-}
+    /// Prints the [#named] items of a list that the server sent.
+    public void printNamed(Arguments arguments, Session session, Items<T> items) {
+        if (arguments.positionals().isEmpty()) {
+            print(session, format(arguments), items);
+            return;
+        }
+        List<T> found = named(arguments, items.values());
+        List<Json> all = items.json().at("items").items();
+        List<Json> lines =
+                found.stream().map(item -> all.get(items.values().indexOf(item))).toList();
+        print(
+                session,
+                format(arguments),
+                new Json.Obj(Map.of("items", new Json.Arr(lines))),
+                found,
+                lines);
+    }
 
-/// {@return the format the user asked for}
+    /// {@return the format the user asked for}
     public static OutputFormat format(Arguments arguments) {
         if (arguments.has("--json")) {
             return OutputFormat.JSON;
@@ -169,7 +221,8 @@ print(session, format(arguments), new Json.Obj(Map.of("items", new Json.Arr(line
     }
 
     void table(Session session, boolean wide, List<T> items) {
-        List<Column<T>> shown = columns.stream().filter(column -> column.inTable(wide, items)).toList();
+        List<Column<T>> shown =
+                columns.stream().filter(column -> column.inTable(wide, items)).toList();
         Table table =
                 new Table(
                         shown.stream()
@@ -187,7 +240,10 @@ print(session, format(arguments), new Json.Obj(Map.of("items", new Json.Arr(line
 
     void csv(Session session, List<T> items, boolean header) {
         List<Column<T>> ordered =
-                columns.stream().filter(column -> column.place() != Place.ONLY_TABLE).sorted(Comparator.comparing(column -> column.place() == Place.LAST_IN_CSV)).toList();
+                columns.stream()
+                        .filter(column -> column.place() != Place.ONLY_TABLE)
+                        .sorted(Comparator.comparing(column -> column.place() == Place.LAST_IN_CSV))
+                        .toList();
         List<String> titles = new ArrayList<>();
         ordered.forEach(
                 column -> titles.add(CsvText.field(column.title().toLowerCase(Locale.ROOT))));

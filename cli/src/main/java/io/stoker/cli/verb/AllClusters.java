@@ -129,8 +129,7 @@ public final class AllClusters<R> {
         List<Listing.Column<Row<T>>> columns = new ArrayList<>();
         columns.add(Listing.Column.left("CLUSTER", Row::cluster));
         for (Listing.Column<T> column : listing.columns()) {
-            columns.add(
-                    column.within(Row::value));
+            columns.add(column.within(Row::value));
         }
         // A bare id, piped to `stoker cancel`, would hit a job of another cluster.
         return new Listing<>(

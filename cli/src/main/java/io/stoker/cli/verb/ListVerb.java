@@ -30,7 +30,8 @@ public final class ListVerb<T> extends NamedVerb {
     }
 
     /// Options that choose what a list shows.
-    public enum Filter { NAMES,
+    public enum Filter {
+        NAMES,
         NODES,
         OPEN,
         REALM,
@@ -68,7 +69,7 @@ public final class ListVerb<T> extends NamedVerb {
         for (Filter filter : filters) {
             switch (filter) {
                 case NAMES -> Options.names(spec);
-case NODES -> Options.words(spec, "[NODE...]", "Only GPUs of these nodes.");
+                case NODES -> Options.words(spec, "[NODE...]", "Only GPUs of these nodes.");
                 case OPEN -> {
                     Options.flag(spec, "Only open faults.", "--open");
                     Options.text(
@@ -118,7 +119,11 @@ case NODES -> Options.words(spec, "[NODE...]", "Only GPUs of these nodes.");
             }
         }
         Items<T> items = source.list(Servers.client(arguments, session), query, MAX_ITEMS);
-        if (filters.contains(Filter.NAMES)) { listing.apply(session.ink()).printNamed(arguments, session, items); } else { listing.apply(session.ink()).print(session, Listing.format(arguments), items); }
+        if (filters.contains(Filter.NAMES)) {
+            listing.apply(session.ink()).printNamed(arguments, session, items);
+        } else {
+            listing.apply(session.ink()).print(session, Listing.format(arguments), items);
+        }
         return ExitCode.OK;
     }
 }

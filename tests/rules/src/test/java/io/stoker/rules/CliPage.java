@@ -145,7 +145,8 @@ final class CliPage {
 
     private void aliases() {
         paragraph("## Aliases");
-        paragraph("`stoker NOUN NAME` shows one item, and `stoker NOUN delete NAME` removes it. Write `show` before a name that is also a verb.\nAn alias takes the options of the command that it stands for.");
+        paragraph(
+                "`stoker NOUN NAME` shows one item, and `stoker NOUN delete NAME` removes it. Write `show` before a name that is also a verb.\nAn alias takes the options of the command that it stands for.");
         paragraph("| alias | command |\n| --- | --- |");
         aliases.forEach((command, names) ->
                 lines.add("| %s | %s |".formatted(String.join(", ", names), command)));

@@ -52,7 +52,8 @@ public final class KeyVerb {
                         "List keys: all for administrators, else your own.",
                         List.of("stoker key list"),
                         (client, filters, max) -> client.keys().list(filters, max),
-                        _ -> listing(), ListVerb.Filter.NAMES),
+                        _ -> listing(),
+                        ListVerb.Filter.NAMES),
                 Verb.of(
                         "update",
                         "Change the limits of a key; the value none removes one.",

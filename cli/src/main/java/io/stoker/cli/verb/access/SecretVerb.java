@@ -54,7 +54,8 @@ public final class SecretVerb {
                         "List your secrets, without their values.",
                         List.of("stoker secret list"),
                         spec -> {
-                            Options.names(spec); declareUser(spec);
+                            Options.names(spec);
+                            declareUser(spec);
                             Options.outputAndServer(spec);
                         },
                         SecretVerb::list),

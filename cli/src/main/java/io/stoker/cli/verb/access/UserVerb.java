@@ -78,7 +78,8 @@ public final class UserVerb {
                 "List users, their queues and their use.",
                 List.of("stoker users", "stoker users -o wide"),
                 (client, filters, max) -> client.users().list(filters, max),
-                _ -> listing(), ListVerb.Filter.NAMES);
+                _ -> listing(),
+                ListVerb.Filter.NAMES);
     }
 
     private static Verb change(

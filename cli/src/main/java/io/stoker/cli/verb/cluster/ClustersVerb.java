@@ -1,7 +1,5 @@
 package io.stoker.cli.verb.cluster;
 
-import io.stoker.client.Items;
-
 import static io.stoker.cli.output.Listing.Column.left;
 
 import io.stoker.cli.config.ClusterStore;
@@ -13,6 +11,7 @@ import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.core.Verb;
 import io.stoker.cli.output.Listing;
+import io.stoker.client.Items;
 import io.stoker.client.clusters.ClusterFile;
 import io.stoker.client.clusters.NamedCluster;
 import io.stoker.spec.json.Json;
@@ -68,7 +67,10 @@ public final class ClustersVerb {
                         "list",
                         "List the named clusters.",
                         List.of("stoker clusters list"),
-                        spec -> { Options.names(spec); Options.output(spec); },
+                        spec -> {
+                            Options.names(spec);
+                            Options.output(spec);
+                        },
                         ClustersVerb::list),
                 Verb.of(
                         "delete",
@@ -159,7 +161,10 @@ public final class ClustersVerb {
                                 left("URL", row -> row.at("url").text()),
                                 left("TOKEN", row -> row.at("tokenFile").absent() ? "" : "yes"),
                                 left("CA", row -> row.at("ca").absent() ? "" : "yes")))
-                .printNamed(arguments, session, new Items<>(rows, new Json.Obj(Map.of("items", new Json.Arr(rows)))));
+                .printNamed(
+                        arguments,
+                        session,
+                        new Items<>(rows, new Json.Obj(Map.of("items", new Json.Arr(rows)))));
         return ExitCode.OK;
     }
 

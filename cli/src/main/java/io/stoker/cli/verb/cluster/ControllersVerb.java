@@ -34,7 +34,9 @@ public final class ControllersVerb extends NamedVerb {
     @Override
     public void declare(CommandSpec spec) {
         Options.words(
-                spec, "[[delete] NAME]", "Show this controller, or remove it from the cluster and stop it.");
+                spec,
+                "[[delete] NAME]",
+                "Show this controller, or remove it from the cluster and stop it.");
         Options.outputAndServer(spec);
     }
 
@@ -42,11 +44,10 @@ public final class ControllersVerb extends NamedVerb {
     public int run(Arguments arguments, Session session) {
         List<String> words = arguments.names("controller");
         StokerClient client = Servers.client(arguments, session);
-        boolean deletes = !words.isEmpty() && List.of("delete", "remove").contains(words.getFirst());
-if (!deletes && words.size() <= 1) {
-            listing()
-                    .printNamed(arguments, session,
-                            client.controllers().list(Query.NONE, 1_000));
+        boolean deletes =
+                !words.isEmpty() && List.of("delete", "remove").contains(words.getFirst());
+        if (!deletes && words.size() <= 1) {
+            listing().printNamed(arguments, session, client.controllers().list(Query.NONE, 1_000));
             return ExitCode.OK;
         }
         if (words.size() != 2 || !deletes) {

@@ -51,7 +51,8 @@ public final class FaultVerb {
                         List.of("stoker fault list", "stoker fault list --open"),
                         (client, filters, max) -> client.faults().list(filters, max),
                         _ -> listing(),
-                        ListVerb.Filter.OPEN, ListVerb.Filter.NAMES),
+                        ListVerb.Filter.OPEN,
+                        ListVerb.Filter.NAMES),
                 clearVerb());
     }
 

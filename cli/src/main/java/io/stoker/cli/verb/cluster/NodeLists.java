@@ -56,11 +56,16 @@ public final class NodeLists {
                 node -> node.metadata().name(),
                 List.of(
                         left("NODE", node -> node.metadata().name()),
-                        left("REALM", (Node node) -> node.spec().realm()).onlyWideUnless(node -> !"real".equals(node.spec().realm())),
+                        left("REALM", (Node node) -> node.spec().realm())
+                                .onlyWideUnless(node -> !"real".equals(node.spec().realm())),
                         left("STATE", (Node node) -> node.status().display()).painted(ink::state),
-                        left("GPUS(A/I/F/T)", (Node node) -> counts(node.status().gpus())).onlyCsv(),
-count("GPUS", Node.GpuCounts::total), count("USED", Node.GpuCounts::allocated), count("IDLE", Node.GpuCounts::idle),
-count("FAULTY", Node.GpuCounts::faulted).onlyWideUnless(node -> node.status().gpus().faulted() > 0),
+                        left("GPUS(A/I/F/T)", (Node node) -> counts(node.status().gpus()))
+                                .onlyCsv(),
+                        count("GPUS", Node.GpuCounts::total),
+                        count("USED", Node.GpuCounts::allocated),
+                        count("IDLE", Node.GpuCounts::idle),
+                        count("FAULTY", Node.GpuCounts::faulted)
+                                .onlyWideUnless(node -> node.status().gpus().faulted() > 0),
                         left("TYPE", NodeLists::types),
                         left("RACK", node -> node.spec().rack()),
                         right("UTIL", node -> percent(node.status().utilizationRatio())),
@@ -128,9 +133,10 @@ count("FAULTY", Node.GpuCounts::faulted).onlyWideUnless(node -> node.status().gp
     }
 
     private static Listing.Column<Node> count(String title, Function<Node.GpuCounts, Object> cell) {
-return right(title, (Node node) -> cell.apply(node.status().gpus())).onlyTable(); }
+        return right(title, (Node node) -> cell.apply(node.status().gpus())).onlyTable();
+    }
 
-private static String counts(Node.GpuCounts gpus) {
+    private static String counts(Node.GpuCounts gpus) {
         return "%s/%s/%s/%s".formatted(gpus.allocated(), gpus.idle(), gpus.faulted(), gpus.total());
     }
 

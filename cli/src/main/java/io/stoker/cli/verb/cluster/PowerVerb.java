@@ -144,8 +144,14 @@ public final class PowerVerb {
         return Verb.of(
                 "list",
                 "List power budgets and the current peak draw of their domains.",
-                List.of("stoker power list", "stoker power rack/b1/r2", "stoker power list -o json"),
-                spec -> { Options.names(spec); Options.outputAndServer(spec); },
+                List.of(
+                        "stoker power list",
+                        "stoker power rack/b1/r2",
+                        "stoker power list -o json"),
+                spec -> {
+                    Options.names(spec);
+                    Options.outputAndServer(spec);
+                },
                 PowerVerb::show);
     }
 

@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// `stoker topology`, with `set` and `unset`.
+/// `stoker topology`, with `set` and `delete`.
 public final class TopologyVerb extends NamedVerb {
     /// Leaves room for JSON's escapes in a request of 1 MiB.
     private static final int MAX_FILE_BYTES = 512 << 10;
@@ -43,14 +43,14 @@ public final class TopologyVerb extends NamedVerb {
                 List.of(
                         "stoker topology",
                         "stoker topology set topology.conf",
-                        "stoker topology unset"));
+                        "stoker topology delete"));
     }
 
     @Override
     public void declare(CommandSpec spec) {
         Options.words(
                 spec,
-                "[set FILE | unset]",
+                "[set FILE | delete]",
                 "Store a file, which wins over the nodes' own settings, or remove it.");
         Options.outputAndServer(spec);
     }
@@ -59,9 +59,9 @@ public final class TopologyVerb extends NamedVerb {
     public int run(Arguments arguments, Session session) {
         List<String> words = arguments.positionals();
         boolean sets = words.size() == 2 && words.getFirst().equals("set");
-        if (!sets && !words.isEmpty() && !words.equals(List.of("unset"))) {
+        if (!sets && !words.isEmpty() && !words.equals(List.of("delete"))) {
             throw CliFailure.usage(
-                    "expected `set FILE`, `unset` or no argument, found "
+                    "expected `set FILE`, `delete` or no argument, found "
                             + String.join(" ", words));
         }
         OutputFormat format = Listing.format(arguments);

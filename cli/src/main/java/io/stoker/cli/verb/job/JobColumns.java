@@ -1,7 +1,5 @@
 package io.stoker.cli.verb.job;
 
-import io.stoker.cli.output.RequestText;
-
 import static io.stoker.cli.output.Listing.Column.left;
 import static io.stoker.cli.output.Listing.Column.right;
 
@@ -14,6 +12,7 @@ import io.stoker.cli.core.OutputFormat;
 import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.RequestText;
 import io.stoker.cli.output.Spans;
 import io.stoker.client.Reply;
 import java.util.List;
@@ -31,11 +30,26 @@ final class JobColumns {
                         left("NAME", job -> job.metadata().name()),
                         left("QUEUE", job -> job.spec().queue()),
                         left("USER", job -> job.spec().user()),
-                        left("REALM", (Job job) -> job.spec().realm()).onlyWideUnless(job -> !"real".equals(job.spec().realm())),
-                        left("ST", JobColumns::letters).onlyCsv(), left("STATE", JobColumns::state).onlyTable().painted(ink::state),
+                        left("REALM", (Job job) -> job.spec().realm())
+                                .onlyWideUnless(job -> !"real".equals(job.spec().realm())),
+                        left("ST", JobColumns::letters).onlyCsv(),
+                        left("STATE", JobColumns::state).onlyTable().painted(ink::state),
                         right("TIME/LIMIT", JobColumns::timeAndLimit),
-                        left("REQ", (Job job) -> job.status().request() + (job.status().virtual() ? " virtual" : "")).onlyCsv(),
-left("REQUEST", (Job job) -> RequestText.of(job.status().request(), job.status().virtual())).onlyTable(),
+                        left(
+                                        "REQ",
+                                        (Job job) ->
+                                                job.status().request()
+                                                        + (job.status().virtual()
+                                                                ? " virtual"
+                                                                : ""))
+                                .onlyCsv(),
+                        left(
+                                        "REQUEST",
+                                        (Job job) ->
+                                                RequestText.of(
+                                                        job.status().request(),
+                                                        job.status().virtual()))
+                                .onlyTable(),
                         right("PRIO", (Job job) -> job.spec().priority()).onlyWide(),
                         right("TRY", (Job job) -> job.status().attempt()).onlyWide(),
                         right("RETRIES", (Job job) -> job.status().retries()).onlyWide(),
@@ -81,9 +95,11 @@ left("REQUEST", (Job job) -> RequestText.of(job.status().request(), job.status()
         return Cells.items(status.flags()).contains("STOPPING");
     }
 
-    private static String state(Job job) { return isStopping(job.status()) ? "STOPPING" : job.status().state(); }
+    private static String state(Job job) {
+        return isStopping(job.status()) ? "STOPPING" : job.status().state();
+    }
 
-/// {@return Slurm's letters for the state}
+    /// {@return Slurm's letters for the state}
     private static String letters(Job job) {
         if (isStopping(job.status())) {
             return "CG";

@@ -1,7 +1,5 @@
 package io.stoker.cli.verb.job;
 
-import io.stoker.cli.output.RequestText;
-
 import io.stoker.api.cluster.ClusterEvent;
 import io.stoker.api.cost.JobCost;
 import io.stoker.api.job.GpuSeconds;
@@ -19,6 +17,7 @@ import io.stoker.cli.core.Session;
 import io.stoker.cli.output.Cells;
 import io.stoker.cli.output.EventFilter;
 import io.stoker.cli.output.Listing;
+import io.stoker.cli.output.RequestText;
 import io.stoker.cli.output.Spans;
 import io.stoker.cli.output.Table;
 import io.stoker.cli.verb.Servers;
@@ -125,7 +124,8 @@ public final class JobVerb extends NamedVerb {
                                     + "  "
                                     + ink.state(status.state()));
             line("queue", spec.queue() + ", user " + spec.user());
-            String realm = "real".equals(spec.realm()) ? "" : ", " + spec.realm() + " nodes"; line("request", RequestText.of(status.request(), status.virtual()) + realm);
+            String realm = "real".equals(spec.realm()) ? "" : ", " + spec.realm() + " nodes";
+            line("request", RequestText.of(status.request(), status.virtual()) + realm);
             line("size", size(spec.elastic(), status.size()));
             if (spec.retries() != null && spec.retries().group() != null) {
                 line("retries", "scope worker, group " + spec.retries().group());

@@ -119,7 +119,6 @@ public final class CompletionVerb extends NamedVerb {
         parent.addSubcommand(name, CommandTree.spec(target(alias), alias.words()).name(name));
     }
 
-    
     private Verb target(Alias alias) {
         Verb verb = named(verbs.get(), alias.target().getFirst()).orElseThrow();
         return named(verb.verbs(), alias.target().getLast()).orElse(verb);

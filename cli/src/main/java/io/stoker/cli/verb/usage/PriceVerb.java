@@ -70,7 +70,10 @@ public final class PriceVerb {
                                         "list",
                                         "List prices.",
                                         List.of("stoker price list"),
-                                        spec -> { Options.names(spec); Options.outputAndServer(spec); },
+                                        spec -> {
+                                            Options.names(spec);
+                                            Options.outputAndServer(spec);
+                                        },
                                         PriceVerb::list)));
     }
 
@@ -198,7 +201,10 @@ public final class PriceVerb {
 
     private static int list(Arguments arguments, Session session) {
         listing()
-                .printNamed(arguments, session, Servers.client(arguments, session)
+                .printNamed(
+                        arguments,
+                        session,
+                        Servers.client(arguments, session)
                                 .prices()
                                 .list(Query.NONE, Integer.MAX_VALUE));
         return ExitCode.OK;

@@ -151,7 +151,10 @@ public final class CertsVerb {
                             "--address");
                     Options.flag(spec, "Join a controller instead of a node.", "--controller");
                 }
-                case LIST -> { Options.names(spec); Options.output(spec); }
+                case LIST -> {
+                    Options.names(spec);
+                    Options.output(spec);
+                }
                 case DELETE -> {
                     Options.words(spec, "NAME", "The node.");
                     Options.flag(spec, "It is a controller, not a node.", "--controller");
@@ -329,7 +332,8 @@ public final class CertsVerb {
             }
             OutputFormat format = Listing.format(arguments);
             boolean table = format == OutputFormat.TABLE || format == OutputFormat.WIDE;
-            var listing = new Listing<Json>(
+            var listing =
+                    new Listing<Json>(
                             "certificate",
                             one -> one.at("name").text(),
                             List.of(
@@ -338,8 +342,9 @@ public final class CertsVerb {
                                     left("STATUS", one -> statusCell(one, table)),
                                     left("UNTIL", one -> one.at("until").text()),
                                     left("SHA-256", (Json one) -> one.at("sha256").text())
-                                            .onlyWide()))
-                    ; List<Json> named = listing.named(arguments, items); listing.print(session, format, new Json.Arr(named), named);
+                                            .onlyWide()));
+            List<Json> named = listing.named(arguments, items);
+            listing.print(session, format, new Json.Arr(named), named);
         }
 
         /// Scripts read `counts` in JSON and CSV, so only tables say `valid`.

@@ -90,7 +90,7 @@ public record TopologyRoutes(Asking asking) implements ResourceApi {
                                 name, new NodeLocations.Location(at.rack(), at.block(), at.row())));
         if (nodes.isEmpty()) {
             throw new IllegalArgumentException(
-                    "expected a topology.conf that lists nodes, found none; `stoker topology unset` removes the stored one");
+                    "expected a topology.conf that lists nodes, found none; `stoker topology delete` removes the stored one");
         }
         var locations = new NodeLocations(nodes);
         int bytes = TopologyCodec.bytes(locations);
