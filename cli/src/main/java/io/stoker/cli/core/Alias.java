@@ -47,7 +47,8 @@ public record Alias(List<String> words, List<String> target, boolean optionsOnly
                     of("power lift", "power delete"),
                     of("clusters remove", "clusters delete"),
                     of("fault clear", "fault delete"),
-                    of("topology unset", "topology delete"), of("fault ls", "fault list"),
+                    of("topology unset", "topology delete"),
+                    of("fault ls", "fault list"),
                     of("config view", "config show"));
 
     /// Nouns whose verb is their plural. `controller` with options alone runs one.
