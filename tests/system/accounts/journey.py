@@ -20,7 +20,7 @@ open("runs/model.pt", "w").write(f"model {dep.VERSION}")
 
 
 def newest_job() -> int:
-    return max(job["metadata"]["id"] for job in api("jobs?limit=1000")["items"])
+    return max(int(job["metadata"]["id"]) for job in api("jobs?limit=1000")["items"])
 
 
 def sign_in() -> None:
@@ -104,7 +104,8 @@ def model() -> None:
     assert "https://10.0.0.1:8003/s/chat/" in run("cd chat; stoker submit service.yaml --wait")
     shown = dict(re.findall(r"^(\w+) +(.*)", run("stoker service chat"), re.MULTILINE))
     assert '"chat"' in run(shown["Call"])
-    write("ask.py", "import openai\nprint(openai.OpenAI().completions.create(model='chat', prompt='Hi').choices[0].text)")
+    call = "openai.OpenAI().completions.create(model='chat', prompt='Hi')"
+    write("ask.py", f"import openai\nprint({call}.choices[0].text)")
     assert run(f"{shown['OpenAI']} /opt/tools/bin/python ask.py") == "Hi\n"
 
     lines = [{"custom_id": word, "method": "POST", "url": "/v1/completions", "body": {"prompt": word}} for word in "ab"]

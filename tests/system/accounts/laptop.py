@@ -13,7 +13,7 @@ import machines
 from cluster import TOP, api
 from fixture import start_process, until
 
-HOME = "/home/Ada Lovelace"
+HOME = "/mnt/Ada Lovelace"
 VARIABLES = {"HOME": HOME, "USER": "lovelace", "LANG": "C.UTF-8", "JAVA_HOME": "/opt/java"}
 VARIABLES["PATH"] = f"{HOME}/stoker/bin:/usr/bin:/bin"
 
@@ -57,7 +57,8 @@ def publish_packages() -> None:
             wheel.writestr(f"{info}/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n")
             wheel.writestr(f"{info}/RECORD", "")
         record = {"name": "dep", "version": version, "build": "0", "build_number": 0, "depends": [], "subdir": "noarch"}
-        files = {"lib/dep.py": f"VERSION = {version}\n", "etc/conda/activate.d/dep.sh": "PYTHONPATH+=:$CONDA_PREFIX/lib"}
+        files = {"lib/dep.py": f"VERSION = {version}\n"}
+        files["etc/conda/activate.d/dep.sh"] = "PYTHONPATH+=:$CONDA_PREFIX/lib"
         files |= {"info/files": "\n".join(files), "info/index.json": json.dumps(record)}
         package = mirror / f"noarch/dep-{version}-0.tar.bz2"
         with tarfile.open(package, "w:bz2") as archive:
@@ -102,7 +103,7 @@ def start_lab(archive: Path, tools: str) -> None:
     as_root(
         "laptop",
         f"""mkdir /opt/java /opt/tools; mount --bind head.disk/{java} /opt/java; mount --bind {tools} /opt/tools
-        busybox unzip -q {client} -d /opt; mount -t tmpfs -o mode=755 tmpfs /home
+        busybox unzip -q {client} -d /opt; mount -t tmpfs -o mode=755 tmpfs /mnt
         mkdir '{HOME}'; mv /opt/stoker* '{HOME}/stoker'; chown -R 501 '{HOME}'
         sed -i /:42000:/d /etc/passwd; echo 'lovelace:*:501:20::{HOME}:/bin/sh' >>/etc/passwd
         mount -t tmpfs tmpfs {TOP}; mount -t tmpfs tmpfs /tmp""",

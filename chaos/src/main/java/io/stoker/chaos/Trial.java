@@ -3,6 +3,8 @@ package io.stoker.chaos;
 import static io.stoker.chaos.Happening.Kind.*;
 
 import io.stoker.chaos.Happening.Kind;
+import io.stoker.model.ClusterFeature;
+import io.stoker.model.Command;
 import io.stoker.model.Draws;
 import io.stoker.model.FeatureLevel;
 import java.util.ArrayList;
@@ -102,7 +104,7 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
                             && draws.happens(0.04);
             happenings.add(changes ? draw(draws, Kind.HARDWARE, at, controllers, nodes) : next);
         }
-        int level = TrialLevels.firstLevel(seed);
+        int level = Trial.firstLevelOf(seed);
         if (level != FeatureLevel.NEWEST) {
             int step = STEPS / 4 + draws.below(STEPS / 2);
             happenings.set(
@@ -184,5 +186,20 @@ public record Trial(long seed, int controllers, int nodes, List<Happening> happe
             case ONE_WAY, FLAPPING -> new Happening(at, kind, host, another, millis);
             case WEATHER -> new Happening(at, kind, 0, 5 + 20 * small, millis);
         };
+    }
+
+    /// {@return the level at which the trials of a seed start}
+    public static int firstLevelOf(long seed) {
+        List<Integer> released = ClusterFeature.RELEASED_LEVELS;
+        return seed % 13 == 11
+                ? released.get((int) (seed / 13 % released.size()))
+                : FeatureLevel.NEWEST;
+    }
+
+    public static void requireReadable(Command command, int level) {
+        if (FeatureLevel.of(List.of(command)) > level) {
+            throw new Violation(
+                    "command-too-new: at feature level %d, %.300s".formatted(level, command));
+        }
     }
 }

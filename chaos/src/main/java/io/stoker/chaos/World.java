@@ -300,7 +300,7 @@ public final class World implements Replica.Listener {
     @Override
     public void applied(
             Replica replica, Watched.Entry entry, Command command, List<Effect.Publish> events) {
-        TrialLevels.requireReadable(command, Math.max(firstLevel, replica.state().featureLevel()));
+        Trial.requireReadable(command, Math.max(firstLevel, replica.state().featureLevel()));
         commands.committed(command);
         if (!events.isEmpty()) {
             commands.tookEffect();

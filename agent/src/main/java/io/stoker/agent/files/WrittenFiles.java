@@ -1,5 +1,6 @@
 package io.stoker.agent.files;
 
+import io.stoker.agent.workdir.Retention;
 import io.stoker.agent.workdir.WorkerDirectory;
 import io.stoker.protocol.files.FileRights;
 import java.io.IOException;
@@ -71,7 +72,6 @@ public final class WrittenFiles {
 
     private static boolean isInstalled(Path folder) {
         return CACHES.contains(String.valueOf(folder.getFileName()))
-                || Files.exists(folder.resolve("pyvenv.cfg"))
-                || Files.exists(folder.resolve("conda-meta"));
+                || Retention.isEnvironment(folder);
     }
 }

@@ -62,6 +62,17 @@ public record Retention(Path workers, LogSpace space) {
         }
         long bytes = kept.stream().mapToLong(Ended::bytes).sum();
         kept.sort(Comparator.comparingLong(Ended::endedAt));
+        // A `setup` may install gigabytes in each worker, which must not cost other jobs their
+        // logs.
+        for (int i = 0; i < kept.size() && bytes > space.allBytes(diskBytes); i++) {
+            Ended before = kept.get(i);
+            if (deleteEnvironments(new WorkerDirectory(before.directory()))) {
+                kept.set(
+                        i,
+                        new Ended(before.directory(), before.endedAt(), bytes(before.directory())));
+                bytes -= before.bytes() - kept.get(i).bytes();
+            }
+        }
         for (Ended oldest : kept) {
             if (bytes <= space.allBytes(diskBytes)) {
                 break;
@@ -70,6 +81,27 @@ public record Retention(Path workers, LogSpace space) {
                 bytes -= oldest.bytes();
                 deleted++;
             }
+        }
+        return deleted;
+    }
+
+    /// {@return whether a folder is a virtual environment of Python, or one of conda}
+    public static boolean isEnvironment(Path folder) {
+        return Files.exists(folder.resolve("pyvenv.cfg"))
+                || Files.exists(folder.resolve("conda-meta"));
+    }
+
+    private static boolean deleteEnvironments(WorkerDirectory worker) {
+        Path ofSetup = worker.temporary().resolve(".setup");
+        boolean deleted = Files.exists(ofSetup) && Trees.deleteIfPossible(ofSetup);
+        try (var entries =
+                Files.newDirectoryStream(
+                        worker.work(), one -> !Files.isSymbolicLink(one) && isEnvironment(one))) {
+            for (Path environment : entries) {
+                deleted |= Trees.deleteIfPossible(environment);
+            }
+        } catch (IOException noFolder) {
+            // `delete-outputs` has removed it.
         }
         return deleted;
     }

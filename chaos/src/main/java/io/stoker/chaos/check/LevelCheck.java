@@ -1,6 +1,6 @@
 package io.stoker.chaos.check;
 
-import io.stoker.chaos.TrialLevels;
+import io.stoker.chaos.Trial;
 import io.stoker.control.Effect;
 import io.stoker.control.state.ClusterState;
 import io.stoker.model.ClusterFeature;
@@ -11,7 +11,7 @@ public final class LevelCheck implements Check {
     @Override
     public void effect(long now, Effect effect, ClusterState state) {
         if (effect instanceof Effect.Propose propose && awaitsUpgrade(state)) {
-            TrialLevels.requireReadable(propose.command(), state.featureLevel());
+            Trial.requireReadable(propose.command(), state.featureLevel());
         }
     }
 

@@ -1,6 +1,6 @@
 package io.stoker.chaos.script;
 
-import io.stoker.chaos.TrialLevels;
+import io.stoker.chaos.Trial;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.Draws;
 import java.util.EnumSet;
@@ -28,7 +28,7 @@ final class Choices {
         gpus = busy ? 4 : oneOf(4, 8);
         double share = busy ? 0.15 : oneOf(0.25, 0.45, 0.65);
         Stream.of(Feature.values()).filter(_ -> chance(share)).forEach(features::add);
-        firstLevel = TrialLevels.firstLevel(seed);
+        firstLevel = Trial.firstLevelOf(seed);
         features.removeIf(feature -> !startsWith(feature.setUpNeeds));
         // Capabilities matter in the real realm only, and an experiment's pools and services are
         // simulated.

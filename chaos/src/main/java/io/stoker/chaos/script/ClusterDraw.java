@@ -49,20 +49,7 @@ final class ClusterDraw {
                         + (draw.has(Feature.NAMED_RESOURCES)
                                 ? ", resources: {efa: 3, fpga: 1}}"
                                 : "}"));
-        var values = policy(draw).iterator();
-        Stream.of("order", "place", "backfill", "preemption", "defragment", "elastic")
-                .forEach(key -> lines.add(key + ": " + values.next()));
-        add(draw.chance(0.1), "strict: true");
-        add(
-                draw.chance(0.1) && draw.startsWith(ClusterFeature.BACKFILL_DEPTHS),
-                "backfillDepth: 2");
-        add(draw.chance(0.3), "reserveAfter: " + draw.oneOf("0s", "2m", "30m"));
-        add(
-                draw.chance(0.5) && draw.startsWith(ClusterFeature.RECOVERY_STRATEGIES),
-                "recovery: " + draw.oneOf(PolicySpec.RECOVERY_MODES));
-        add(
-                draw.chance(0.4) && draw.startsWith(ClusterFeature.HEALTH_MODES),
-                "health: " + draw.oneOf("act", "act", "record"));
+        policies();
         add(draw.chance(0.5), "startup: " + draw.oneOf("1s", "4s"));
         add(draw.chance(0.5), "stop: " + draw.oneOf("2s", "15s"));
         add(draw.chance(0.5), "commitDelay: " + draw.oneOf("3ms", "40ms"));
@@ -101,6 +88,23 @@ final class ClusterDraw {
         draw.queues().forEach(this::queue);
         reservations();
         return lines;
+    }
+
+    private void policies() {
+        var values = policy(draw).iterator();
+        Stream.of("order", "place", "backfill", "preemption", "defragment", "elastic")
+                .forEach(key -> lines.add(key + ": " + values.next()));
+        add(draw.chance(0.1), "strict: true");
+        add(
+                draw.chance(0.1) && draw.startsWith(ClusterFeature.BACKFILL_DEPTHS),
+                "backfillDepth: 2");
+        add(draw.chance(0.3), "reserveAfter: " + draw.oneOf("0s", "2m", "30m"));
+        add(
+                draw.chance(0.5) && draw.startsWith(ClusterFeature.RECOVERY_STRATEGIES),
+                "recovery: " + draw.oneOf(PolicySpec.RECOVERY_MODES));
+        add(
+                draw.chance(0.4) && draw.startsWith(ClusterFeature.HEALTH_MODES),
+                "health: " + draw.oneOf("act", "act", "record"));
     }
 
     private void queue(String name) {

@@ -3,8 +3,12 @@ package io.stoker.server.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.stoker.model.ChangeSettings;
 import io.stoker.model.Command;
+import io.stoker.model.CronRule;
 import io.stoker.model.FeatureLevel;
+import io.stoker.model.ScheduleSpec;
+import io.stoker.model.User;
 import io.stoker.model.UserCommand;
 import io.stoker.server.TestWaits;
 import io.stoker.server.http.TestCluster;
@@ -14,9 +18,13 @@ import io.stoker.server.view.Views;
 import io.stoker.testing.Slow;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,5 +105,58 @@ class UserGroupsTest {
         return Stream.of("root", "daemon")
                 .filter(user -> views.admission("default").hasMember(user, views::user))
                 .toList();
+    }
+
+    @Test
+    void ofTooManyGroupsThoseOfQueuesAreKept() {
+        try (var c = new SharedCluster()) {
+            c.given(at -> members(at, "@zoo"));
+            List<String> many = new ArrayList<>(List.of("a".repeat(128), "a".repeat(127)));
+            IntStream.range(0, User.MAX_GROUPS).forEach(number -> many.add("g" + number));
+            many.add("zoo");
+            var groups = new UserGroups(c.cluster.controller());
+
+            assertThat(groups.store("bob", true, many)).isTrue();
+            assertThat(groups.store("bob", true, many)).isTrue();
+
+            assertThat(c.all.queuesOf("bob")).containsExactly("lab");
+            assertThat(c.all.user("bob").toString())
+                    .contains("a".repeat(127))
+                    .doesNotContain("a".repeat(128));
+        }
+    }
+
+    @Test
+    void aSubmissionAndANewGroupReadUnixGroups() {
+        try (var c = new SharedCluster()) {
+            var groups = new UserGroups(c.cluster.controller());
+            c.given(at -> members(at, "@root\n@daemon\ndaemon"));
+            c.given(at ->
+                    new Command.PutSchedule(
+                            at,
+                            new ScheduleSpec(
+                                    "nightly",
+                                    CronRule.utc("@daily"),
+                                    ScheduleSpec.Overlap.SKIP,
+                                    true,
+                                    SharedCluster.JOB.withUser("daemon")),
+                            at + 86_400_000,
+                            "daemon"));
+            User before = c.all.user("daemon");
+
+            groups.refreshFor(
+                    new Command.SubmitJob(0, SharedCluster.JOB.withUser("root"), Optional.empty()));
+            groups.refreshFor(members(0, "ada"));
+            assertThat(c.all.queuesOf("root")).containsExactly("lab");
+            assertThat(c.all.user("daemon")).isEqualTo(before);
+
+            groups.refreshFor(members(0, "@daemon"));
+            assertThat(c.all.user("daemon")).isNotEqualTo(before);
+        }
+    }
+
+    private static Command members(long at, String lines) {
+        return new ChangeSettings(
+                at, ChangeSettings.Kind.QUEUE, "lab", Map.of("admission.members", lines), "root");
     }
 }

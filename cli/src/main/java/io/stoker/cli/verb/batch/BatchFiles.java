@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /// Sends a batch's files to a node that may not share them, and fetches the results.
 record BatchFiles(Path input, Path output, StokerClient client, Session session) {
@@ -102,11 +101,14 @@ record BatchFiles(Path input, Path output, StokerClient client, Session session)
         }
     }
 
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> all = Files.walk(folder)) {
-            for (Path one : all.toList().reversed()) {
-                Files.delete(one);
+    private static void delete(Path path) throws IOException {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            try (var entries = Files.newDirectoryStream(path)) {
+                for (Path entry : entries) {
+                    delete(entry);
+                }
             }
         }
+        Files.delete(path);
     }
 }
