@@ -82,7 +82,7 @@ run: |
   conda activate "$STOKER_SETUP_DIR/env"
   python3 train.py
 """
-    project("conda", "environment.yml", "channels: [/opt/mirror, nodefaults]\ndependencies: [dep=VERSION]\n", job)
+    project("conda", "environment.yml", "channels: [/opt/mirror]\ndependencies: [dep=VERSION]\n", job)
 
 
 def notebook() -> None:

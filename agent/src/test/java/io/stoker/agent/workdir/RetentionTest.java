@@ -56,4 +56,16 @@ class RetentionTest {
 
         assertThat(left()).containsExactly("b", "c");
     }
+
+    @Test
+    void environmentsGoBeforeResults() throws IOException {
+        Path environment = Files.createDirectories(workers.resolve("1.1.0/work/.venv"));
+        Files.write(environment.resolve("pyvenv.cfg"), new byte[3_000_000]);
+        Path model = Files.writeString(environment.resolveSibling("model"), "kept");
+
+        new Retention(workers, new LogSpace(1 << 20, 14 * DAY, 2_250_000)).prune(0, _ -> false);
+
+        assertThat(environment).doesNotExist();
+        assertThat(model).exists();
+    }
 }

@@ -6,6 +6,7 @@ import io.stoker.cli.verb.files.CpVerb;
 import io.stoker.cli.verb.files.LocalFiles;
 import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
+import io.stoker.model.edge.FileTree;
 import io.stoker.spec.json.Json;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -69,7 +70,7 @@ record BatchFiles(Path input, Path output, StokerClient client, Session session)
                             + failed.getMessage());
             return Optional.empty();
         } finally {
-            delete(folder);
+            FileTree.delete(folder);
         }
     }
 
@@ -97,18 +98,7 @@ record BatchFiles(Path input, Path output, StokerClient client, Session session)
                             .formatted(failed.getMessage(), job));
             return Files.size(output) != bytesBefore;
         } finally {
-            delete(folder);
+            FileTree.delete(folder);
         }
-    }
-
-    private static void delete(Path path) throws IOException {
-        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            try (var entries = Files.newDirectoryStream(path)) {
-                for (Path entry : entries) {
-                    delete(entry);
-                }
-            }
-        }
-        Files.delete(path);
     }
 }
