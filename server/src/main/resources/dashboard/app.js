@@ -6,8 +6,9 @@ import { router } from './core/router.js';
 import { live, subscribe } from './core/live.js';
 import { smallFleet } from './core/fleet.js';
 import { isOrdinary } from './core/roles.js';
-import { begin, session } from './core/session.js';
+import { begin, dismissWarning, session } from './core/session.js';
 import { screenNamed } from './screens.js';
+import { warningMark } from './parts/marks.js';
 import './parts/side-nav.js';
 import './parts/top-bar.js';
 import './parts/cli-footer.js';
@@ -79,7 +80,9 @@ class App extends Part {
       <div class="column">
         <top-bar></top-bar>
         ${this.banner()}
-        <main id="main" tabindex="-1">${this.body(known, screen, argument)}</main>
+        <main id="main" tabindex="-1">
+          ${warningMark(session.warning && html`Signed in with a warning: ${session.warning} <button class="small" @click=${dismissWarning}>Dismiss</button>`)}
+          ${this.body(known, screen, argument)}</main>
         ${cli ? html`<cli-footer .command=${cli}></cli-footer>` : ''}
       </div>
       <dialog-host></dialog-host>

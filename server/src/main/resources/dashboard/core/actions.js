@@ -17,7 +17,7 @@ export async function onJobs(verb, jobs) {
     const agreed = await confirm({
       title: verb === 'cancel' ? `Cancel ${what.toLowerCase()}?` : `Put ${what.toLowerCase()} back into the queue?`,
       text: verb === 'cancel'
-        ? `${running ? 'Running workers are asked to stop, then killed after their grace time. ' : ''}A cancelled job stays cancelled.`
+        ? `${running ? 'Running workers are asked to stop, then killed after their grace time. ' : ''}A cancelled job is not retried.`
         : 'Running workers are stopped; the job starts again from its last checkpoint, or from the beginning.',
       yes: verb === 'cancel' ? 'Cancel the job' : 'Requeue',
     });

@@ -33,7 +33,7 @@ export const isRedirected = () => new URLSearchParams(location.search).has('stat
 
 /**
  * Exchanges the code in the address for a token, and returns to the screen at which the sign-in began.
- * @returns {Promise<string>}
+ * @returns {Promise<{token: string, warning?: ?string}>}
  */
 export async function redeem() {
   const answer = new URLSearchParams(location.search);
@@ -47,5 +47,5 @@ export async function redeem() {
     const detail = expected ? `The issuer answered: ${answer.get('error_description') ?? answer.get('error')}` : 'It did not begin in this tab. Sign in again.';
     throw new Problem(401, { title: 'The sign-in was refused', detail });
   }
-  return (await post('/api/v1/oidc/tokens', { code, verifier, redirectUri: redirectUri() })).token;
+  return await post('/api/v1/oidc/tokens', { code, verifier, redirectUri: redirectUri() });
 }

@@ -33,7 +33,7 @@ export async function begin() {
     location.replace('#/');
     await signIn({ code });
   } else if (isRedirected()) {
-    await redeem().then((token) => signIn({ token }), (problem) => set({ needed: true, problem }));
+    await redeem().then(({ token, warning }) => signIn({ token }, warning), (problem) => set({ needed: true, problem }));
   } else {
     await look();
   }
@@ -49,16 +49,19 @@ async function look() {
 }
 
 // `by` is {code} from a link or {token}.
-export async function signIn(by) {
+export async function signIn(by, warning) {
   try {
     const { csrf } = await call('POST', '/api/v1/sessions', by);
     localStorage.setItem(KEY, csrf);
+    session.warning = warning;
     leave();
     await look();
   } catch (problem) {
     set({ needed: true, problem });
   }
 }
+
+export const dismissWarning = () => set({ warning: undefined });
 
 export async function signOut() {
   await call('DELETE', '/api/v1/sessions');

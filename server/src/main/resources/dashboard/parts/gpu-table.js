@@ -6,7 +6,7 @@ import { percent, mib, trim, watts } from '../core/format.js';
 import { realmMark } from './marks.js';
 
 export function gpuTable(gpus, withNode = false) {
-  return html`<div class="table-wrap"><table><thead><tr>${withNode ? html`<th>Node</th>` : ''}<th class="num">GPU</th><th>Type</th><th>State</th>
+  return html`<div class="table-wrap" tabindex="0"><table><thead><tr>${withNode ? html`<th>Node</th>` : ''}<th class="num">GPU</th><th>Type</th><th>State</th>
     <th class="num">Held</th><th class="num">Load</th><th class="num">Memory</th><th class="num">Temp</th><th class="num">Power</th><th class="num">Xid</th><th>Job</th><th></th></tr></thead>
     <tbody>${gpus.map((g) => gpuRow(g, withNode))}</tbody></table></div>`;
 }

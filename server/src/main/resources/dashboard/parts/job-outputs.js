@@ -37,14 +37,14 @@ class JobOutputs extends JobPanel {
         ${ranks.size > 1 ? html`<select aria-label="Node" @change=${(/** @type {{target: HTMLSelectElement}} */ event) => this.open([], event.target.value)}>
           ${[...ranks].map(([node, rank]) => html`<option value=${rank}>${node}</option>`)}</select>` : nothing}
         ${value?.items.length && !value.more ? html`<a class="quiet-link" download href=${this.address('download', this.path)}>Download as ZIP</a>` : nothing}</header>
-      <div class="body capped">${problem ? problemMark(problem) : this.files(value?.items)}</div>
+      <div class="body capped" tabindex="0">${problem ? problemMark(problem) : this.files(value?.items)}</div>
       ${value?.more ? html`<p class="pager hint muted">The first ${count(value.items.length)}. <code>stoker cp</code> copies all.</p>` : nothing}</section>`;
   }
 
   /** @param {Entry[]} [entries] */
   files(entries) {
     if (!entries) return html`<p class="muted">Loading…</p>`;
-    if (!entries.length) return html`<p class="hint muted">No files. A job keeps results by writing them to <code>$STOKER_OUTPUT_DIR</code>.</p>`;
+    if (!entries.length) return html`<p class="hint muted">No files. What a job writes to <code>$STOKER_OUTPUT_DIR</code> or into its own directory appears here; files in a shared <code>workdir</code> do not.</p>`;
     return table([
       ['Name', (one) => this.name(one)],
       ['Size', (one) => (one.type === 'file' ? bytes(one.bytes) : '–'), 'num'],

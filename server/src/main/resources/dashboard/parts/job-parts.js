@@ -26,7 +26,7 @@ export function replacementsPanel(attempts = []) {
   const sum = (name) => attempts.reduce((all, a) => all + (a.replacements?.[name] ?? 0), 0);
   return html`<section class="panel"><header><h2>Replacements</h2><span class="grow"></span>
     <span>${sum('count')} · ${trim(sum('lostGpuSeconds'))} GPU-s lost · waited ${duration(sum('waitedSeconds'))}</span></header>
-    <div class="body flush"><div class="table-wrap capped"><table>
+    <div class="body flush"><div class="table-wrap capped" tabindex="0"><table>
       <thead><tr><th>Began</th><th class="num">Rank</th><th>Nodes</th><th>State</th><th class="num">Took</th><th class="num">Lost GPU-s</th><th>Cause</th></tr></thead>
       <tbody>${rows.map((r) => html`<tr><td>${clockMark(time(r.requestedAt))}</td><td class="num">${r.rank}</td>
         <td class="mono">${r.node}${r.successorNode ? ` → ${r.successorNode}` : ''}</td><td>${r.state}</td>

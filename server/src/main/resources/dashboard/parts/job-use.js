@@ -1,23 +1,31 @@
 import { get } from '../core/api.js';
-import { Fresh, html } from '../core/part.js';
+import { Fresh, html, nothing } from '../core/part.js';
 import { JobPanel } from './job-panel.js';
 import { problemMark } from './marks.js';
 import './line-chart.js';
 
-/** The CPU and memory of all of a job's workers over time. */
+/** @typedef {'cores' | 'memoryMib' | 'gpuUtilizationRatio' | 'gpuMemoryMib'} Measure */
+
+/** The GPU use, CPU and memory of all of a job's workers over time. */
 class JobUse extends JobPanel {
   use = new Fresh(this, (/** @type {AbortSignal} */ signal) => get(this.url('resource-use'), signal), 2_000);
 
   render() {
-    /** @type {{at: string, cores: number, memoryMib: number}[]} */
+    /** @type {({at: string} & Record<Measure, ?number>)[]} */
     const samples = this.use.value?.items ?? [];
-    const [unit, mibEach] = samples.some((one) => one.memoryMib >= 1024) ? ['GiB', 1024] : ['MiB', 1];
-    /** @type {(name: 'cores' | 'memoryMib', label: string, colour: string, divisor: number) => unknown} */
-    const chart = (name, label, colour, divisor) => html`<line-chart whole label=${label} .stamp=${samples} .series=${[{ name, label, colour, fill: true }]}
-      .source=${() => samples.map((one) => ({ x: Date.parse(one.at), y: one[name] / divisor }))}></line-chart>`;
-    return html`<section class="panel"><header><h2>CPU and memory</h2><span class="grow"></span><span>sum of all workers</span></header>
+    /** @type {(name: Measure, label: string, colour: string, divisor?: number) => unknown} */
+    const chart = (name, label, colour, divisor = 1) => html`<line-chart whole ?ratio=${name === 'gpuUtilizationRatio'} label=${label}
+      .stamp=${samples} .series=${[{ name, label, colour, fill: true }]}
+      .source=${() => samples.filter((one) => Number.isFinite(one[name])).map((one) => ({ x: Date.parse(one.at), y: Number(one[name]) / divisor }))}></line-chart>`;
+    /** @type {(name: Measure, label: string, colour: string) => unknown} */
+    const memory = (name, label, colour) => (samples.some((one) => Number(one[name]) >= 1024)
+      ? chart(name, `${label} in GiB`, colour, 1024) : chart(name, `${label} in MiB`, colour));
+    const hasGpu = samples.some((one) => Number.isFinite(one.gpuUtilizationRatio));
+    return html`<section class="panel"><header><h2>${hasGpu ? 'GPU, CPU' : 'CPU'} and memory</h2><span class="grow"></span><span>all workers</span></header>
       <div class="body">${problemMark(this.use.problem)}${samples.length > 1
-        ? html`<div class="curves">${chart('cores', 'CPU cores', 'curve-a', 1)}${chart('memoryMib', `Memory in ${unit}`, 'curve-d', mibEach)}</div>`
+        ? html`<div class="curves">
+          ${hasGpu ? [chart('gpuUtilizationRatio', 'Mean GPU utilization', 'curve-b'), memory('gpuMemoryMib', 'Peak memory per GPU', 'curve-c')] : nothing}
+          ${chart('cores', 'CPU cores', 'curve-a')}${memory('memoryMib', 'Memory', 'curve-d')}</div>`
         : html`<p class="muted">No samples. They begin after a few seconds of running.</p>`}</div></section>`;
   }
 }

@@ -14,7 +14,7 @@ import { problemMark } from './marks.js';
  * @param {Column<T>[]} columns
  * @param {T[]} rows
  */
-export const table = (columns, rows) => html`<div class="table-wrap"><table class="list">
+export const table = (columns, rows) => html`<div class="table-wrap" tabindex="0"><table class="list">
   <thead><tr>${columns.map(([label, , style]) => html`<th class=${style === 'num' ? style : nothing}>${label}</th>`)}</tr></thead>
   <tbody>${rows.map((row) => html`<tr>${columns.map(([label, cell, style]) => html`<td class=${style ?? nothing}
     data-label=${label || nothing}>${cell(row)}</td>`)}</tr>`)}</tbody></table></div>`;

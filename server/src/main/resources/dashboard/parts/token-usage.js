@@ -46,7 +46,7 @@ class TokenUsage extends Part {
         <div><dt>Prompt</dt><dd>${count(total.promptTokens)}</dd></div><div><dt>Completion</dt><dd>${count(total.completionTokens)}</dd></div>
         <div><dt>GPU-hours per million</dt><dd>${total.gpuHoursPerMillionTokens === null ? 'unknown' : trim(total.gpuHoursPerMillionTokens, 3)}</dd></div>
         <div><dt>Cost per million</dt><dd>${dollars(total.dollarsPerMillionTokens)}</dd></div></dl></div>
-      <div class="table-wrap capped"><table><thead><tr><th>User</th><th>Key</th><th>Model</th><th class="num">Requests</th><th class="num">Estimated</th>
+      <div class="table-wrap capped" tabindex="0"><table><thead><tr><th>User</th><th>Key</th><th>Model</th><th class="num">Requests</th><th class="num">Estimated</th>
         <th class="num">Prompt</th><th class="num">Completion</th><th class="num">Cost</th></tr></thead>
         <tbody>${rows.map((one) => html`<tr><td>${one.user || '–'}</td><td class="mono">${one.key || '–'}</td><td>${one.model}</td>
           <td class="num">${count(one.requests)}</td><td class="num">${count(one.estimatedRequests)}</td><td class="num">${count(one.promptTokens)}</td>

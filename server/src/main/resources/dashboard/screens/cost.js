@@ -1,6 +1,7 @@
 import { html, nothing } from 'lit';
 import { get, query } from '../core/api.js';
 import { count, dollars, now, percent, trim } from '../core/format.js';
+import { goodputOf } from '../core/history.js';
 import { live } from '../core/live.js';
 import { Fresh, Part, Watch } from '../core/part.js';
 import { router } from '../core/router.js';
@@ -68,10 +69,19 @@ function periods(step) {
 }
 
 /** @type {(label: string, value: string, note: string) => unknown} */
-const tile = (label, value, note) => html`<div class="tile"><dt>${label}</dt><dd data-stat=${label.toLowerCase()}>${value}</dd><small>${note}</small></div>`;
+const tile = (label, value, note) => html`<div class="tile"><dt>${label}</dt><dd data-stat=${label.toLowerCase()}>${value}</dd><dd><small>${note}</small></dd></div>`;
 
 /** @param {number} value */
 const amount = (value) => count(Number(trim(value, value < 10 ? 2 : 0)));
+
+/** Waste and goodput are shares of different totals, so they do not add up to 100%. */
+function wasteNote() {
+  const { cluster } = /** @type {{cluster?: Cluster}} */ (live);
+  const goodput = cluster ? goodputOf(cluster) : null;
+  return html`<p class="muted" data-waste>Waste is start-up, lost work and stopping. It is counted when a worker ends, so running jobs add cost but no waste yet, even on idle GPUs.
+    ${goodput === null ? nothing : html`Of ended attempts alone, since the cluster began, ${percent(1 - goodput)} was wasted:
+      the <a class="quiet-link" href="#/overview">Overview</a> shows that as a goodput of ${percent(goodput)}.`}</p>`;
+}
 
 /** What GPU time cost, by queue, user or GPU type and over time. */
 class CostScreen extends Part {
@@ -126,14 +136,14 @@ class CostScreen extends Part {
       ${gaps.map((gap) => warningMark(`The history has a gap ${gap.from ? `from ${new Date(gap.from).toLocaleString()} ` : ''}until ${new Date(gap.until).toLocaleString()}.`))}
       <dl class="headline cost">${tile('Now', perSecond === null ? 'unknown' : `${dollars(perSecond * 3600)}/h`, perSecond === null ? 'no price' : `${dollars(perSecond)} a second`)}
         ${tile('Cost', dollars(total.costDollars), `${amount(total.gpuHours)} GPU-hours`)}
-        ${tile('Wasted', dollars(total.wastedDollars), `${percent(total.wastedRatio, 1)} of GPU time`)}
+        ${tile('Wasted', dollars(total.wastedDollars), `${percent(total.wastedRatio, 1)} of all GPU time in this range`)}
         ${tile('Energy', `${amount(total.energyKwh)} kWh`, total.carbonKg === null ? 'estimated' : `${amount(total.carbonKg)} kg CO₂, estimated`)}</dl>
-      <div class="stack"><section class="panel"><header><h2>Billing heat map</h2><span class="grow"></span>
+      <div class="stack">${wasteNote()}<section class="panel"><header><h2>Billing heat map</h2><span class="grow"></span>
           ${items.length > MAX_MAP_ROWS ? `top ${MAX_MAP_ROWS} of ${count(items.length)}` : nothing}</header>
         <div class="body">${items.length
           ? billingMap(items.slice(0, MAX_MAP_ROWS).map(groupName), marked, new Map(cells.items.map((item) => [`${periodKey(item)} ${groupName(item)}`, item])))
           : empty('No usage in this range', '')}</div></section>
-      <div class="halves"><section class="panel"><div class="table-wrap">${this.table(items)}</div></section>${this.priceList()}</div></div>`;
+      <div class="halves"><section class="panel"><div class="table-wrap" tabindex="0">${this.table(items)}</div></section>${this.priceList()}</div></div>`;
   }
 
   /** @param {Item[]} items */

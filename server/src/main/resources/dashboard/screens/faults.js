@@ -51,10 +51,10 @@ class FaultsScreen extends Part {
           <div class="body"><fault-form></fault-form></div></section>` : ''}
         <div class="halves">
           <section class="panel"><header><h2>Faults</h2><span class="grow"></span><span>${count(faults.length)}</span></header>
-            <div class="body flush">${faults.length ? html`<div class="table-wrap capped tall">${this.table(faults.slice(0, MOST_ROWS))}</div>`
+            <div class="body flush">${faults.length ? html`<div class="table-wrap capped tall" tabindex="0">${this.table(faults.slice(0, MOST_ROWS))}</div>`
               : empty('No faults yet', 'Failures of nodes, GPUs and networks appear here.')}</div></section>
           <section class="panel"><header><h2>What followed</h2></header>
-            <div class="body capped tall"><event-list .events=${live.events.filter(followed)} most="100"></event-list></div></section>
+            <div class="body capped tall" tabindex="0"><event-list .events=${live.events.filter(followed)} most="100"></event-list></div></section>
         </div></div>`;
   }
 

@@ -14,6 +14,7 @@ import { priorityName } from '../core/admission.js';
 import { keyed } from 'lit/directives/keyed.js';
 import '../parts/job-console.js';
 import '../parts/job-outputs.js';
+import '../parts/job-tasks.js';
 import '../parts/job-update.js';
 import '../parts/job-use.js';
 import '../parts/log-view.js';
@@ -66,6 +67,7 @@ class JobScreen extends Part {
     const ran = job.spec.realm === 'real' && status.attempts?.length > 0;
     // Keyed, so that no part keeps the state of the job before.
     return keyed(job.metadata.id, html`${this.head(job)}
+      ${status.tasks ? html`<job-tasks .job=${job}></job-tasks>` : ''}
       <div class="job">
         <div class="stack">
           ${this.summary(job)}
@@ -74,9 +76,9 @@ class JobScreen extends Part {
           ${status.progress ? html`<section class="panel"><header><h2>Progress</h2></header><div class="body">
             <job-curves .jobId=${job.metadata.id} .progress=${status.progress}></job-curves></div></section>` : ''}
           ${status.attempts?.length ? html`<section class="panel"><header><h2>Attempts</h2><span class="grow"></span><span>${status.requeues ? plural(status.requeues, 'requeue') : ''}</span></header>
-            <div class="body">${timeline(job)}</div><div class="table-wrap">${attemptsTable(status.attempts)}</div></section>` : ''}
+            <div class="body">${timeline(job)}</div><div class="table-wrap" tabindex="0">${attemptsTable(status.attempts)}</div></section>` : ''}
           ${workers.length ? html`<section class="panel"><header><h2>Workers</h2><span class="grow"></span><span>${workers.length}</span></header>
-            <div class="body flush"><div class="table-wrap capped">${workersTable(workers)}</div></div></section>` : ''}
+            <div class="body flush"><div class="table-wrap capped" tabindex="0">${workersTable(workers)}</div></div></section>` : ''}
         </div>
         <div class="stack">
           ${this.whyPanel(job)}
@@ -84,7 +86,7 @@ class JobScreen extends Part {
           <section class="panel"><header><h2>Log</h2></header><div class="body">${this.log(job, ran)}</div></section>
           ${ran && status.state === 'RUNNING' && mayReadFiles(job.spec) ? html`<job-console .job=${job}></job-console>` : ''}
           ${ran && mayReadFiles(job.spec) ? html`<job-outputs .job=${job}></job-outputs>` : ''}
-          <section class="panel"><header><h2>Events</h2></header><div class="body capped"><event-list .events=${this.past.value} most="200"></event-list></div></section>
+          <section class="panel"><header><h2>Events</h2></header><div class="body capped" tabindex="0"><event-list .events=${this.past.value} most="200"></event-list></div></section>
         </div>
       </div>`);
   }
@@ -107,7 +109,8 @@ class JobScreen extends Part {
       <span class="grow"></span>
       ${status.state === 'PENDING' ? (status.heldBy ? button('release', 'Release') : button('hold', 'Hold')) : ''}
       ${status.state === 'RUNNING' || status.state === 'SCHEDULED' ? button('requeue', 'Requeue') : ''}
-      ${isLive(status.state) ? button('cancel', 'Cancel', true) : button('requeue', status.tasks ? 'Run failed tasks again' : 'Run again')}</div>`;
+      ${isLive(status.state) ? button('cancel', 'Cancel', true) : ''}
+      ${canRunAgain(job) ? button('requeue', status.tasks ? 'Run failed tasks again' : 'Run again') : ''}</div>`;
   }
 
   summary(job) {
@@ -161,6 +164,11 @@ class JobScreen extends Part {
   }
 }
 customElements.define('job-screen', JobScreen);
+
+function canRunAgain({ metadata, spec, status: { state, tasks } }) {
+  const managed = 'stoker.io/service' in metadata.labels || spec.workload.executor === 'pods';
+  return !isLive(state) && state !== 'REJECTED' && !managed && (!tasks || tasks.succeeded < tasks.count);
+}
 
 // Under another host name than the dashboard, so that the job's program does not get its cookie.
 function forward(id, port, local) {

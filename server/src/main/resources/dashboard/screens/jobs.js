@@ -121,7 +121,7 @@ class JobsScreen extends Part {
       </div>
       ${problemMark(this.page.problem)}
       ${warningMark(this.page.value?.metadata.warning)}
-      <section class="panel">${this.bulk()}<div class="table-wrap">${this.table(filters)}</div>${this.pager()}</section>`;
+      <section class="panel">${this.bulk()}<div class="table-wrap" tabindex="0">${this.table(filters)}</div>${this.pager()}</section>`;
   }
 
   bulk() {

@@ -46,7 +46,7 @@ class NodesScreen extends Part {
         <span class="grow"></span>
         <input type="search" placeholder="Name or rack" aria-label="Filter nodes" .value=${filters.q ?? ''} @input=${(e) => this.seek(e.target.value)}>
         ${realmFilter(filters.realm)}</div>
-      <section class="panel">${nodes.length ? html`<div class="table-wrap">${this.table(nodes.slice(0, MOST_LISTED), filters.open)}</div>
+      <section class="panel">${nodes.length ? html`<div class="table-wrap" tabindex="0">${this.table(nodes.slice(0, MOST_LISTED), filters.open)}</div>
         <div class="pager muted">${count(Math.min(nodes.length, MOST_LISTED))} of ${count(this.total(nodes))}${this.total(nodes) > MOST_LISTED ? ': narrow the filter to see others' : ''}</div>`
         : this.nothing(known)}</section>
       ${live.cluster?.controllers?.length ? html`<section class="panel note"><header><h2>Controllers</h2></header>${table(CONTROLLERS, live.cluster.controllers)}</section>` : ''}`;

@@ -72,7 +72,7 @@ class OverviewScreen extends Part {
       ${tile('Running', count(c.jobs.running), `${rate(c.rates.startedPerMinute)} starts/min`, 'running', 'a', link('jobs', '', { state: 'RUNNING' }))}
       ${tile('Pending', count(c.jobs.pending), c.jobs.held ? `${c.jobs.held} held` : 'in all queues', 'pending', 'c', link('jobs', '', { state: 'PENDING' }))}
       ${tile('Oldest wait', c.jobs.pending ? duration(oldest) : 'none', `p90 start ${duration(c.waitSeconds.p90)}`)}
-      ${tile('Goodput', percent(goodput), 'useful ÷ held', 'goodput', 'b')}
+      ${tile('Goodput', percent(goodput), 'of ended attempts', 'goodput', 'b')}
       ${tile('Power', watts(c.telemetry?.powerWatts), c.telemetry?.powerWatts == null ? 'no sensor' : madeUp || 'measured', 'power', 'd')}
     </dl>`;
   }
@@ -104,8 +104,8 @@ function kinds(c) {
 }
 
 function tile(label, value, note, series, tone, href) {
-  const body = html`<dt>${label}</dt><dd data-stat=${label.toLowerCase()}>${value}</dd><small title=${note}>${note}</small>
-    ${series ? spark(recent(series), `${label}, recent values`) : ''}`;
-  return html`<div class="tile" data-tint=${tone ?? 'none'}>${href ? html`<a href=${href}>${body}</a>` : body}</div>`;
+  return html`<div class="tile" data-tint=${tone ?? 'none'}><dt>${href ? html`<a href=${href}>${label}</a>` : label}</dt>
+    <dd data-stat=${label.toLowerCase()}>${value}</dd>
+    <dd><small title=${note}>${note}</small>${series ? spark(recent(series), `${label}, recent values`) : ''}</dd></div>`;
 }
 customElements.define('overview-screen', OverviewScreen);

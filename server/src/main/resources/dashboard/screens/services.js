@@ -66,7 +66,7 @@ class ServicesScreen extends Part {
     return html`<div class="screen-head"><h1>Services</h1></div>
       ${problemMark(this.services.problem)}
       <div class="stack">
-        <section class="panel">${services?.length ? html`<div class="table-wrap capped">${this.table(services)}</div>` : none}</section>
+        <section class="panel">${services?.length ? html`<div class="table-wrap capped" tabindex="0">${this.table(services)}</div>` : none}</section>
         ${open ? this.details(open) : nothing}</div>`;
   }
 
@@ -91,6 +91,7 @@ class ServicesScreen extends Part {
         <div class="body"><dl class="facts">
           <div class="whole"><dt>${gateway ? 'URL' : 'Path'}</dt><dd class="mono">${gateway}/s/${metadata.name}/</dd></div>
           ${gateway ? html`<div class="whole"><dt>OpenAI base URL</dt><dd class="mono">${gateway}/v1</dd></div>` : nothing}
+          ${this.gateways.value && !gateway ? html`<div class="whole"><dt>URL</dt><dd>none, because no gateway runs; set <code>gateway: on</code> on a controller</dd></div>` : nothing}
           <div><dt>Models</dt><dd>${status.models.join(', ')}</dd></div>
           <div><dt>Balance</dt><dd>${spec.route.balance}</dd></div><div><dt>User</dt><dd>${status.owner}</dd></div>
           <div><dt>Cold start</dt><dd>${duration(status.startSeconds)}</dd></div>
@@ -111,7 +112,7 @@ class ServicesScreen extends Part {
 
   /** @param {Replica[]} replicas */
   replicas(replicas) {
-    return html`<div class="table-wrap capped"><table><thead><tr><th>Job</th><th>Phase</th><th>Since</th><th class="num">Revision</th><th>Node</th><th>Address</th><th>Message</th></tr></thead>
+    return html`<div class="table-wrap capped" tabindex="0"><table><thead><tr><th>Job</th><th>Phase</th><th>Since</th><th class="num">Revision</th><th>Node</th><th>Address</th><th>Message</th></tr></thead>
       <tbody>${replicas.map((one) => html`<tr data-replica=${one.job}><td><a href=${link('job', String(one.job))}>${one.job}</a></td>
         <td>${stateMark(one.phase)}</td><td>${agoMark(Date.parse(one.since))}</td><td class="num">${one.revision}</td>
         <td class="mono">${one.node ?? '–'}</td><td class="mono">${one.address ?? '–'}</td><td class="clip muted" title=${one.message}>${one.message}</td></tr>`)}</tbody></table></div>`;
@@ -119,7 +120,7 @@ class ServicesScreen extends Part {
 
   /** @param {Decision[]} decisions */
   decisions(decisions) {
-    return html`<div class="table-wrap"><table><thead><tr><th>Time</th><th>Replicas</th><th>Trigger</th><th>Reason</th></tr></thead>
+    return html`<div class="table-wrap" tabindex="0"><table><thead><tr><th>Time</th><th>Replicas</th><th>Trigger</th><th>Reason</th></tr></thead>
       <tbody>${decisions.map((one) => html`<tr><td class="mono">${clockMark(Date.parse(one.at))}</td><td class="one-line">${one.from} → ${one.to}</td>
         <td><span class="badge">${one.trigger}</span></td><td>${one.reason}</td></tr>`)}</tbody></table></div>`;
   }

@@ -75,7 +75,7 @@ class WhatIfScreen extends Part {
 
   /** @param {Result} result */
   table({ change, runs, basis, cutShort, measures }) {
-    return html`<header><h2>${change}</h2></header><div class="table-wrap"><table>
+    return html`<header><h2>${change}</h2></header><div class="table-wrap" tabindex="0"><table>
       <thead><tr><th>Measure</th><th class="num">As it is</th><th class="num">Changed</th><th class="num">Difference</th></tr></thead>
       <tbody>${measures.map((one) => html`<tr data-measure=${one.key}><td>${one.label}</td><td class="num">${shown(one.unit, one.asItIs)}</td>
         <td class="num">${shown(one.unit, one.changed)}</td><td class="num name">${difference(one)}</td></tr>`)}</tbody></table></div>

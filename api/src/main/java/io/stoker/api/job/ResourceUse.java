@@ -5,10 +5,18 @@ import io.stoker.api.schema.Timestamp;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-@Doc("The CPU and memory of all of a job's workers over time.")
+@Doc("The GPU use, CPU and memory of all of a job's workers over time.")
 public record ResourceUse(long job, @Doc("at most 200") List<Sample> items) {
     public record Sample(
             @Timestamp @Nullable String at,
             @Doc("the mean until the next sample") double cores,
-            @Doc("the peak until the next sample") double memoryMib) {}
+            @Doc("the peak until the next sample") double memoryMib,
+            @Doc("the mean over its workers, of whole GPUs; null where none is measured")
+                    @Nullable Double gpuUtilizationRatio,
+            @Doc("the peak on one GPU") @Nullable Double gpuMemoryMib) {
+        /// A sample without a measured GPU.
+        public Sample(@Nullable String at, double cores, double memoryMib) {
+            this(at, cores, memoryMib, null, null);
+        }
+    }
 }

@@ -144,7 +144,7 @@ class DashboardBrowserIT {
 
     @Test
     @Order(3)
-    void everyScreenShowsInBothThemesWithoutComplaintOrAnotherHost() throws Exception {
+    void everyScreenIsAccessibleInBothThemesWithoutComplaintOrAnotherHost() throws Exception {
         long job =
                 demo.get("/api/v1/jobs?state=RUNNING&limit=1").at("/items/0/metadata/id").asLong(1);
         List<String> foreign = new ArrayList<>();
@@ -154,15 +154,18 @@ class DashboardBrowserIT {
                 foreign.add(request.url());
             }
         });
-        for (String screen : SCREENS) {
-            show(screen);
-            page.waitForSelector(screen + "-screen h1");
-            assertThat(page.title()).containsIgnoringCase(screen);
-            inBothThemes(screen);
-        }
-        show("job/" + job);
-        page.waitForSelector("job-screen h1");
-        inBothThemes("job");
+        show("overview");
+        var screens =
+                (Map<?, ?>)
+                        page.evaluate(
+                                "import('/ui/screens.js').then(({SCREENS}) => Object.fromEntries(SCREENS.map((one) => [one.name, one.title])))");
+        Map<String, String> arguments = Map.of("job", "/" + job, "compare", "?jobs=" + job);
+        screens.forEach((screen, title) -> {
+            show(screen + arguments.getOrDefault(screen.toString(), ""));
+            page.waitForSelector(screen + "-screen:has(h1) .panel");
+            assertThat(page.title()).contains(title.toString());
+            inBothThemes(screen.toString());
+        });
 
         assertThat(complaints).isEmpty();
         assertThat(foreign).as("requests to other hosts").isEmpty();
@@ -171,9 +174,11 @@ class DashboardBrowserIT {
     private void inBothThemes(String screen) {
         String first = theme();
         Chromium.screenshot(page, screen + "-" + theme());
+        complaints.addAll(Accessibility.faults(page));
         page.keyboard().press("t");
         page.waitForFunction("first => document.documentElement.dataset.theme !== first", first);
         Chromium.screenshot(page, screen + "-" + theme());
+        complaints.addAll(Accessibility.faults(page));
     }
 
     @Test
@@ -435,6 +440,7 @@ class DashboardBrowserIT {
     void costWithoutAPriceIsUnknownAndNotZero() throws Exception {
         show("cost");
         page.waitForSelector(".billing [data-kind=cost][title^='language']");
+        page.waitForSelector("[data-waste]:has-text('a goodput of')");
         assertThat(page.textContent("[data-stat=cost]")).matches("\\$[0-9,.]+");
         demo.send("DELETE", "/api/v1/prices/gpu:*", "");
         page.waitForSelector(".billing [data-kind=unpriced]");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.Cookie;
 import com.microsoft.playwright.options.SameSiteAttribute;
 import io.stoker.cli.config.Setting;
@@ -166,6 +167,34 @@ class SignInBrowserIT {
                 }
                 page.close();
             }
+        }
+    }
+
+    /// The test answers for the issuer; `KeycloakIT` has the whole redirect.
+    @Test
+    void aWarningOfTheSignInStaysUntilItIsDismissed() throws Exception {
+        try (ClusterProcess controller = controller(Optional.empty());
+                Chromium chromium = Chromium.start()) {
+            String reply =
+                    "{\"token\": \"%s\", \"warning\": \"<b>no groups\"}"
+                            .formatted(Files.readString(controller.token().orElseThrow()).strip());
+            Page page = chromium.browser().newPage();
+            page.route(
+                    "**/oidc/tokens",
+                    route ->
+                            route.fulfill(
+                                    new Route.FulfillOptions()
+                                            .setContentType("application/json")
+                                            .setBody(reply)));
+            page.addInitScript(
+                    "sessionStorage.setItem('stoker-oidc', JSON.stringify({state: 'a'}))");
+            page.navigate(controller.url() + "/ui/?state=a&code=b");
+            page.waitForSelector("overview-screen h1");
+
+            assertThat(page.innerText("main > .warning")).contains("<b>no groups");
+            assertThat(Accessibility.faults(page)).isEmpty();
+            page.click("text=Dismiss");
+            page.waitForSelector("main:not(:has(> .warning))");
         }
     }
 }

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ReducedMotion;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.dist.TestWaits;
 import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
+import io.stoker.protocol.net.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +55,7 @@ class TeamBrowserIT {
         Settings settings =
                 SignInBrowserIT.settings(folder)
                         .with(Setting.TLS, "on", "test")
+                        .with(Setting.GATEWAY, FreePorts.nextAddress(), "test")
                         .with(Setting.GPUS, "4", "test");
         cluster =
                 ClusterProcess.start(
@@ -68,8 +71,10 @@ class TeamBrowserIT {
     }
 
     @AfterEach
-    void noScriptFailed() {
-        assertThat(errors).isEmpty();
+    void noScriptFailedAndPagesWereAccessible() {
+        List<String> found = List.copyOf(errors);
+        errors.clear();
+        assertThat(found).isEmpty();
     }
 
     @AfterAll
@@ -95,6 +100,7 @@ class TeamBrowserIT {
         page.navigate(cluster.url() + "/#/users");
         assertThat(page.url()).startsWith("https:");
         assertThat(page.locator("sign-in input").boundingBox().width).isGreaterThan(300);
+        errors.addAll(Accessibility.faults(page));
         page.fill("sign-in input", token);
         page.click("sign-in button");
         page.waitForSelector("top-bar [data-state=live]");
@@ -112,6 +118,15 @@ class TeamBrowserIT {
                 page.evaluate(
                         "import('/ui/core/api.js').then((api) => api.call('%s', '/api/v1/%s', %s))"
                                 .formatted(method, path, body));
+    }
+
+    private void inspect(String name) {
+        Chromium.screenshot(ada, name);
+        errors.addAll(Accessibility.faults(ada));
+    }
+
+    private Object submit(String job) {
+        return ((Map<?, ?>) call(ada, "POST", "jobs", job).get("metadata")).get("id");
     }
 
     private void show(Page page, String screen) {
@@ -140,7 +155,7 @@ class TeamBrowserIT {
             show(ada, "compare?jobs=" + job);
             assertThat(ada.innerText("compare-screen tr:has-text('0.25')")).contains("7");
             ada.waitForSelector("compare-screen canvas");
-            Chromium.screenshot(ada, "compare");
+            inspect("compare");
             opensAShell(job);
             anotherUserIsRefusedAndThenDisabled(job);
         } finally {
@@ -157,7 +172,7 @@ class TeamBrowserIT {
         assertThat(ada.innerText("side-nav nav")).contains("My work").doesNotContain("Faults");
         call(ada, "POST", "jobs", "{name: 'prepare', run: 'true', gpus: 0, cpus: 0.1}");
         ada.waitForSelector("[data-ended] tr:has-text('prepare')");
-        Chromium.screenshot(ada, "my-work");
+        inspect("my-work");
         ada.click("side-nav button");
         ada.waitForSelector("side-nav :text('Faults')");
     }
@@ -172,7 +187,7 @@ class TeamBrowserIT {
             ada.keyboard().press("Enter");
         }
         ada.waitForSelector("job-console pre:has-text('<b>job=" + job + "'):has-text('sleep 600')");
-        Chromium.screenshot(ada, "shell");
+        inspect("shell");
         assertThatThrownBy(() -> call(admin, "POST", input.replace("/api/v1/", ""), "{text: 'id'}"))
                 .hasMessageContaining("an open console of this sign-in");
         ada.click("job-console :text('Close')");
@@ -291,5 +306,91 @@ class TeamBrowserIT {
         }
         show(admin, "faults");
         assertThat(admin.textContent("faults-screen:has(h1)")).doesNotContainIgnoringCase("inject");
+    }
+
+    @Test
+    void aSweepShowsItsResultsToItsUserAndRunsFailedTasksAgain(@TempDir Path shared)
+            throws IOException {
+        Path fixed = shared.resolve("fixed");
+        Object sweep =
+                submit(
+                        """
+                        {name: 'sweep', cpus: 0.1, retries: 0, matrix: {LR: ['0.125', '0.375'], TAG: ['<b>x']},
+                         run: 'stoker-notify scalar accuracy ${LR}9 --step 7; test $LR = 0.125 -o -e %s'}
+                        """
+                                .formatted(fixed));
+        show(ada, "job/" + sweep);
+        String failed = "job-tasks tr:has-text('failed'):has-text('0.3759')";
+        ada.waitForSelector(failed);
+        assertThat(ada.locator(failed + " td").allTextContents()).contains("1", "0.375", "<b>x");
+        assertThat(ada.locator("job-tasks th").allTextContents()).contains("LR", "TAG", "accuracy");
+        inspect("sweep");
+        try (Page eve = user("eve")) {
+            show(eve, "job/" + sweep);
+            assertThat(eve.innerText("job-tasks:has(td)"))
+                    .contains("failed", "only to ada")
+                    .doesNotContain("0.375", "LR", "accuracy");
+        }
+
+        Files.createFile(fixed);
+        ada.click("text=Run failed tasks again");
+        ada.waitForSelector(".screen-head :text('completed')");
+        assertThat(ada.locator(".screen-head button").count()).isZero();
+    }
+
+    @Test
+    void anEndedJobOffersItsOwnFilesAndRunsAgain() {
+        show(ada, "job/" + submit("{cpus: 0.1, run: 'mkdir runs; echo weights > runs/model.pt'}"));
+        ada.waitForSelector("button:text-is('Run again')");
+        ada.click("job-outputs button:text-is('runs/')");
+        assertThat(ada.waitForDownload(() -> ada.click("job-outputs td a")).path())
+                .hasContent("weights");
+        inspect("ended");
+
+        ada.click("button:text-is('Run again')");
+        ada.waitForSelector(".attempt-bar i:nth-of-type(2)[data-tone=good]");
+    }
+
+    @Test
+    void aServiceShowsItsUrlAndItsReplicaCannotRunAgain() {
+        call(
+                ada,
+                "POST",
+                "jobs",
+                "{kind: 'Service', name: 'chat', priority: 'normal', cpus: 0.1, run: 'sleep 300'}");
+        show(ada, "services");
+        assertThat(ada.innerText("services-screen dd:has-text('https://')")).endsWith("/s/chat/");
+        inspect("service");
+
+        ada.click("services-screen a[href^='#/job/']");
+        call(ada, "DELETE", "services/chat", "undefined");
+        ada.waitForSelector(".screen-head :text('cancelled')");
+        assertThat(ada.locator(".screen-head button").count()).isZero();
+    }
+
+    /// The node's GPUs are virtual and have no sensors, so the test supplies the samples.
+    @Test
+    void aJobChartsItsMeasuredGpus() {
+        String samples =
+                """
+                {"items": [
+                  {"at": "2026-01-01T10:00:00Z", "cores": 1, "memoryMib": 90, "gpuUtilizationRatio": 0.25, "gpuMemoryMib": 512},
+                  {"at": "2026-01-01T10:05:00Z", "cores": 2, "memoryMib": 99, "gpuUtilizationRatio": 0.75, "gpuMemoryMib": 2048}]}
+                """;
+        Object job = submit("{cpus: 0.1, run: 'true'}");
+        ada.route(
+                "**/jobs/%s/resource-use".formatted(job),
+                route ->
+                        route.fulfill(
+                                new Route.FulfillOptions()
+                                        .setContentType("application/json")
+                                        .setBody(samples)));
+        show(ada, "job/" + job);
+
+        assertThat(ada.innerText("[data-value=gpuUtilizationRatio]:has-text('%')"))
+                .isEqualTo("75%");
+        ada.waitForSelector("[data-value=gpuMemoryMib]:text-is('2')");
+        inspect("gpu");
+        ada.unrouteAll();
     }
 }

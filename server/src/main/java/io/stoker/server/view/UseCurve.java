@@ -2,19 +2,35 @@ package io.stoker.server.view;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// A job's CPU and memory over its whole run. When it is full, neighbouring points are merged,
-/// keeping the mean of CPU and the peak of memory.
+/// A job's resource use over its whole run. When it is full, neighbouring points are merged,
+/// keeping the mean of utilization and the peak of memory.
 public final class UseCurve {
     static final int MAX_POINTS = 200;
 
     /// The sum over a job's workers, from `at` until the next point.
-    public record Point(long at, float cores, float memoryMib) {
+    ///
+    /// @param gpu null where no GPU was measured
+    public record Point(long at, float cores, float memoryMib, @Nullable Gpu gpu) {
         private Point merged(Point next, int weight) {
             return new Point(
                     at,
-                    (cores * weight + next.cores) / (weight + 1),
-                    Math.max(memoryMib, next.memoryMib));
+                    mean(cores, weight, next.cores),
+                    Math.max(memoryMib, next.memoryMib),
+                    Gpu.merged(gpu, weight, next.gpu));
+        }
+    }
+
+    /// The mean utilization of the workers' GPUs, and the memory in use on the fullest one.
+    public record Gpu(float utilizationRatio, float memoryMib) {
+        static @Nullable Gpu merged(@Nullable Gpu first, int weight, @Nullable Gpu next) {
+            if (first == null || next == null) {
+                return first == null ? next : first;
+            }
+            return new Gpu(
+                    mean(first.utilizationRatio, weight, next.utilizationRatio),
+                    Math.max(first.memoryMib, next.memoryMib));
         }
     }
 
@@ -53,5 +69,9 @@ public final class UseCurve {
 
     List<Point> points() {
         return List.copyOf(points);
+    }
+
+    private static float mean(float first, int weight, float next) {
+        return (first * weight + next) / (weight + 1);
     }
 }

@@ -31,7 +31,18 @@ final class UseHistory {
 
     private record Member(long epoch, int rank) {}
 
-    private record Measured(long at, WorkerUse use, float cores, long memoryBytes) {}
+    private record Measured(
+            long at, WorkerUse use, float cores, long memoryBytes, UseCurve.@Nullable Gpu gpu) {
+        static Measured of(WorkerUse.Look look, WorkerUse use, float cores) {
+            UseCurve.Gpu gpu =
+                    look.gpuMeasured() && Double.isFinite(look.gpuRatio())
+                            ? new UseCurve.Gpu(
+                                    (float) look.gpuRatio(),
+                                    (float) look.gpuMemoryBytes() / (1 << 20))
+                            : null;
+            return new Measured(look.at(), use, cores, look.memoryBytes(), gpu);
+        }
+    }
 
     private static final class Job {
         /// Nodes measure every 2 s, so the sum costs about one step for each measurement.
@@ -48,6 +59,8 @@ final class UseHistory {
             sampledAt = look.at();
             float cores = 0;
             float bytes = 0;
+            UseCurve.Gpu gpu = null;
+            int withGpus = 0;
             for (var worker : workers.entrySet()) {
                 Measured last = worker.getValue();
                 // A worker that has ended has no memory.
@@ -56,9 +69,12 @@ final class UseHistory {
                         && look.at() - last.at() <= LONGEST_STEP_MILLIS) {
                     cores += last.cores();
                     bytes += last.memoryBytes();
+                    if (last.gpu() != null) {
+                        gpu = UseCurve.Gpu.merged(gpu, withGpus++, last.gpu());
+                    }
                 }
             }
-            curve.add(new UseCurve.Point(look.at(), cores, bytes / (1 << 20)));
+            curve.add(new UseCurve.Point(look.at(), cores, bytes / (1 << 20), gpu));
         }
     }
 
@@ -93,12 +109,11 @@ final class UseHistory {
                             ? before.cores()
                             : (float) (use.cpuMillis() - before.use().cpuMillis())
                                     / (look.at() - before.at());
-            job.workers.put(member, new Measured(look.at(), use, cores, look.memoryBytes()));
+            job.workers.put(member, Measured.of(look, use, cores));
             job.sample(look);
         } else if (job.workers.size() < MOST_WORKERS) {
             workers++;
-            job.workers.put(
-                    member, new Measured(look.at(), WorkerUse.first(look), 0, look.memoryBytes()));
+            job.workers.put(member, Measured.of(look, WorkerUse.first(look), 0));
         }
         while (jobs.size() > MOST_JOBS || workers * WORKER_BYTES > maxBytes.getAsLong()) {
             workers -= jobs.pollFirstEntry().getValue().workers.size();

@@ -41,7 +41,9 @@ class UseHistoryTest {
                     List.of());
         }
         assertThat(history.curve(7))
-                .endsWith(new UseCurve.Point(4_000, 1.5f, 3), new UseCurve.Point(6_000, 1, 1));
+                .endsWith(
+                        new UseCurve.Point(4_000, 1.5f, 3, null),
+                        new UseCurve.Point(6_000, 1, 1, null));
     }
 
     @Test
@@ -51,7 +53,32 @@ class UseHistoryTest {
         }
         assertThat(history.curve(7))
                 .hasSizeBetween(UseCurve.MAX_POINTS / 2, UseCurve.MAX_POINTS)
-                .startsWith(new UseCurve.Point(2_000, 0.5f, 1))
+                .startsWith(new UseCurve.Point(2_000, 0.5f, 1, null))
                 .anyMatch(point -> point.memoryMib() == 9);
+    }
+
+    @Test
+    void theGpuCurveHasTheMeanOfMeasuredWorkersAndTheFullestGpu() {
+        var measured = new UseHistory();
+        for (long at = 0; at < 1_000_000; at += 2_000) {
+            for (int rank = 0; rank < 3; rank++) {
+                measured.hear(
+                        new WorkerUse.Look(
+                                at,
+                                1,
+                                1,
+                                rank,
+                                at,
+                                1 << 20,
+                                rank > 0,
+                                rank * 0.5,
+                                (long) rank << 30),
+                        List.of());
+            }
+        }
+
+        assertThat(measured.curve(1))
+                .extracting(UseCurve.Point::gpu)
+                .containsOnly(new UseCurve.Gpu(0.75f, 2_048));
     }
 }

@@ -3,12 +3,15 @@ package io.stoker.server.api.job;
 import static io.stoker.api.ApiVersion.V1;
 
 import io.stoker.api.job.Efficiency;
+import io.stoker.api.job.ResourceUse;
 import io.stoker.model.AttemptImage;
 import io.stoker.model.Cause;
 import io.stoker.model.Checkpoints;
 import io.stoker.model.JobImage;
 import io.stoker.model.Subject;
 import io.stoker.model.WorkerImage;
+import io.stoker.server.http.Json;
+import io.stoker.server.view.UseCurve;
 import io.stoker.server.view.Views;
 import io.stoker.server.view.WorkerUse;
 import java.util.Optional;
@@ -126,5 +129,15 @@ final class EfficiencyShape {
                 memoryHeldBytes > 0 && memoryPeakBytes > 0
                         ? (double) memoryPeakBytes / memoryHeldBytes
                         : null);
+    }
+
+    static ResourceUse.Sample sample(UseCurve.Point point) {
+        UseCurve.Gpu gpu = point.gpu();
+        return new ResourceUse.Sample(
+                Json.time(point.at()),
+                point.cores(),
+                point.memoryMib(),
+                gpu == null ? null : (double) gpu.utilizationRatio(),
+                gpu == null ? null : (double) gpu.memoryMib());
     }
 }

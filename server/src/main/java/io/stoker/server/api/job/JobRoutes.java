@@ -45,7 +45,6 @@ import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
 import io.stoker.server.http.Callers;
 import io.stoker.server.http.IdempotencyKeys;
-import io.stoker.server.http.Json;
 import io.stoker.server.http.Listing;
 import io.stoker.server.http.OldDependencies;
 import io.stoker.server.http.Problem;
@@ -144,7 +143,7 @@ public final class JobRoutes implements ResourceApi {
                 Route.get(
                                 "/api/v1/jobs/{id}/resource-use",
                                 TAG,
-                                "A job's CPU and memory over time",
+                                "A job's GPU use, CPU and memory over time",
                                 this::resourceUse)
                         .needs(AccessRole.VIEWER)
                         .from(Route.Source.LEADER)
@@ -371,12 +370,7 @@ public final class JobRoutes implements ResourceApi {
         long id = job(request).id();
         return Reply.json(
                 new ResourceUse(
-                        id,
-                        views.useOverTime(id).stream()
-                                .map(one ->
-                                        new ResourceUse.Sample(
-                                                Json.time(one.at()), one.cores(), one.memoryMib()))
-                                .toList()));
+                        id, views.useOverTime(id).stream().map(EfficiencyShape::sample).toList()));
     }
 
     private Reply efficiency(Request request) {
