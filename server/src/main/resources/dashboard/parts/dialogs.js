@@ -61,7 +61,7 @@ class DialogHost extends Part {
 }
 customElements.define('dialog-host', DialogHost);
 
-// Short notices that go away by themselves; failures stay twice as long.
+// Short notices that go away by themselves; failures and warnings stay twice as long.
 class ToastStack extends Part {
   static properties = { toasts: { state: true } };
 
@@ -85,7 +85,7 @@ class ToastStack extends Part {
     this.toasts = [...this.toasts, toast].slice(-4);
     setTimeout(() => {
       this.toasts = this.toasts.filter((t) => t !== toast);
-    }, toast.tone === 'danger' ? TOAST_MILLIS * 2 : TOAST_MILLIS);
+    }, toast.tone === 'good' ? TOAST_MILLIS : TOAST_MILLIS * 2);
   }
 
   render() {

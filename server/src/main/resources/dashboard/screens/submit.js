@@ -131,6 +131,7 @@ class SubmitScreen extends Part {
     try {
       const made = await this.send('/api/v1/jobs');
       tell(`${made.kind} submitted`);
+      if (made.warnings?.length) tell('Warning', made.warnings.join('\n'), 'warn');
       if (made.kind === 'Job') go('job', made.metadata.id);
       else if (made.kind === 'Schedule') go('schedules');
       else go(made.kind.includes('Service') ? 'services' : 'jobs');

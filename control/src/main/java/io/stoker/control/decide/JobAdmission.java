@@ -4,9 +4,11 @@ import io.stoker.control.node.NodeSizing;
 import io.stoker.control.node.TaskCores;
 import io.stoker.control.state.ClusterState;
 import io.stoker.control.state.Job;
+import io.stoker.control.warning.IneffectiveKeys;
 import io.stoker.model.CarriedJobs;
 import io.stoker.model.Command;
 import io.stoker.model.JobSpec;
+import io.stoker.model.PriorityClass;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.Rejection;
 import io.stoker.model.ServiceCommand;
@@ -123,13 +125,27 @@ public final class JobAdmission {
                         .ifPresent(warnings::add);
             }
             warnings.addAll(QueueChecks.warnings(state, job, command instanceof ServiceCommand));
-            Optional.of(sized(state, job).warning())
-                    .filter(text -> !text.isEmpty())
-                    .ifPresent(warnings::add);
+            NodeSizing sized = sized(state, job);
+            Optional.of(sized.warning()).filter(text -> !text.isEmpty()).ifPresent(warnings::add);
             AllowedNodes.unsupported(state, job).ifPresent(warnings::add);
             AllowedNodes.ignoredInPods(state, job).ifPresent(warnings::add);
+            PromiseDecisions.notPromised(job, command instanceof Command.SubmitWorkflow)
+                    .ifPresent(warnings::add);
+            warnings.addAll(
+                    IneffectiveKeys.of(
+                            state,
+                            sized.job(),
+                            defaultPriority(state, job, command),
+                            command.at()));
         }
         return warnings;
+    }
+
+    private static int defaultPriority(ClusterState state, JobSpec job, Command command) {
+        QueueAdmission rules = QueueChecks.rules(state, job);
+        return command instanceof ServiceCommand
+                ? rules.capped(PriorityClass.HIGH.priority())
+                : rules.usualPriority();
     }
 
     private static Optional<Rejection> duplicateTaskId(ClusterState state, JobSpec job) {

@@ -214,6 +214,19 @@ final class PromiseDecisions {
                 : Optional.empty();
     }
 
+    /// {@return the warning for a job that prefers a promise, and is of a kind that gets none}
+    static Optional<String> notPromised(JobSpec spec, boolean inWorkflow) {
+        if (spec.time().admission() != Admission.PREFERRED) {
+            return Optional.empty();
+        }
+        String with = inWorkflow ? "a workflow" : beside(spec);
+        return with.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "time.deadline.admission: no promise is made with %s; submit the job without that, or choose best-effort"
+                                .formatted(with));
+    }
+
     private static String beside(JobSpec spec) {
         String rule = besideRules(spec.topology());
         if (!rule.isEmpty()) {

@@ -145,6 +145,7 @@ class DashboardBrowserIT {
     @Test
     @Order(3)
     void everyScreenIsAccessibleInBothThemesWithoutComplaintOrAnotherHost() throws Exception {
+        setRate(2);
         long job =
                 demo.get("/api/v1/jobs?state=RUNNING&limit=1").at("/items/0/metadata/id").asLong(1);
         List<String> foreign = new ArrayList<>();

@@ -195,6 +195,11 @@ class SignInBrowserIT {
             assertThat(Accessibility.faults(page)).isEmpty();
             page.click("text=Dismiss");
             page.waitForSelector("main:not(:has(> .warning))");
+
+            page.evaluate("document.body.append(document.createElement('button'))");
+            assertThat(Accessibility.faults(page))
+                    .as("a planted fault")
+                    .anyMatch(fault -> fault.contains("button-name"));
         }
     }
 }

@@ -393,4 +393,13 @@ class TeamBrowserIT {
         inspect("gpu");
         ada.unrouteAll();
     }
+
+    @Test
+    void theFormShowsTheWarningsOfASubmission() {
+        show(ada, "submit?as=yaml");
+        ada.fill("[name=file]", "{run: 'true', cpus: 0.1, notify: {to: ada}}");
+        ada.click("submit-screen button.primary");
+
+        assertThat(ada.innerText(".toast[data-tone=warn]")).contains("notifyCommand");
+    }
 }

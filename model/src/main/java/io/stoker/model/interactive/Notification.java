@@ -80,6 +80,11 @@ public record Notification(List<String> on, String webhook, String to) {
         variables.put(TO, to);
     }
 
+    /// {@return whether the operator's command delivers it, besides any webhook}
+    public boolean needsCommand() {
+        return webhook.isEmpty() || !to.isEmpty();
+    }
+
     public boolean wants(String event) {
         return on.contains(event)
                 || on.contains("ended")

@@ -157,6 +157,11 @@ public final class JobPricing {
         return best == first ? spec : spec.withTime(time.withBeginAt(best));
     }
 
+    /// {@return whether a rate that `time.waitFor` compares will change}
+    public boolean ratesChangeAfter(long now) {
+        return prices.nextChangeAt(rateNames(), now) != Long.MAX_VALUE;
+    }
+
     private List<String> rateNames() {
         if (spec.time().waitFor() == WaitFor.CLEAN) {
             return List.of(Rate.CARBON);

@@ -191,7 +191,8 @@ public final class HttpFaces implements AutoCloseable {
             WhatIfRunner whatIf) {
         Asking asking = new Asking(guarded);
         EventShape events = new EventShape(guarded.views());
-        JobRoutes jobs = new JobRoutes(asking, events, uploadStore);
+        var services = new ServiceRoutes(asking, gateways::hasGateway);
+        JobRoutes jobs = new JobRoutes(asking, events, uploadStore, services);
 
         List<ResourceApi> kinds =
                 List.of(
@@ -205,7 +206,7 @@ public final class HttpFaces implements AutoCloseable {
                         new DecisionRoutes(guarded.views()),
                         new WorkflowRoutes(asking),
                         new ScheduleRoutes(asking),
-                        new ServiceRoutes(asking),
+                        services,
                         new GatewayRoutes(gateways, whole.views()),
                         new QueueRoutes(asking, config.access().issuer()),
                         new PolicyRoutes(asking),

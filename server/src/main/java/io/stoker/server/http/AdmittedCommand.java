@@ -34,6 +34,7 @@ public final class AdmittedCommand {
     private static final List<Check> CHECKS =
             List.of(
                     AdmittedCommand::webhook,
+                    AdmittedCommand::notifyCommand,
                     AdmittedCommand::reservedNames,
                     AdmittedCommand::missingSecrets,
                     AdmittedCommand::nodesDuringUpgrade,
@@ -141,6 +142,17 @@ public final class AdmittedCommand {
             throw new ProblemException(Problem.of(ProblemCode.INVALID_FIELD, refusal.get()));
         }
         refusal.ifPresent(warnings::add);
+        return job;
+    }
+
+    private JobSpec notifyCommand(JobSpec job) {
+        if (controller.notifyRules().command().isEmpty()
+                && Notification.of(job.environment())
+                        .filter(Notification::needsCommand)
+                        .isPresent()) {
+            warnings.add(
+                    "notify: no mail is sent, because the controller has no notifyCommand; ask an operator to set it");
+        }
         return job;
     }
 

@@ -61,7 +61,7 @@ final class Sender implements AutoCloseable {
                                             key,
                                             Json.bytes(message))));
         }
-        if (asked.webhook().isEmpty() || !asked.to().isEmpty()) {
+        if (asked.needsCommand()) {
             warn(
                     message,
                     "command",

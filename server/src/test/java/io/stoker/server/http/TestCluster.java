@@ -118,7 +118,7 @@ public final class TestCluster implements AutoCloseable {
         return join(NodeSpec.simulated(name, gpus, "H100").withRealm(realm).in("b1", "r1"));
     }
 
-    int join(NodeSpec spec) {
+    public int join(NodeSpec spec) {
         Outcome outcome = ask(at -> new Command.RegisterNode(at, spec, "boot-1", List.of()));
         int id = (int) ((Outcome.Done) outcome).subject();
         shell.tell(new Input.Connected(id));

@@ -16,6 +16,7 @@ import io.stoker.server.http.TestCluster;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.port.ScriptCommands.Reply;
 import io.stoker.server.port.ScriptCommands.Reply.Answer;
+import io.stoker.server.view.NotifyRules;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
@@ -241,6 +242,9 @@ class SlurmCommandsTest {
     @Test
     void tellsWhoSubmitsAScriptThatNotAllIsAsItAsks() {
         String script = "#!/bin/sh\n#SBATCH --mail-type=END\ntrue\n";
+        assertThat(sbatch(script, "no-mail", "next.sh").errors())
+                .contains("sbatch: warning: notify: no mail is sent");
+        cluster.controller().notifyRules(new NotifyRules(List.of(), "true"));
 
         assertThat(sbatch(script, "n", "next.sh").errors())
                 .isEqualTo(

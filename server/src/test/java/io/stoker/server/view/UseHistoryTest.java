@@ -8,6 +8,8 @@ import org.junit.jupiter.api.Test;
 
 /// What a job used, from what its nodes measured now and then.
 class UseHistoryTest {
+    private static final UseCurve.Gpu IDLE_GPU = new UseCurve.Gpu(0, 100f / (1 << 20));
+
     private final UseHistory history = new UseHistory();
 
     private void look(long at, long cpuMillis, long memoryBytes, double gpuRatio) {
@@ -42,8 +44,8 @@ class UseHistoryTest {
         }
         assertThat(history.curve(7))
                 .endsWith(
-                        new UseCurve.Point(4_000, 1.5f, 3, null),
-                        new UseCurve.Point(6_000, 1, 1, null));
+                        new UseCurve.Point(4_000, 1.5f, 3, IDLE_GPU),
+                        new UseCurve.Point(6_000, 1, 1, IDLE_GPU));
     }
 
     @Test
@@ -53,7 +55,7 @@ class UseHistoryTest {
         }
         assertThat(history.curve(7))
                 .hasSizeBetween(UseCurve.MAX_POINTS / 2, UseCurve.MAX_POINTS)
-                .startsWith(new UseCurve.Point(2_000, 0.5f, 1, null))
+                .startsWith(new UseCurve.Point(2_000, 0.5f, 1, IDLE_GPU))
                 .anyMatch(point -> point.memoryMib() == 9);
     }
 

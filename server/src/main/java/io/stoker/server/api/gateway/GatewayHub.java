@@ -367,4 +367,9 @@ public final class GatewayHub implements AutoCloseable {
             throw new IllegalStateException("ending a subscription cannot fail", never);
         }
     }
+
+    /// {@return whether any gateway has reported lately}
+    public boolean hasGateway() {
+        return !gateways().isEmpty();
+    }
 }

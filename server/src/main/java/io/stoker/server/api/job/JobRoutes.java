@@ -76,11 +76,17 @@ public final class JobRoutes implements ResourceApi {
 
     private final Asking asking;
     private final JobRequeues requeues;
+    private final ServiceRoutes services;
     private final Controller controller;
     private final Views views;
     private final EventShape events;
 
-    public JobRoutes(Asking asking, EventShape events, Optional<UploadStore> uploads) {
+    public JobRoutes(
+            Asking asking,
+            EventShape events,
+            Optional<UploadStore> uploads,
+            ServiceRoutes services) {
+        this.services = services;
         this.requeues = new JobRequeues(asking, uploads);
         this.events = events;
         this.asking = asking;
@@ -299,7 +305,7 @@ public final class JobRoutes implements ResourceApi {
             return new WorkflowRoutes(asking).submit(request, body);
         }
         if (ServiceFile.isService(body)) {
-            return new ServiceRoutes(asking).submit(request, body);
+            return services.submit(request, body);
         }
         JobFile.Accepted file = Bodies.file(body, request, now, views);
         if (file.schedule().isPresent()) {

@@ -11,7 +11,9 @@ import io.stoker.model.AccessRole;
 import io.stoker.model.ChangeSettings;
 import io.stoker.model.ClusterFeature;
 import io.stoker.model.Command;
+import io.stoker.model.Realm;
 import io.stoker.model.Rejection;
+import io.stoker.model.RouteRules;
 import io.stoker.model.ScalingRules;
 import io.stoker.model.Service;
 import io.stoker.model.ServiceCommand;
@@ -45,12 +47,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 /// `/api/v1/services`.
-public record ServiceRoutes(Asking asking) implements ResourceApi {
+public record ServiceRoutes(Asking asking, BooleanSupplier hasGateway) implements ResourceApi {
     private static final String TAG = "services";
     private static final String PATH = "/api/v1/services";
     private static final String ONE = PATH + "/{name}";
@@ -287,7 +290,7 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
                             spec, 0, List.of(), spec.scaling().min(), List.of(), ServiceStatus.NEW);
             return Reply.json(
                     shape().of(planned, views().service(spec.name()).isPresent(), true)
-                            .withWarnings(admitted.warnings()));
+                            .withWarnings(warnings(admitted, spec)));
         }
         Asking.Done done = asking.ask(admitted.proposal());
         boolean replaced = done.subject() == 1;
@@ -295,9 +298,31 @@ public record ServiceRoutes(Asking asking) implements ResourceApi {
                 Reply.json(
                                 replaced || done.replayed() ? 200 : 201,
                                 shape().of(known(spec.name()), replaced, null)
-                                        .withWarnings(admitted.warnings()))
+                                        .withWarnings(warnings(admitted, spec)))
                         .with("Location", PATH + "/" + spec.name());
         return done.replayed() ? reply.with("Idempotency-Replayed", "true") : reply;
+    }
+
+    private List<String> warnings(AdmittedCommand admitted, ServiceSpec spec) {
+        var keys = new ArrayList<String>();
+        if (spec.scaling().min() < spec.scaling().max()) {
+            keys.add("replicas.max");
+        }
+        if (!spec.route().equals(RouteRules.DEFAULT)) {
+            keys.add("route");
+        }
+        if (spec.rollout().canaryPercent() > 0) {
+            keys.add("rollout.canary");
+        }
+        var warnings = new ArrayList<>(admitted.warnings());
+        if (!keys.isEmpty()
+                && spec.template().job().realm() == Realm.REAL
+                && !hasGateway.getAsBoolean()) {
+            warnings.add(
+                    "%s: no effect while no gateway runs; ask an operator to set `gateway: on` on a controller"
+                            .formatted(String.join(", ", keys)));
+        }
+        return warnings;
     }
 
     private Reply scale(Request request) {
