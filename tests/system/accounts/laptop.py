@@ -79,7 +79,7 @@ def install_tools(machine: str, tools: str) -> None:
           mount --bind $name /opt/tools/bin/$name
         done
         ln -s /opt/tools/bin/uv; mkdir -p /etc/uv /etc/conda
-        printf 'offline: true\\nnumber_channel_notices: 0\\nchannels: [/opt/mirror]\\n' >/etc/conda/condarc
+        printf 'number_channel_notices: 0\\nchannels: [/opt/mirror]\\n' >/etc/conda/condarc
         printf 'no-index = true\\nfind-links = ["/opt/mirror"]\\n' >/etc/uv/uv.toml
         printf '[global]\\nno-index = true\\nfind-links = /opt/mirror\\n' >/etc/pip.conf""",
     )
