@@ -66,8 +66,8 @@ queue_modules() {
 }
 
 queue_pages() {
-  # First, because it would wait for the gangs' ports until the longest modules end.
-  [[ $mode = remainder ]] || waiting=(README.md "${waiting[@]}")
+  # Last, because a page would hold a place while it waits for the modules that use the gangs' ports.
+  [[ $mode = remainder ]] || waiting+=(README.md)
   [[ $mode = quick ]] ||
     mapfile -t -O "${#waiting[@]}" waiting < <(grep -rlE --include='*.md' '^ *<!-- run[a-z=0-9 ]* -->' docs | sort)
 }

@@ -3,12 +3,14 @@ package io.stoker.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.control.state.StateRestorer;
+import io.stoker.model.Admission;
 import io.stoker.model.ArrayRules;
 import io.stoker.model.Command;
 import io.stoker.model.DependencyRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.JobState;
 import io.stoker.model.LaunchRules;
+import io.stoker.model.TimeRules;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.feature.JobChanges;
 import java.util.List;
@@ -90,12 +92,22 @@ class ReopenAndAmendTest extends RulesCluster {
     }
 
     @Test
-    void otherJobsStayEnded() {
-        long id = submit(job(1, 1));
+    void anyJobRunsAgainWithoutItsDeadline() {
+        long id =
+                submit(
+                        job(1, 1)
+                                .withTime(
+                                        new TimeRules(
+                                                60_000,
+                                                t.now + 3_600_000,
+                                                0,
+                                                0,
+                                                Admission.GUARANTEED)));
         end(id, 0);
+        t.now += 7_200_000;
 
-        assertThat(reopen(id)).isNotInstanceOf(Outcome.Done.class);
-        assertThat(t.stateOf(id)).isEqualTo(JobState.COMPLETED);
+        assertThat(reopen(id)).isInstanceOf(Outcome.Done.class);
+        assertThat(t.stateOf(id)).isEqualTo(JobState.RUNNING);
     }
 
     @Test

@@ -52,7 +52,10 @@ class GoldenBytesTest {
     void everyKindOfCommandHasGoldenBytes() {
         List<String> kinds =
                 Stream.of(Command.class.getPermittedSubclasses())
-                        .flatMap(family -> Stream.of(family.getPermittedSubclasses()))
+                        .flatMap(family ->
+                                family.isSealed()
+                                        ? Stream.of(family.getPermittedSubclasses())
+                                        : Stream.of(family))
                         .map(Class::getSimpleName)
                         .sorted()
                         .toList();

@@ -243,7 +243,7 @@ class WhatIfTest {
         assertThatThrownBy(() -> whatIf.with(List.of(policy("order", "best")), 1))
                 .hasMessageContaining("order=best: order: no policy is named best");
         assertThatThrownBy(() -> whatIf.with(List.of(policy("strict", "maybe")), 1))
-                .hasMessage("--set strict: expected on or off, found maybe");
+                .hasMessage("--set strict: expected true or false, found maybe");
         assertThatThrownBy(() -> whatIf.with(List.of(new Change.LoseNode("n9")), 1))
                 .hasMessageContaining(
                         "no node or domain \"n9\" that is up; name a node such as n1");
