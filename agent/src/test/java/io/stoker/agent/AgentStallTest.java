@@ -19,6 +19,7 @@ import io.stoker.protocol.proto.QueryWitness;
 import io.stoker.protocol.proto.ToAgent;
 import io.stoker.protocol.proto.WorkerExited;
 import io.stoker.testing.BlockingCalls;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -239,6 +240,7 @@ class AgentStallTest {
     }
 
     @Test
+    @Slow
     void aPausedAgentNamesThePauseAsTheCause() throws Exception {
         Process agent =
                 AgentInAProcess.launch(

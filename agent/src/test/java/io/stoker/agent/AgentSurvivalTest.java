@@ -13,6 +13,7 @@ import io.stoker.model.Workload;
 import io.stoker.protocol.proto.FromAgent;
 import io.stoker.protocol.proto.RunningWorker;
 import io.stoker.protocol.proto.WorkerExited;
+import io.stoker.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -104,6 +105,7 @@ class AgentSurvivalTest {
     /// The cluster gives the node's GPUs away by then: the job must not go on here too.
     @ParameterizedTest
     @ValueSource(strings = {"KILL", "STOP"})
+    @Slow
     void workersEndWithTheLeaseOfAnAgentThatIsDeadOrFrozen(String signal) throws Exception {
         FakeController controller = controller(5_000);
         Process agent = agentProcess(controller.listenOnLoopback());

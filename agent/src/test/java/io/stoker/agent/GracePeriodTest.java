@@ -12,6 +12,7 @@ import io.stoker.model.LaunchRules;
 import io.stoker.model.OutputRules;
 import io.stoker.model.StopRules;
 import io.stoker.protocol.proto.FromAgent;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A stopped worker ends when its last process has ended. Real processes, with and without cgroups.
 @ParameterizedClass(name = "cgroups: {0}")
 @ValueSource(booleans = {true, false})
+@Slow
 class GracePeriodTest {
 
     /// Longer than any wait of these tests: a worker that needs KILL fails its test.

@@ -12,6 +12,7 @@ import io.stoker.model.OutputRules;
 import io.stoker.model.Workload;
 import io.stoker.protocol.proto.NodeVerdict;
 import io.stoker.protocol.proto.WorkerExited;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Jobs on a file system that stops answering. It is mounted in a namespace of its own, and reached
 /// through `/proc`.
+@Slow
 class HungPathsIT {
     /// Hangs after one line of input, and answers again after the next, or when the test dies.
     private static final String SHARE =

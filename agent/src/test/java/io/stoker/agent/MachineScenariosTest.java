@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.model.NodeSpec;
 import io.stoker.model.feature.NodeHardware;
 import io.stoker.model.reason.NotReady;
+import io.stoker.testing.Slow;
 import io.stoker.testing.machine.TestMachine;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Boot, a late driver, resets and lost links on an HGX H100.
+@Slow
 class MachineScenariosTest extends OnMachines {
     private static final String ALL = ":0+1+2+3+4+5+6+7";
     private static final String PORT = "sys/class/infiniband/mlx5_4/ports/1/";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.model.FeatureLevel;
 import io.stoker.testing.Large;
 import io.stoker.testing.SeededRange;
+import io.stoker.testing.Slow;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -55,6 +56,7 @@ class WorldTest {
     }
 
     @Test
+    @Slow
     void oneSeedHasOneCourse() {
         Verdict once = World.run(Trial.of(7));
 
@@ -92,6 +94,7 @@ class WorldTest {
 
     @ParameterizedTest
     @CsvSource({"11, 2", "24, 7", "37, 14", "102, 15"})
+    @Slow
     void runsJobsBeforeAndAfterAnUpgrade(long seed, int level) {
         List<String> events = new ArrayList<>();
         Pattern wanted = Pattern.compile("GangPlaced|FeatureLevelRaised\\S+");

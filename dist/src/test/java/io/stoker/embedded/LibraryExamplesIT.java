@@ -40,6 +40,7 @@ class LibraryExamplesIT {
     }
 
     @Test
+    @Slow
     void basicUse() throws Exception {
         assertThat(run("Basic"))
                 .contains(

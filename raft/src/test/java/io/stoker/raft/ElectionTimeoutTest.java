@@ -3,6 +3,7 @@ package io.stoker.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.raft.api.JournalConfig;
+import io.stoker.testing.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What must not wait for the election timeout, which is an hour here.
+@Slow
 class ElectionTimeoutTest {
     private SeveralMembers cluster;
 

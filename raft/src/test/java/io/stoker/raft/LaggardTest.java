@@ -8,6 +8,7 @@ import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
 import io.stoker.raft.storage.Seat;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Members that lack more than the others still have in their logs, or have much to apply.
 @Timeout(180)
+@Slow
 class LaggardTest {
 
     /// So small that old entries are gone soon.

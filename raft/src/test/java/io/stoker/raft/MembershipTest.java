@@ -8,6 +8,7 @@ import io.stoker.raft.api.JournalConfig;
 import io.stoker.raft.api.JournalException;
 import io.stoker.raft.api.JournalMember;
 import io.stoker.raft.api.JournalStatus;
+import io.stoker.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -118,6 +119,7 @@ class MembershipTest {
     }
 
     @Test
+    @Slow
     void givesUpTheLeadWithoutAMajorityAndIsRightAboutWhatWasNotTaken() throws Exception {
         try (SeveralMembers cluster = SeveralMembers.three(directory, LIMITS)) {
             cluster.append(1, 10);
@@ -142,6 +144,7 @@ class MembershipTest {
     }
 
     @Test
+    @Slow
     void removesAControllerAndLetsItComeBackAnew() throws Exception {
         try (SeveralMembers cluster = SeveralMembers.three(directory, LIMITS)) {
             cluster.append(1, 10);

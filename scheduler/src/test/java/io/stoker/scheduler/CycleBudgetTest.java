@@ -15,6 +15,7 @@ import io.stoker.scheduler.order.Orders;
 import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.queue.Promises;
 import io.stoker.scheduler.state.SchedulerState;
+import io.stoker.testing.Slow;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A node of 8 GPUs, of which 6 are held until t=100. The first job wants all 8. Behind it wait
 /// many unlike jobs that would delay it, and last one that ends in time.
+@Slow
 class CycleBudgetTest {
     private static final int LONG_JOBS = 60_000;
     private static final long SHORT_JOB = LONG_JOBS + 2;

@@ -19,6 +19,7 @@ import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.state.SchedulerState;
 import io.stoker.testing.Seeded;
 import io.stoker.testing.Seeds;
+import io.stoker.testing.Slow;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -58,6 +59,7 @@ class LaneFeedTest {
     @Seeded
     @ParameterizedTest
     @CsvSource({"easy,4,0", "easy,3,2", "conservative,1,0"})
+    @Slow
     void leavingShapesOutChangesNoStart(String backfill, int seeds, int windows) {
         PolicySpec policy = Clusters.PLAIN.withBackfill(backfill).withBackfillDepth(5);
         for (long seed = Seeds.of(0); seed < Seeds.of(Seeds.count(seeds)); seed++) {

@@ -13,6 +13,7 @@ import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.state.Policies;
+import io.stoker.testing.Slow;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// How far the policies are from an exact optimum, on instances small enough to try everything. The
 /// gaps are printed, and asserted with room for small changes.
+@Slow
 class OptimumTest {
 
     private static final int INSTANCES = 100;

@@ -17,6 +17,7 @@ import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.testing.Seeded;
 import io.stoker.testing.Seeds;
+import io.stoker.testing.Slow;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /// Small clusters where every arrangement is tried: what the placer finds keeps the rules, and
 /// where an arrangement exists it finds one. For roles and segments that is not exact; the gap is
 /// printed and bounded.
+@Slow
 class TopologyBruteForceTest {
 
     private static final int NODES = 6;

@@ -3,10 +3,12 @@ package io.stoker.bench.learned;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.bench.harness.Parameters;
+import io.stoker.testing.Slow;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+@Slow
 class LearnedBenchmarkTest {
     /// Fails when the features or the line change and the built-in weights are not trained again.
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.stoker.bench.harness.Benchmark;
 import io.stoker.bench.harness.Parameters;
+import io.stoker.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Slow
 class RealisticBenchmarkTest {
 
     private static List<Map<String, Object>> rows(Benchmark benchmark, String... changes)

@@ -18,6 +18,7 @@ import io.stoker.simulator.report.JobRow;
 import io.stoker.simulator.shell.World;
 import io.stoker.simulator.workload.Arrivals;
 import io.stoker.testing.Large;
+import io.stoker.testing.Slow;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvFileSource;
 /// turn and every promise at every time.
 ///
 /// Runs that a later rule changes are recorded with the indexed scheduler.
+@Slow
 class SameDecisionsTest {
     private static final List<String> ORDERS = List.of("priority", "multifactor", "fair");
     private static final List<String> PLACEMENTS = List.of("best-fit", "spread", "gpu-packing");

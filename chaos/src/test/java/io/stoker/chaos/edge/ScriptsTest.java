@@ -17,6 +17,7 @@ import io.stoker.testing.Large;
 import io.stoker.testing.Seeded;
 import io.stoker.testing.SeededRange;
 import io.stoker.testing.Seeds;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,6 +103,7 @@ class ScriptsTest {
 
     @ParameterizedTest
     @MethodSource("regressions")
+    @Slow
     void aScriptThatOnceFailedPasses(Path file) throws IOException {
         assertThat(run(Files.readAllLines(file)).violation()).isEmpty();
     }

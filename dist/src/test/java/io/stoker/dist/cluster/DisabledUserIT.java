@@ -20,6 +20,7 @@ import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
 import io.stoker.model.edge.Frames;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// What `user disable` does to connections that are open, with a real agent and gateway.
 @Timeout(120)
+@Slow
 class DisabledUserIT {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 

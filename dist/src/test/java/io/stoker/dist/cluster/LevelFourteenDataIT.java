@@ -13,6 +13,7 @@ import io.stoker.dist.assembly.ClusterPlan;
 import io.stoker.dist.assembly.ClusterProcess;
 import io.stoker.model.FeatureLevel;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `first` is the journal from the cluster's start to `cluster.backup`. `controller` was restored
 /// from that backup and used, so it has a snapshot and a later log. `n1` is the agent of both.
 @Timeout(240)
+@Slow
 class LevelFourteenDataIT {
     /// The data must outlast every retention, whatever today's date is.
     private static final String CENTURY = "36500d";

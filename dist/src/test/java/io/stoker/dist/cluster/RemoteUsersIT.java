@@ -4,6 +4,7 @@ import static io.stoker.dist.cluster.TlsLab.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.stoker.dist.Shell;
+import io.stoker.testing.Slow;
 import io.stoker.trust.ServerTrust;
 import java.io.IOException;
 import java.net.URI;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Users who have signed in with `stoker login` under TLS.
+@Slow
 class RemoteUsersIT {
     private static final String SLURM = "compat slurm -- ";
     private static final String JOB = " --gpus 0 --cpus 0.1 -- sleep 120";

@@ -7,6 +7,7 @@ import io.stoker.dist.TestWaits;
 import io.stoker.spec.sbatch.PassedOn;
 import io.stoker.spec.slurm.SlurmOptions;
 import io.stoker.testing.Large;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs `slurm-calls.txt` against a real cluster under TLS: through the launcher, and in a job.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Slow
 class SlurmCallsIT {
     private static final String FUNCTIONS =
             """

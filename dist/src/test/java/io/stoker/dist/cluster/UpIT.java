@@ -7,6 +7,7 @@ import io.stoker.dist.Shell;
 import io.stoker.dist.TestWaits;
 import io.stoker.model.edge.FileTree;
 import io.stoker.protocol.net.FreePorts;
+import io.stoker.testing.Slow;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -167,6 +168,7 @@ class UpIT {
     }
 
     @Test
+    @Slow
     void demoRunsSimulatedJobsAndTakesFaults() throws Exception {
         try (LiveProcess demo = LiveProcess.start("demo", folder, "--real")) {
             String data = demo.awaitLine("  data ").strip().split(" +")[1];

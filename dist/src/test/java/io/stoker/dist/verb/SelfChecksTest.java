@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.chaos.CommandKinds;
 import io.stoker.dist.Shell;
 import io.stoker.dist.cluster.LiveProcess;
+import io.stoker.testing.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,6 +35,7 @@ class SelfChecksTest {
     }
 
     @Test
+    @Slow
     void aTrialIsReplayedByItsSeedAndHasOneDigestInTwoJvms() throws Exception {
         Process other =
                 new ProcessBuilder(LiveProcess.java(List.of("chaos", "--seed", "3")))

@@ -23,6 +23,7 @@ import io.stoker.scheduler.score.Placement;
 import io.stoker.scheduler.state.Policies;
 import io.stoker.testing.Seeded;
 import io.stoker.testing.Seeds;
+import io.stoker.testing.Slow;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// On small crowded clusters of any make, for gangs that want any thing a gang can want: where
 /// stopping everybody who may be stopped makes room, somebody is found to stop; the gang lands
 /// without them; and none of them is one too many.
+@Slow
 class EvictionSearchPropertyTest {
 
     private static final int TRIALS = 200;

@@ -36,6 +36,7 @@ class RotationTest {
     private boolean faults = true;
 
     @SeededRange(last = 2)
+    @Slow
     void locksNobodyOutAndFinishesWhenAllAreBack(long seed) throws Exception {
         Authority first = createCluster(seed);
         X509Certificate old = first.certificate();

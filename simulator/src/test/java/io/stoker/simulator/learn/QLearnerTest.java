@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.stoker.model.Draws;
 import io.stoker.scheduler.learned.Features;
 import io.stoker.scheduler.network.Weights;
+import io.stoker.testing.Slow;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@Slow
 class QLearnerTest {
     /// Two candidates, of which the untrained network prefers the first. The first costs nothing
     /// now but leads to a situation that costs much, which only the target network can tell.

@@ -26,6 +26,7 @@ import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.shell.Observer;
 import io.stoker.simulator.shell.SimulatedCluster;
 import io.stoker.simulator.workload.Arrivals;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,6 +77,7 @@ class ServingTest {
 
     @ParameterizedTest
     @CsvSource({"rate", "concurrency"})
+    @Slow
     void onRepeatingLoadWithGapsTheForecastStartsReplicasInTime(String metric) throws IOException {
         var random = new SplittableRandom(3);
         var csv = new StringBuilder("time,value\n");
@@ -101,6 +103,7 @@ class ServingTest {
     }
 
     @Test
+    @Slow
     void onRandomLoadTheForecastDoesNoHarm() {
         String rates = Arrays.toString(new SplittableRandom(1).ints(200, 10, 100).toArray());
         String service =
@@ -188,6 +191,7 @@ class ServingTest {
     }
 
     @Test
+    @Slow
     void headroomIsLentToTrainingAndReclaimedAGraceAndAColdStartBeforeTheLoad() {
         var log = new Log();
 
@@ -230,6 +234,7 @@ class ServingTest {
     }
 
     @Test
+    @Slow
     void prefixAffinityDoublesTheCacheHitsOnMooncake() {
         assumeTrue(traces.has("mooncake/conversation_trace.jsonl.gz"), "needs the Mooncake trace");
         String service =

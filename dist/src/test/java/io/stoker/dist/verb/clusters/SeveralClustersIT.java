@@ -24,6 +24,7 @@ import io.stoker.protocol.net.FreePorts;
 import io.stoker.raft.Backup;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The command line against two real controllers, each behind a proxy: east has 2 GPUs, west 4.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Slow
 class SeveralClustersIT {
     private final Map<String, ClusterProcess> processes = new LinkedHashMap<>();
     private LossyProxy east;

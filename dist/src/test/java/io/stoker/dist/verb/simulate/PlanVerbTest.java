@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.stoker.dist.Shell;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonReader;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +47,7 @@ class PlanVerbTest {
 
     @ParameterizedTest
     @CsvSource({"'jobsPerMinute: 0.1', 6", "'load: 2', 20"})
+    @Slow
     void agreesWithErlangAlsoWhereTheLoadIsAShareOfTheCluster(String rate, double load)
             throws IOException {
         Json plan =

@@ -17,6 +17,7 @@ import io.stoker.simulator.shell.Observer;
 import io.stoker.simulator.shell.Scenario;
 import io.stoker.simulator.shell.SimulatedCluster;
 import io.stoker.simulator.workload.Arrivals;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Runs that are put on disk in their middle and go on as other objects.
+@Slow
 class RunFileTest {
 
     private static final Path EXAMPLES = Path.of("..", "examples", "experiments");

@@ -8,6 +8,7 @@ import io.stoker.simulator.edge.trace.PublishedTraces;
 import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.report.Measures;
 import io.stoker.testing.Large;
+import io.stoker.testing.Slow;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 ///
 /// What counts is the mean time between interruptions, so small gangs whose nodes fail as much more
 /// often stand for large ones; the tests at full size are [Large].
+@Slow
 class AnchorsTest {
 
     private static final Path EXAMPLES = Path.of("..", "examples", "experiments");

@@ -6,6 +6,7 @@ import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.engine.QueueingTheory;
 import io.stoker.simulator.report.Distribution;
 import io.stoker.simulator.report.MeanOverRuns;
+import io.stoker.testing.Slow;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The shipped brain as a queue whose mean wait is known exactly.
+@Slow
 class QueuesTest {
 
     private static final int SEEDS = 10;

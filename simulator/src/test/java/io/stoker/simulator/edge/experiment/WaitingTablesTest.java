@@ -10,6 +10,7 @@ import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.report.JobRow;
 import io.stoker.simulator.report.Measures;
 import io.stoker.testing.Large;
+import io.stoker.testing.Slow;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// The brain against a replica's tables of jobs that wait without preemption, GPUs as a plain
 /// count.
+@Slow
 class WaitingTablesTest {
 
     private static final Path EXAMPLES = Path.of("..", "examples", "experiments");

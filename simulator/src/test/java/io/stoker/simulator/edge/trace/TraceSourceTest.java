@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.github.luben.zstd.Zstd;
 import io.stoker.simulator.workload.PlainRow;
 import io.stoker.simulator.workload.RecordedJob;
+import io.stoker.testing.Slow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -222,6 +223,7 @@ class TraceSourceTest {
         "chronus,            30756, 184",
         "muri-trace3,        992,   0",
     })
+    @Slow
     void readsTheRealTracesWhole(String preset, int rows, int broken) {
         TraceSource source;
         try {
