@@ -106,7 +106,9 @@ def notebooks_outlive_an_attempt() -> None:
     """A script stands in for JupyterLab, which also saves into the folder where it starts."""
     jupyter = "#!/bin/sh\necho cell >> Untitled.ipynb; exec sleep 600\n"
     folder = project("notebooks", {"notebook.yaml": block("interactive.md", "jupyter lab"), "jupyter": jupyter})
-    job = run(folder, block("interactive.md", "notebook.yaml").splitlines()[0] + "; echo $job")
+    submit = block("interactive.md", "notebook.yaml").splitlines()[0]
+    # The script is only on ada's PATH.
+    job = run(folder, submit.replace("--parsable", "--export ALL --parsable") + "; echo $job")
     saved = folder / "Untitled.ipynb"
     until("the notebook is saved", saved.exists)
     output("ada", "requeue", job)
