@@ -66,13 +66,13 @@ public final class ClusterProcess implements AutoCloseable {
         this.plan = plan;
         this.parts = parts;
         Settings settings = plan.settings();
-        Ports.requireUsable(settings);
         Address raft = Ports.chosen(settings.address(Setting.RAFT));
         Address wanted = Ports.chosen(settings.address(Setting.HTTP));
         Address agents = Ports.chosen(settings.address(Setting.AGENTS));
         PortGuard guard =
                 parts.keep(PortGuard.open(settings, plan.data(), LocalNode.name(settings)));
         FirstPolicy.markIfNew(plan);
+        Ports.requireUsable(settings);
         ControllerProcess controller =
                 parts.keep(controller(guard, member(raft, wanted, agents), agents));
         controller.endpoint().advertise(guard::apiForNodes);
