@@ -45,7 +45,7 @@ public record PoolSpec(
 
     /// One node of the pool. Zero and the empty text mean unknown, except for `gpus`.
     @RecordBuilder
-public record Shape(int gpus, String gpuType, int cpuMilli, long memoryMib) {
+    public record Shape(int gpus, String gpuType, int cpuMilli, long memoryMib) {
         private static final int AMPLE_CPU_MILLI = 1_024_000;
         private static final long AMPLE_MIB = 1L << 24;
 
@@ -83,7 +83,7 @@ public record Shape(int gpus, String gpuType, int cpuMilli, long memoryMib) {
     /// @param bootTimeoutMillis how long a node may take to join, or to go silent
     /// @param commandTimeoutMillis how long a command may run
     @RecordBuilder
-public record Times(
+    public record Times(
             long idleMillis,
             long cooldownMillis,
             long bootTimeoutMillis,

@@ -41,7 +41,13 @@ public final class SettingOptions {
     public void parse(SettingRow row, String text) {
         Optional<String> value = SettingText.parse(row, text);
         if (value.isEmpty()) {
-            String expected = SettingText.expected(row); throw CliFailure.usage("%s: expected %s%s found %s".formatted(row.option(), expected, expected.contains(",") ? ";" : ",",
+            String expected = SettingText.expected(row);
+            throw CliFailure.usage(
+                    "%s: expected %s%s found %s"
+                            .formatted(
+                                    row.option(),
+                                    expected,
+                                    expected.contains(",") ? ";" : ",",
                                     text.isBlank() ? "an empty value" : text));
         }
         put(row.key(), row.unit().toApi(value.get()));
