@@ -46,7 +46,10 @@ class CommandCodecTest {
             assertThat(seen)
                     .containsExactlyInAnyOrderElementsOf(
                             Stream.of(Command.class.getPermittedSubclasses())
-                                    .flatMap(family -> Stream.of(family.getPermittedSubclasses()))
+                                    .flatMap(family ->
+                                            family.isSealed()
+                                                    ? Stream.of(family.getPermittedSubclasses())
+                                                    : Stream.of(family))
                                     .toList());
         }
     }
