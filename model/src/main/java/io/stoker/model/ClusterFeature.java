@@ -141,8 +141,10 @@ public enum ClusterFeature {
     // Release 0.4.0, which is still open
     EXPIRED_LEASES(16),
     FAILING_NODE_DRAINS(16),
+    QUEUE_TIERS(16),
     REFUSED_STARTS(16),
     USER_INFO(16),
+    USER_SHARES(16, "shares among users"),
     RERUNS(16),
     SETTING_CHANGES(16),
     SILENT_PEER_FAILURES(16),
