@@ -50,6 +50,7 @@ public final class AdmittedCommand {
     private final boolean refusesWebhooks;
     private final List<JobSpec> jobs = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
     private CompletableFuture<List<String>> stateWarnings =
             CompletableFuture.completedFuture(List.of());
 
@@ -121,6 +122,16 @@ public final class AdmittedCommand {
     }
 
     public List<String> warnings() {
+        return Stream.concat(notes().stream(), warningsWithoutNotes().stream()).toList();
+    }
+
+    /// {@return the warnings that `sbatch` shows only at a terminal} Tools' templates often ask for
+    /// mail, and some tools take any text on standard error for a failure.
+    public List<String> notes() {
+        return notes.stream().distinct().toList();
+    }
+
+    public List<String> warningsWithoutNotes() {
         return Stream.concat(warnings.stream(), Asking.await(stateWarnings).stream())
                 .distinct()
                 .limit(MAX_WARNINGS)
@@ -150,7 +161,7 @@ public final class AdmittedCommand {
                 && Notification.of(job.environment())
                         .filter(Notification::needsCommand)
                         .isPresent()) {
-            warnings.add(
+            notes.add(
                     "notify: no mail is sent, because the controller has no notifyCommand; ask an operator to set it");
         }
         return job;

@@ -132,13 +132,12 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
         if (!withheld.isEmpty() && !question.source().inJob()) {
             return new Reply.WantsVariables(withheld);
         }
+        AdmittedCommand admitted = admit(spec);
+        Stream<String> differences =
+                script.differences(file.equals("-") ? "SCRIPT" : file).orElse("").lines();
         List<String> notes =
-                script.differences(file.equals("-") ? "SCRIPT" : file)
-                        .orElse("")
-                        .lines()
-                        .map(String::strip)
-                        .toList();
-        List<String> warnings = new ArrayList<>(admit(spec).warnings());
+                Stream.concat(admitted.notes().stream(), differences.map(String::strip)).toList();
+        List<String> warnings = new ArrayList<>(admitted.warningsWithoutNotes());
         accepted.schedule()
                 .ifPresent(_ -> warnings.add("schedule: the job runs once; use `stoker submit`"));
         String kept =
@@ -236,7 +235,8 @@ record Sbatch(Controller controller, Question question, TimeStyle style, Semapho
             return new Answer(
                     0,
                     "",
-                    lines("warning", admitted.warnings())
+                    lines("note", admitted.notes())
+                            + lines("warning", admitted.warningsWithoutNotes())
                             + "sbatch: Job 0 to start at %s using %d processors on nodes %s in partition %s\n"
                                     .formatted(
                                             style.text(startAt),
