@@ -58,6 +58,12 @@ public final class PolicySettings {
                         PolicySpecBuilder::usageHalfLifeMillis)
                 .max(MAX_MILLIS)
                 .experimentKey("usageHalfLife");
+        rows.text(
+                        "userShare",
+                        TEXT,
+                        policy -> policy.userShare() ? "on" : "off",
+                        PolicySettings::setUserShare)
+                .feature(ClusterFeature.USER_SHARES);
         // These two concern real programs only.
         rows.number(
                         "lostAfter",
@@ -72,5 +78,16 @@ public final class PolicySettings {
                 .feature(ClusterFeature.STALL_POLICIES)
                 .experimentKey("");
         return new SettingTable<>(PolicySpec.DEFAULT, rows);
+    }
+
+    private static void setUserShare(PolicySpecBuilder policy, String value) {
+        policy.userShare(
+                switch (value) {
+                    case "on", "true" -> true;
+                    case "off", "false" -> false;
+                    default ->
+                            throw new IllegalArgumentException(
+                                    "userShare: expected on or off, found " + value);
+                });
     }
 }

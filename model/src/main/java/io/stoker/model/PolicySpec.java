@@ -31,6 +31,8 @@ import java.util.List;
 ///   the built-in weights
 /// @param lostAfterMillis the [LostAfter] of programs and batch scripts that set none
 /// @param privateShm whether a job has its own `/dev/shm` on each node
+/// @param userShare whether, among jobs of one priority, those of the user with the least present
+///   and recent use go first; under the orders `priority`, `fair` and `multifactor`
 @RecordBuilder
 public record PolicySpec(
         String order,
@@ -48,7 +50,8 @@ public record PolicySpec(
         int backfillDepth,
         String weights,
         long lostAfterMillis,
-        boolean privateShm) {
+        boolean privateShm,
+        boolean userShare) {
     /// The variable by which a job overrides [#privateShm()], and by which its nodes learn it.
     public static final String PRIVATE_SHM_VARIABLE = "STOKER_PRIVATE_SHM";
 
@@ -81,6 +84,9 @@ public record PolicySpec(
                     100,
                     600_000,
                     DEFAULT_HALF_LIFE_MILLIS);
+
+    /// How a new cluster schedules. [#DEFAULT] stays what old journals and experiments assume.
+    public static final PolicySpec NEW_CLUSTER = DEFAULT.withBackfill("easy").withUserShare(true);
 
     /// First come, first served, best fit, anybody may pass, for good.
     public static final PolicySpec PLAIN =
@@ -139,6 +145,7 @@ public record PolicySpec(
                 backfillDepth,
                 weights,
                 0,
+                false,
                 false);
     }
 
@@ -289,6 +296,10 @@ public record PolicySpec(
 
     public PolicySpec withWeights(String value) {
         return toBuilder().weights(value).build();
+    }
+
+    public PolicySpec withUserShare(boolean value) {
+        return PolicySpecBuilder.builder(this).userShare(value).build();
     }
 
     public PolicySpec withPrivateShm(boolean value) {

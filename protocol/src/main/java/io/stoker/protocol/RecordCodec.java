@@ -225,7 +225,8 @@ final class RecordCodec {
                 record.getBackfillDepth(),
                 record.getWeights(),
                 record.getLostAfterMillis(),
-                record.getPrivateShm());
+                record.getPrivateShm(),
+                false);
     }
 
     private static long halfLife(long written) {

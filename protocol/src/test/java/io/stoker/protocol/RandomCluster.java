@@ -173,7 +173,8 @@ abstract class RandomCluster extends RandomJobs {
                 draws.below(PolicySpec.MAX_BACKFILL_DEPTH + 1),
                 text(0, 99),
                 draws.below(1_000_000),
-                draws.below(2) == 0);
+                draws.below(2) == 0,
+                draws.happens(0.5));
     }
 
     GeneratorSpec generator() {

@@ -30,7 +30,10 @@ public record Policy(String apiVersion, String kind, Spec spec, Choices choices)
                             "how long programs and batch scripts keep running on an unreachable node, such as `2m` or `0`; up to 30 days")
                     @Nullable String lostAfter,
             @Doc("whether a job has its own `/dev/shm` on each node, which ends with it")
-                    @Nullable Boolean privateShm) {
+                    @Nullable Boolean privateShm,
+            @Doc("whether users of a queue share it by their present and recent use")
+                    @Values({"off", "on"})
+                    @Nullable String userShare) {
 
         /// The policies of a controller before 0.4.0.
         public Spec(
@@ -64,6 +67,7 @@ public record Policy(String apiVersion, String kind, Spec spec, Choices choices)
                     backfillDepth,
                     weights,
                     null,
+                    null,
                     null);
         }
     }
@@ -75,5 +79,19 @@ public record Policy(String apiVersion, String kind, Spec spec, Choices choices)
             List<String> preemption,
             List<String> defragment,
             List<String> health,
-            List<String> recovery) {}
+            List<String> recovery,
+            @Nullable List<String> userShare) {
+
+        /// The constructor of release 0.3.0.
+        public Choices(
+                List<String> order,
+                List<String> place,
+                List<String> backfill,
+                List<String> preemption,
+                List<String> defragment,
+                List<String> health,
+                List<String> recovery) {
+            this(order, place, backfill, preemption, defragment, health, recovery, null);
+        }
+    }
 }

@@ -31,9 +31,12 @@ public record PolicyChange(
                         "how long programs and batch scripts keep running on an unreachable node, such as `2m` or `0`; up to 30 days")
                 @Nullable String lostAfter,
         @Doc("whether a job has its own `/dev/shm` on each node, which ends with it")
-                @Nullable Boolean privateShm) {
+                @Nullable Boolean privateShm,
+        @Doc("whether users of a queue share it by their present and recent use")
+                @Values({"off", "on"})
+                @Nullable String userShare) {
 
-    /// A change that keeps `lostAfter` and `privateShm`.
+    /// The constructor of release 0.3.0.
     public PolicyChange(
             @Nullable String order,
             @Nullable String place,
@@ -66,6 +69,7 @@ public record PolicyChange(
                 backfillDepth,
                 weights,
                 spec,
+                null,
                 null,
                 null);
     }

@@ -243,7 +243,7 @@ class SlurmCommandsTest {
     void tellsWhoSubmitsAScriptThatNotAllIsAsItAsks() {
         String script = "#!/bin/sh\n#SBATCH --mail-type=END\ntrue\n";
         assertThat(sbatch(script, "no-mail", "next.sh").errors())
-                .contains("sbatch: warning: notify: no mail is sent");
+                .contains("sbatch: note: notify: no mail is sent");
         cluster.controller().notifyRules(new NotifyRules(List.of(), "true"));
 
         assertThat(sbatch(script, "n", "next.sh").errors())

@@ -74,7 +74,8 @@ public final class PolicyRoutes implements ResourceApi {
                         Policies.preemptionNames(),
                         Policies.defragmentNames(),
                         PolicySpec.HEALTH_MODES,
-                        PolicySpec.RECOVERY_MODES));
+                        PolicySpec.RECOVERY_MODES,
+                        List.of("off", "on")));
     }
 
     private Reply changePolicy(Request request) {

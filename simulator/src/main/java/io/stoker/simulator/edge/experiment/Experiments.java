@@ -364,6 +364,7 @@ public final class Experiments {
                 .ifPresent(one -> names.put("backfill", one));
         names.put("preemption", preemption(fields));
         names.put("defragment", defragment(fields));
+        names.put("userShare", fields.truth("userShare").orElse(false).toString());
         names.put("health", health(fields));
         names.put("recovery", recovery(fields));
         names.put("weights", weights(fields, folder));
