@@ -91,5 +91,6 @@ export const RULE_COLUMNS = [
   ['Maximum in all', ({ spec }) => joined(spec.maxGpuMilli && gpus(spec.maxGpuMilli), spec.maxJobsRunning && `${count(spec.maxJobsRunning)} running`,
     spec.maxMemoryMib && `${mib(spec.maxMemoryMib)} memory`, spec.maxStorageMib && `${mib(spec.maxStorageMib)} storage`,
     spec.maxNetworkMbps && `${count(spec.maxNetworkMbps)} Mbit/s`, spec.lendGpuMilli >= 0 && `${gpus(spec.lendGpuMilli)} lent`)],
+  ['Tier', ({ spec }) => joined(spec.tier, spec.protected && 'protected')],
   ['Weight', ({ spec }) => spec.weight, 'num'],
 ];

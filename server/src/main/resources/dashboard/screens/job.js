@@ -8,6 +8,7 @@ import { dollars, duration, gpusOfMilli, mib, plural, trim } from '../core/forma
 import { clockMark, dateMark, jobMark, problemMark, realmMark, whyMark } from '../parts/marks.js';
 import { attemptsTable, presentWorkers, replacementsPanel, workersTable, timeline } from '../parts/job-parts.js';
 import { advice } from '../parts/advice.js';
+import { shareLine } from '../parts/user-shares.js';
 import { taskCounts } from '../parts/job-row.js';
 import { mayChange, mayReadFiles, mayReadLog, mayRelease } from '../core/roles.js';
 import { priorityName } from '../core/admission.js';
@@ -158,6 +159,7 @@ class JobScreen extends Part {
       ${why.primary ? whyMark({ code: why.primary.reason, message: why.primary.message }) : ''}</header><div class="body">
       <p>${why.primary?.message ?? why.summary}</p>
       ${why.position ? html`<p class="muted">Position ${why.position.queue} in ${job.spec.queue}, ${why.position.overall} of ${why.position.of} overall; waiting ${duration(why.waitingSeconds)} under the order “${why.policy.order}”.</p>` : ''}
+      ${shareLine(why.userShare)}
       ${advice(why)}
       ${why.history?.length ? html`<ul class="history">${why.history.map((h) => html`<li><span class="faint mono">${clockMark(Date.parse(h.time))}</span> ${h.message}</li>`)}</ul>` : ''}
       <p class="faint">In a terminal: <code class="mono">stoker why ${job.metadata.id}</code></p></div></section>`;

@@ -5,6 +5,7 @@ import { duration } from '../core/format.js';
 import { empty } from '../parts/marks.js';
 import { RULE_COLUMNS, useColumns } from '../parts/queue-columns.js';
 import { listing, table } from '../parts/table.js';
+import { sharesPanel } from '../parts/user-shares.js';
 import { mayOperate, mayPause } from '../core/roles.js';
 
 // Each tenant's place: what it holds, what it waits for, and since when.
@@ -12,6 +13,7 @@ class QueuesScreen extends Part {
   constructor() {
     super();
     this.queues = new Fresh(this, (signal) => get('/api/v1/queues?limit=1000', signal), 2_000);
+    this.shares = new Fresh(this, (signal) => get('/api/v1/user-shares?limit=100', signal), 10_000);
     this.policy = new Fresh(this, (signal) => get('/api/v1/policies', signal), 10_000);
   }
 
@@ -34,12 +36,13 @@ class QueuesScreen extends Part {
     const policy = this.policy.value?.spec;
     return html`<div class="screen-head"><h1>Queues</h1><span class="grow"></span>
         ${policy ? html`<span class="muted">order <b>${policy.order}</b> · placement <b>${policy.place}</b> · ${policy.strict
-          ? 'no job overtakes the first' : `others may pass for ${duration(policy.reserveAfterSeconds)}`}</span>` : ''}</div>
+          ? 'no job overtakes the first' : policy.backfill !== 'none' ? html`backfill <b>${policy.backfill}</b>` : `others may pass for ${duration(policy.reserveAfterSeconds)}`}</span>` : ''}</div>
       <div class="stack"><section class="panel">${listing(this.queues, [...useColumns(queues), ['', (queue) => this.action(queue), 'row-actions']],
           empty('No queue yet', html`Operators add one with <code>stoker queue create</code>.`))}
         ${mayOperate() ? html`<form class="pager" @submit=${this.add}><input name="name" required maxlength="128" placeholder="research/vision" aria-label="Name of the new queue">
           <button class="small">Add queue</button></form>` : ''}</section>
-      ${queues.length ? html`<section class="panel"><header><h2>Members and limits</h2></header>${table(RULE_COLUMNS, queues)}</section>` : ''}</div>`;
+      ${queues.length ? html`<section class="panel"><header><h2>Members and limits</h2></header>${table(RULE_COLUMNS, queues)}</section>` : ''}
+      ${sharesPanel(this.shares)}</div>`;
   }
 
   action({ metadata: { name }, spec: { paused } }) {

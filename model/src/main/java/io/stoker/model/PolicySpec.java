@@ -55,6 +55,9 @@ public record PolicySpec(
     /// The variable by which a job overrides [#privateShm()], and by which its nodes learn it.
     public static final String PRIVATE_SHM_VARIABLE = "STOKER_PRIVATE_SHM";
 
+    /// The [#preemption()] under which only a higher tier preempts.
+    public static final String TIER_PREEMPTION = "tier";
+
     /// The name of the order that uses [#weights()].
     public static final String LEARNED_ORDER = "learned";
 

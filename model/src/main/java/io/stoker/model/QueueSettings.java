@@ -71,6 +71,7 @@ public final class QueueSettings {
         admission(rows);
         times(rows);
         jobs(rows);
+        tiers(rows);
         return new SettingTable<>(new QueueSpec(JobSpec.DEFAULT_QUEUE, false), rows);
     }
 
@@ -371,5 +372,17 @@ public final class QueueSettings {
                 .flag("--place NAME")
                 .help("Placement policy for its jobs; or cluster for the cluster's policy.")
                 .unsetLabel("the cluster's");
+    }
+
+    private static void tiers(SettingTable.Rows<QueueSpec, Draft> rows) {
+        rows.integer("tier", COUNT, QueueSpec::tier, (d, v) -> d.queue().tier(v))
+                .feature(ClusterFeature.QUEUE_TIERS)
+                .max(QueueTiers.MAX)
+                .flag("--tier N")
+                .help("A higher tier goes first and may preempt a lower one; 0 to 65533.");
+        rows.bool("protected", QueueSpec::protectsJobs, (d, v) -> d.queue().protectsJobs(v))
+                .feature(ClusterFeature.QUEUE_TIERS)
+                .flag("--protected true|false")
+                .help("Whether its jobs are never preempted.");
     }
 }

@@ -29,6 +29,8 @@ import io.stoker.model.digest.DigestText;
 /// @param place the placement of its jobs, empty for the cluster's
 /// @param limits its budget in dollars and its limits on memory, network and storage
 /// @param admission which jobs it accepts
+/// @param tier see [QueueTiers]; 0 for that of the queue above
+/// @param protectsJobs whether its jobs, and those of the queues below, are never preempted
 @RecordBuilder
 public record QueueSpec(
         String name,
@@ -46,7 +48,9 @@ public record QueueSpec(
         String order,
         String place,
         QueueLimits limits,
-        QueueAdmission admission) {
+        QueueAdmission admission,
+        int tier,
+        boolean protectsJobs) {
 
     /// No limit on what is borrowed or lent.
     public static final long UNLIMITED = -1;
@@ -69,6 +73,7 @@ public record QueueSpec(
     public QueueSpec {
         name = JobSpec.requireText("queue", name, 128);
         require("weight", weight, 1, MAX_WEIGHT);
+        require("tier", tier, 0, QueueTiers.MAX);
         require("quotaGpuMilli", quotaGpuMilli, 0, MAX_GPU_MILLI);
         require("borrowGpuMilli", borrowGpuMilli, UNLIMITED, MAX_GPU_MILLI);
         require("lendGpuMilli", lendGpuMilli, UNLIMITED, MAX_GPU_MILLI);
@@ -88,6 +93,45 @@ public record QueueSpec(
                     "queue.budgetWindowMillis: a budget and its window come together, found %d for a budget of %d"
                             .formatted(budgetWindowMillis, budgetGpuMillis));
         }
+    }
+
+    /// The constructor of release 0.3.0.
+    public QueueSpec(
+            String name,
+            boolean paused,
+            int weight,
+            long quotaGpuMilli,
+            long borrowGpuMilli,
+            long lendGpuMilli,
+            long maxGpuMilli,
+            int maxJobsRunning,
+            long maxGpuMilliPerUser,
+            int maxJobsPerUser,
+            long budgetGpuMillis,
+            long budgetWindowMillis,
+            String order,
+            String place,
+            QueueLimits limits,
+            QueueAdmission admission) {
+        this(
+                name,
+                paused,
+                weight,
+                quotaGpuMilli,
+                borrowGpuMilli,
+                lendGpuMilli,
+                maxGpuMilli,
+                maxJobsRunning,
+                maxGpuMilliPerUser,
+                maxJobsPerUser,
+                budgetGpuMillis,
+                budgetWindowMillis,
+                order,
+                place,
+                limits,
+                admission,
+                0,
+                false);
     }
 
     /// A queue that accepts every job.

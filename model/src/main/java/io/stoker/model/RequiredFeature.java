@@ -183,6 +183,9 @@ public final class RequiredFeature {
     }
 
     private static ClusterFeature of(PolicySpec policy) {
+        if (policy.preemption().equals(PolicySpec.TIER_PREEMPTION)) {
+            return ClusterFeature.QUEUE_TIERS;
+        }
         ClusterFeature needed = PolicySettings.TABLE.feature(policy);
         return policy.order().equals(PolicySpec.LEARNED_ORDER)
                 ? newer(needed, ClusterFeature.LEARNED_ORDERS)

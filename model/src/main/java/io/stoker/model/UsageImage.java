@@ -13,15 +13,29 @@ import java.util.List;
 /// @param spentGpuMillis GPU-milliseconds held in the budget's window that `at` lies in, times
 ///   thousandths of a GPU
 /// @param spentMicroDollars the cost of what was held in the window of the budget in dollars
+/// @param users by name and realm; empty unless the policy `userShare` is on
 @RecordBuilder
 public record UsageImage(
-        String queue, long at, List<Long> averages, long spentGpuMillis, long spentMicroDollars) {
+        String queue,
+        long at,
+        List<Long> averages,
+        long spentGpuMillis,
+        long spentMicroDollars,
+        List<OfUser> users) {
+
+    /// What one user has used in the queue.
+    ///
+    /// @param average the decayed average at `at`, in thousandths of a GPU times 2^20
+    /// @param startedAt when the user's job `startedJob` was placed, as the last so far
+    public record OfUser(
+            String user, Realm realm, long at, long average, long startedAt, long startedJob) {}
 
     /// How many averages there are.
     public static final int AVERAGES = 3 * Realm.values().length;
 
     public UsageImage {
         averages = List.copyOf(averages);
+        users = List.copyOf(users);
         if (averages.size() != AVERAGES) {
             throw new IllegalArgumentException(
                     "usage.averages: expected %d, found %d".formatted(AVERAGES, averages.size()));
@@ -29,7 +43,7 @@ public record UsageImage(
     }
 
     public UsageImage(String queue, long at, List<Long> averages, long spentGpuMillis) {
-        this(queue, at, averages, spentGpuMillis, 0);
+        this(queue, at, averages, spentGpuMillis, 0, List.of());
     }
 
     @Override

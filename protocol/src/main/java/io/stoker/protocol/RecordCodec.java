@@ -9,6 +9,7 @@ import io.stoker.model.PolicySettings;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSettings;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.Realm;
 import io.stoker.model.UsageImage;
 import io.stoker.model.WorkerExit;
 import io.stoker.model.cost.QueueLimits;
@@ -144,6 +145,7 @@ final class RecordCodec {
                 .addAllAverages(usage.averages())
                 .setSpentGpuMillis(usage.spentGpuMillis())
                 .setSpentMicroDollars(usage.spentMicroDollars())
+                .addAllUsers(usage.users().stream().map(RecordCodec::encodeUser).toList())
                 .build();
     }
 
@@ -159,7 +161,29 @@ final class RecordCodec {
                 record.getAt(),
                 record.getAveragesList(),
                 record.getSpentGpuMillis(),
-                record.getSpentMicroDollars());
+                record.getSpentMicroDollars(),
+                record.getUsersList().stream().map(RecordCodec::decodeUser).toList());
+    }
+
+    private static UsageRecord.OfUser encodeUser(UsageImage.OfUser use) {
+        return UsageRecord.OfUser.newBuilder()
+                .setUser(use.user())
+                .setRealm(use.realm().name())
+                .setAt(use.at())
+                .setAverage(use.average())
+                .setStartedAt(use.startedAt())
+                .setStartedJob(use.startedJob())
+                .build();
+    }
+
+    private static UsageImage.OfUser decodeUser(UsageRecord.OfUser record) {
+        return new UsageImage.OfUser(
+                record.getUser(),
+                Realm.valueOf(record.getRealm()),
+                record.getAt(),
+                record.getAverage(),
+                record.getStartedAt(),
+                record.getStartedJob());
     }
 
     static PolicyRecord encode(PolicySpec policy) {

@@ -17,6 +17,7 @@ import io.stoker.model.NodeState;
 import io.stoker.model.Places;
 import io.stoker.model.Promise;
 import io.stoker.model.RateImage;
+import io.stoker.model.Realm;
 import io.stoker.model.Reliability;
 import io.stoker.model.Replacement;
 import io.stoker.model.ReservationImage;
@@ -31,6 +32,7 @@ import io.stoker.model.WorkerState;
 import io.stoker.model.cost.Cost;
 import io.stoker.model.cost.Rate;
 import io.stoker.model.reason.MoveCause;
+import java.util.List;
 import java.util.stream.Stream;
 
 /// Random images of a cluster's whole state, edges included, from a seed.
@@ -282,7 +284,15 @@ final class RandomStates extends RandomCluster {
                 number(),
                 Stream.generate(this::number).limit(UsageImage.AVERAGES).toList(),
                 number(),
-                number());
+                number(),
+                List.of(
+                        new UsageImage.OfUser(
+                                text(1, 20),
+                                Realm.SIMULATED,
+                                number(),
+                                number(),
+                                number(),
+                                number())));
     }
 
     private GpuTime gpuTime() {

@@ -154,7 +154,7 @@ final class IdleTurns {
                 if (result == QuotaScreen.Result.UNKNOWN) {
                     break;
                 }
-                if (result == QuotaScreen.Result.FAILS_WITH_LATER) {
+                if (result == QuotaScreen.Result.FAILS_WITH_LATER && !shape.isShared()) {
                     out.get().add(job.priority(), 0, 0);
                 }
             }

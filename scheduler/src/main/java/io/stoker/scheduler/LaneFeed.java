@@ -3,6 +3,7 @@ package io.stoker.scheduler;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.backfill.TimeGuard;
 import io.stoker.scheduler.capacity.Target;
+import io.stoker.scheduler.line.SharedLine;
 import io.stoker.scheduler.preemption.Preemption;
 import io.stoker.scheduler.queue.Demand;
 import io.stoker.scheduler.queue.JobCursor;
@@ -133,7 +134,7 @@ final class LaneFeed {
                         && cycle.view.kept().isEmpty()
                         && !guard.hearsAll()
                         && !cycle.queue.hasOwnOrders();
-        Map<String, List<Feed>> byQueue = new LinkedHashMap<>();
+        Map<Lane.Group, List<Feed>> byGroup = new LinkedHashMap<>();
         for (Lane lane : lanes) {
             String queue = lane.queue();
             if (!cycle.queue.paused(queue) && (isLarge(lane) || anyTakesTurns(lane))) {
@@ -144,7 +145,7 @@ final class LaneFeed {
                 } else if (skipsIdle && lane.plain()) {
                     others.add(feed);
                     feed.reached = !(line instanceof RankedLine);
-                    feed.deferred = byQueue.computeIfAbsent(queue, _ -> new ArrayList<>());
+                    feed.deferred = byGroup.computeIfAbsent(lane.group(), _ -> new ArrayList<>());
                     feed.deferred.add(feed);
                     continue;
                 }
@@ -153,9 +154,21 @@ final class LaneFeed {
         }
         cycle.count(lanes.size());
         if (line instanceof RankedLine) {
-            byQueue.forEach((queue, ofQueue) -> unreached.put(queue, List.copyOf(ofQueue)));
+            byGroup.forEach((group, ofQueue) -> unreached.put(group.queue(), List.copyOf(ofQueue)));
         }
-        byQueue.values().forEach(this::defer);
+        byGroup.values().forEach(this::defer);
+        if (line instanceof SharedLine shared) {
+            shared.onPostponed(this::postponed);
+        }
+    }
+
+    /// The shapes behind a postponed one must not wait for its turn.
+    private void postponed(Shape shape) {
+        Feed feed = Objects.requireNonNull(feeds.get(shape.lane()));
+        if (feed.offered == shape) {
+            offer(feed);
+        }
+        offerDeferred(feed);
     }
 
     private boolean isLarge(Lane lane) {
@@ -183,7 +196,7 @@ final class LaneFeed {
     private void defer(List<Feed> ofQueue) {
         Feed best = ofQueue.getFirst();
         for (Feed feed : ofQueue) {
-            best = feed.lane.first().before(best.lane.first()) ? feed : best;
+            best = feed.lane.first().beforeInGroup(best.lane.first()) ? feed : best;
         }
         offer(best);
         if (best.offered != best.first) {
@@ -458,6 +471,10 @@ final class LaneFeed {
         if (trial.waitsBehind(lane.demand()) && !guard.asksForMore()) {
             return;
         }
+        if (isHopeless(feed)) {
+            explainLeftOut(feed.first);
+            return;
+        }
         while (find(feed) < lane.end()) {
             Shape shape = lane.at(feed.position);
             feed.offeredAt = feed.position;
@@ -472,6 +489,23 @@ final class LaneFeed {
                 return;
             }
         }
+    }
+
+    /// {@return whether too few GPUs are left for a lane of many users, and no turn can free more}
+    private boolean isHopeless(Feed feed) {
+        Lane lane = feed.lane;
+        return feed.first.isShared()
+                && isLarge(lane)
+                && trial.anyRefused()
+                && !guard.asksForMore()
+                && !mayTakeHeld(lane)
+                && lane.demand().target(cycle.free).fitting() < lane.workers();
+    }
+
+    private boolean mayTakeHeld(Lane lane) {
+        return cycle.preemption.filter(by -> !by.hasNoVictim(lane.first().job())).isPresent()
+                || cycle.defragmentation.isPresent()
+                || cycle.mayGrow(lane.demand().key().realm());
     }
 
     private int find(Feed feed) {

@@ -113,6 +113,10 @@ final class MadeRoom {
     }
 
     private boolean isBefore(PendingJob job, Optional<QueuedJob> other) {
-        return other.filter(head -> !cycle.queue.order().before(job, head.job())).isEmpty();
+        if (other.isEmpty()) {
+            return true;
+        }
+        int higher = cycle.state.running().tenants().tier(job.spec()) - other.get().shape().tier();
+        return higher != 0 ? higher > 0 : cycle.queue.order().before(job, other.get().job());
     }
 }

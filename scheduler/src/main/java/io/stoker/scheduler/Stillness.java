@@ -14,6 +14,7 @@ import io.stoker.scheduler.state.SchedulerState;
 /// backfill easy            a gang past its expected end counts as ending now: from that moment on
 ///                          others may find room beside the one that has the reservation
 /// deadlines (lapses)       who cannot end in time any more falls behind others
+/// userShare                past use decays, and jobs become overdue, once in each period
 /// everything else here     no time is known: the decision may change at any moment
 /// ```
 ///
@@ -34,7 +35,7 @@ public final class Stillness {
         if (restless(state, policy, now)) {
             return now;
         }
-        long until = state.pending().nextLapse();
+        long until = state.pending().nextReorderAt(now);
         if (!policy.backfill().equals("none")) {
             for (RunningGang gang : state.running().byExpectedEnd()) {
                 if (gang.expectedEndAt() > now) {

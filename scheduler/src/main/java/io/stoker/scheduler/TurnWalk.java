@@ -2,6 +2,7 @@ package io.stoker.scheduler;
 
 import io.stoker.model.Realm;
 import io.stoker.scheduler.backfill.TimeGuard;
+import io.stoker.scheduler.line.SharedLine;
 import io.stoker.scheduler.queue.Demand;
 import io.stoker.scheduler.queue.Lane;
 import io.stoker.scheduler.queue.Line;
@@ -91,7 +92,9 @@ final class TurnWalk {
         if (suspended) {
             queue.lanes().suspend(realm, version(), cycle.placements.size());
         }
-        if (suspended || queue.lanes().finish(realm, version())) {
+        // A resumed walk passes over the jobs that its own starts have postponed.
+        boolean postponed = resumed && line instanceof SharedLine && !cycle.placements.isEmpty();
+        if (suspended || queue.lanes().finish(realm, version()) || postponed) {
 
             cycle.goOn();
         }

@@ -49,6 +49,7 @@ final class Rehearsal {
         jobs.forEach(job -> times.add(job.queuedAt()));
         while (!times.isEmpty()) {
             now = times.removeFirst();
+            state.clock(now);
             for (Running each : List.copyOf(running)) {
                 if (each.endsAt() == now) {
                     end(each);

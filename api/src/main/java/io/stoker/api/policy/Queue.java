@@ -31,7 +31,56 @@ public record Queue(
             long maxStorageMib,
             @Doc("set on this queue, if any") @Omitted @Nullable AdmissionRules admission,
             @Doc("true if a spent budget stops jobs that declare no run time") @Omitted
-                    @Nullable Boolean hardBudget) {
+                    @Nullable Boolean hardBudget,
+            @Doc("a higher tier goes first; 0 for that of the queue above") int tier,
+            @Doc("whether its jobs are never preempted") boolean protected_) {
+
+        /// The constructor of release 0.3.0.
+        public Spec(
+                boolean paused,
+                int weight,
+                long quotaGpuMilli,
+                long borrowGpuMilli,
+                long lendGpuMilli,
+                long maxGpuMilli,
+                int maxJobsRunning,
+                long maxGpuMilliPerUser,
+                int maxJobsPerUser,
+                double budgetGpuSeconds,
+                double budgetWindowSeconds,
+                String order,
+                String place,
+                double budgetDollars,
+                double dollarWindowSeconds,
+                long maxMemoryMib,
+                long maxNetworkMbps,
+                long maxStorageMib,
+                @Nullable AdmissionRules admission,
+                @Nullable Boolean hardBudget) {
+            this(
+                    paused,
+                    weight,
+                    quotaGpuMilli,
+                    borrowGpuMilli,
+                    lendGpuMilli,
+                    maxGpuMilli,
+                    maxJobsRunning,
+                    maxGpuMilliPerUser,
+                    maxJobsPerUser,
+                    budgetGpuSeconds,
+                    budgetWindowSeconds,
+                    order,
+                    place,
+                    budgetDollars,
+                    dollarWindowSeconds,
+                    maxMemoryMib,
+                    maxNetworkMbps,
+                    maxStorageMib,
+                    admission,
+                    hardBudget,
+                    0,
+                    false);
+        }
 
         /// The constructor of release 0.2.0.
         public Spec(

@@ -31,7 +31,58 @@ public record QueueChange(
         @Nullable AdmissionChange admission,
         @Doc(
                         "whether a spent budget stops jobs that declare no run time; a queue's first budget does by default")
-                @Nullable Boolean hardBudget) {
+                @Nullable Boolean hardBudget,
+        @Range(min = 0, max = 65_533) @Nullable Integer tier,
+        @Nullable Boolean protected_) {
+
+    /// The constructor of release 0.3.0.
+    public QueueChange(
+            @Nullable Boolean paused,
+            @Nullable Integer weight,
+            @Nullable Long quotaGpuMilli,
+            @Nullable Long borrowGpuMilli,
+            @Nullable Long lendGpuMilli,
+            @Nullable Long maxGpuMilli,
+            @Nullable Integer maxJobsRunning,
+            @Nullable Long maxGpuMilliPerUser,
+            @Nullable Integer maxJobsPerUser,
+            @Nullable Double budgetGpuSeconds,
+            @Nullable Double budgetWindowSeconds,
+            @Nullable String order,
+            @Nullable String place,
+            @Nullable Boolean belowUse,
+            @Nullable Double budgetDollars,
+            @Nullable Double dollarWindowSeconds,
+            @Nullable Long maxMemoryMib,
+            @Nullable Long maxNetworkMbps,
+            @Nullable Long maxStorageMib,
+            @Nullable AdmissionChange admission,
+            @Nullable Boolean hardBudget) {
+        this(
+                paused,
+                weight,
+                quotaGpuMilli,
+                borrowGpuMilli,
+                lendGpuMilli,
+                maxGpuMilli,
+                maxJobsRunning,
+                maxGpuMilliPerUser,
+                maxJobsPerUser,
+                budgetGpuSeconds,
+                budgetWindowSeconds,
+                order,
+                place,
+                belowUse,
+                budgetDollars,
+                dollarWindowSeconds,
+                maxMemoryMib,
+                maxNetworkMbps,
+                maxStorageMib,
+                admission,
+                hardBudget,
+                null,
+                null);
+    }
 
     /// The constructor of release 0.2.0.
     public QueueChange(

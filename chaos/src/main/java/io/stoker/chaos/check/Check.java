@@ -28,6 +28,7 @@ public interface Check {
                 new HardwareCheck(),
                 new AdmissionCheck(),
                 new GuaranteeCheck(),
+                new ShareCheck(),
                 new ProgressCheck(world),
                 new StarvationCheck(),
                 new PreemptionCheck(),

@@ -10,6 +10,7 @@ import io.stoker.model.Level;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.Promise;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.QueueTiers;
 import io.stoker.model.ReservationImage;
 import io.stoker.model.StopRules;
 import io.stoker.model.feature.PodJob;
@@ -82,7 +83,8 @@ public final class ProgressOracle {
     /// {@return whether jobs of lower priority hold the GPUs or the quota that the job needs}
     public boolean mustPreempt(Job job) {
         return mayPreempt(job)
-                && policy.order().equals("priority")
+                && (policy.order().equals("priority")
+                        || queues.tier(job) > 0 && !policy.order().equals("deadline"))
                 && !borrowsBesideSlowGang(job)
                 // A job that has run before does not preempt in order to borrow.
                 && (job.attemptCount() == 0 && !followsRequeuedLikeJob(job)
@@ -91,11 +93,18 @@ public final class ProgressOracle {
                 && startsOn(
                         cluster.without(victim ->
                                 preemptible(victim)
-                                        && queues.precedes(job, victim)
-                                        && victim.pending().priority() < job.pending().priority()
+                                        && outranks(job, victim)
                                         && (victim.spec().queue().equals(job.spec().queue())
                                                 || !quotas.apply(victim.spec().queue()))),
                         job);
+    }
+
+    private boolean outranks(Job job, Job victim) {
+        return queues.tier(job) > queues.tier(victim)
+                || policy.order().equals("priority")
+                        && !policy.preemption().equals(PolicySpec.TIER_PREEMPTION)
+                        && queues.precedes(job, victim)
+                        && victim.pending().priority() < job.pending().priority();
     }
 
     /// A borrower does not preempt where it would wait for a stop of an hour or more.
@@ -132,6 +141,7 @@ public final class ProgressOracle {
                 && attempt.startedAt() > 0
                 && job.promise() == null
                 && job.spec().preemption().preemptible()
+                && !QueueTiers.isProtected(job.spec(), cluster.state().queues()::get)
                 && cluster.now() > attempt.startedAt() + job.spec().preemption().minRunMillis();
     }
 

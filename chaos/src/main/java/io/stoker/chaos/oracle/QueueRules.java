@@ -6,8 +6,12 @@ import io.stoker.model.ArrayRules;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.QueueTiers;
 import io.stoker.model.ReplicaTemplate;
 import io.stoker.model.feature.JobQueues;
+import io.stoker.scheduler.order.UserRank;
+import io.stoker.scheduler.running.UserAccounts;
+import io.stoker.scheduler.running.UserUse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -107,6 +111,10 @@ public record QueueRules(Capacity cluster) {
 
     /// {@return whether the order is one that [#precedes] knows}
     public boolean knowsOrder() {
+        return !cluster.state().policy().userShare() && knowsOrderOfOneUser();
+    }
+
+    private boolean knowsOrderOfOneUser() {
         return List.of("fifo", "priority").contains(cluster.state().policy().order())
                 && cluster.state().queues().values().stream()
                         .allMatch(queue -> queue.order().isEmpty());
@@ -117,11 +125,39 @@ public record QueueRules(Capacity cluster) {
         PolicySpec policy = cluster.state().policy();
         long older = second.pending().queuedAt() - first.pending().queuedAt();
         long higher = first.pending().priority() - second.pending().priority();
+        if (tier(first) != tier(second)) {
+            return tier(first) > tier(second);
+        }
+        if (policy.userShare() && policy.order().equals("priority") && knowsOrderOfOneUser()) {
+            return higher == 0 && hasLighterUser(first, second);
+        }
         return knowsOrder()
                 && (policy.order().equals("fifo") || higher == 0
                                 ? older
                                 : higher * HOUR + older * policy.ageingPerHour())
                         > 0;
+    }
+
+    public int tier(Job job) {
+        return QueueTiers.of(job.spec(), cluster.state().queues()::get);
+    }
+
+    /// {@return whether the first job's user has clearly less use, and the second job is not
+    /// overdue}
+    public boolean hasLighterUser(Job first, Job second) {
+        PolicySpec policy = cluster.state().policy();
+        UserAccounts users = cluster.state().scheduling().running().tenants().users();
+        UserUse light = users.of(UserAccounts.Key.of(first.spec()));
+        UserUse heavy = users.of(UserAccounts.Key.of(second.spec()));
+        long halfLife = policy.usageHalfLifeMillis();
+        // The scheduler may read an average at any time since its last change.
+        long atMost =
+                light.held() + Math.max(light.average(), light.averageAt(cluster.now(), halfLife));
+        long atLeast =
+                heavy.held() + Math.min(heavy.average(), heavy.averageAt(cluster.now(), halfLife));
+        return 1.1 * atMost < atLeast
+                && (cluster.now() - second.pending().queuedAt()) * policy.ageingPerHour()
+                        < UserRank.OVERDUE_POINTS * HOUR;
     }
 
     private long count(Predicate<JobSpec> which) {

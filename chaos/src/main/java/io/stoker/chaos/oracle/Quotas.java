@@ -5,6 +5,7 @@ import io.stoker.control.state.Node;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.JobSpec;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.QueueTiers;
 import io.stoker.model.StopRules;
 import java.util.Collection;
 import java.util.List;
@@ -89,8 +90,9 @@ public record Quotas(Capacity cluster, boolean countsUnusable) {
                 && branch(queue).anyMatch(path -> use.excess(path) <= 0);
     }
 
-    private static boolean mayBorrow(Job job) {
-        return job.spec().preemption().preemptible()
+    private boolean mayBorrow(Job job) {
+        return !QueueTiers.isProtected(job.spec(), cluster.state().queues()::get)
+                && job.spec().preemption().preemptible()
                 && job.promise() == null
                 && job.spec().preemption().minRunMillis() + StopRules.stopMillis(job.spec()) < HOUR;
     }

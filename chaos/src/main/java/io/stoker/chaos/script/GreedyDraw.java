@@ -78,6 +78,9 @@ final class GreedyDraw {
         }
         team(1 + draw.below(8_000), "gpus: 8; reservation: paper");
         steps.add(new Step(1 + draw.below(3 * HOUR_SECONDS), "failover"));
+        if (seed / EVERY % 4 == 3) {
+            steps.addAll(new ShareDraw(draw).sweep("greedy"));
+        }
         steps.stream()
                 .sorted(Comparator.comparingLong(Step::seconds))
                 .map(Step::line)

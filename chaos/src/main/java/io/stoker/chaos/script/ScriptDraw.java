@@ -69,6 +69,12 @@ public final class ScriptDraw {
         if (seed % 13 == 12) {
             script.reruns();
         }
+        if (seed % 11 == 3 || seed % 11 == 6) {
+            script.steps.addAll(new ShareDraw(script.draw).tiers());
+        }
+        if (seed % 11 == 6 || seed % 11 == 9) {
+            script.steps.addAll(new ShareDraw(script.draw).sweep("default"));
+        }
         script.steps.stream()
                 .sorted(Comparator.comparingLong(Step::seconds))
                 .map(Step::line)

@@ -18,6 +18,7 @@ import io.stoker.model.StateImage;
 import io.stoker.scheduler.CyclePlan;
 import io.stoker.scheduler.Planner;
 import io.stoker.scheduler.explain.Obstacles;
+import io.stoker.scheduler.explain.PreemptionForbidden;
 import io.stoker.scheduler.explain.Standing;
 import io.stoker.scheduler.job.CutOff;
 import io.stoker.scheduler.job.PendingJob;
@@ -133,6 +134,10 @@ public final class Advisor {
                 .filter(more -> reasons.stream().noneMatch(one -> one.code().equals(more.code())))
                 .toList()
                 .forEach(reasons::add);
+        if (!asIs.starts()) {
+            PreemptionForbidden.of(fork.scheduling(), fork.policy(), job, obstacles.inTheWayOf(job))
+                    .ifPresent(reasons::add);
+        }
         if (!asIs.starts() && !reached.isEmpty()) {
             reasons.add(new CutOff.Reached(reached));
         }

@@ -19,6 +19,7 @@ import io.stoker.model.NodeState;
 import io.stoker.model.PendingReason;
 import io.stoker.model.Plan;
 import io.stoker.model.PodEvent;
+import io.stoker.model.QueueTiers;
 import io.stoker.model.Rejection;
 import io.stoker.model.feature.NoRequeue;
 import io.stoker.model.feature.PodJob;
@@ -125,6 +126,9 @@ public final class ClaimDecisions {
                     || job.id() == group.jobId()
                     || !victims.add(live)) {
                 return stale(group.jobId(), "job %d runs no more".formatted(eviction.jobId()));
+            }
+            if (QueueTiers.isProtected(job.spec(), state.queues()::get)) {
+                return stale(group.jobId(), "the queue of job %d protects it".formatted(job.id()));
             }
             stop(state, job, live, eviction, events);
         }

@@ -48,7 +48,7 @@ final class PodDecisions {
             case PodCommand.ReleaseWorker c -> release(state, job, c);
             case PodCommand _ when job.state().terminal() -> wrongState(job, "it has ended");
             case PodCommand.ReshapeJob c -> reshape(state, job, c);
-            case PodCommand.PreemptJob c -> preempt(job, c);
+            case PodCommand.PreemptJob c -> preempt(state, job, c);
             case PodCommand.MoveWorker c -> move(state, job, c);
             case PodCommand.SetProtected c ->
                     PodJob.isProtected(job.spec()) == c.value()
@@ -111,12 +111,12 @@ final class PodDecisions {
         return Decision.done(events, job.id());
     }
 
-    private static Decision preempt(Job job, PodCommand.PreemptJob c) {
+    private static Decision preempt(ClusterState state, Job job, PodCommand.PreemptJob c) {
         Attempt live = job.liveAttempt();
         if (live == null || live.epoch() != c.epoch()) {
             return wrongState(job, "that attempt has ended");
         }
-        if (!job.spec().preemption().preemptible()) {
+        if (!state.scheduling().running().tenants().isPreemptible(job.spec())) {
             return wrongState(job, "it is not preemptible");
         }
         String message = "stopped to make room for job %d: %s".formatted(c.forJobId(), c.reason());

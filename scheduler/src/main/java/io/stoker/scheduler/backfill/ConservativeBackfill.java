@@ -23,7 +23,7 @@ import java.util.Optional;
 /// runs longer than it said or nodes went away, all promises are void and made again in the queue's
 /// order: who stands first must not lose its place to those behind it. A new job gets its promise
 /// after those that have one, whatever its priority: priorities decide who is promised first in one
-/// cycle, and who moves forward first.
+/// cycle, and who moves forward first. Only tiers and shares among users void promises.
 ///
 /// The first [CutOff#CONSERVATIVE_COUNTED_JOBS] jobs in the order are promised a start where a
 /// count of slots is exact ([SlotTimetable]: the soonest there is), else the first

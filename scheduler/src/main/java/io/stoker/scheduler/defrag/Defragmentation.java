@@ -89,7 +89,9 @@ public final class Defragmentation {
         this.now = now;
         this.claimed = claimed;
         this.sizes = new StartSizes(placer, view.rules(), policy.elastic(), now);
-        this.movable = new MovableGangs(state.pending(), state.free(), policy, now);
+        this.movable =
+                new MovableGangs(
+                        state.running().tenants(), state.pending(), state.free(), policy, now);
     }
 
     /// {@return the gangs that move; their new places are claims of the cycle}

@@ -10,6 +10,7 @@ import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.RunningGang;
 import io.stoker.scheduler.queue.PendingQueue;
 import io.stoker.scheduler.queue.Shape;
+import io.stoker.scheduler.running.Tenants;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,12 +28,14 @@ final class MovableGangs {
     static final long REST_MILLIS = 1_800_000;
 
     private final PendingQueue queue;
+    private final Tenants tenants;
     private final Domains domains;
     private final boolean elastic;
     private final long now;
 
-    MovableGangs(PendingQueue queue, FreeIndex free, PolicySpec policy, long now) {
+    MovableGangs(Tenants tenants, PendingQueue queue, FreeIndex free, PolicySpec policy, long now) {
         this.queue = queue;
+        this.tenants = tenants;
         this.domains = free.domains();
         this.elastic = policy.elastic();
         this.now = now;
@@ -44,7 +47,7 @@ final class MovableGangs {
         long endedAt = gang.job().progress().endedAt();
         return runsWhole(gang)
                 && spec.checkpoint().resumes()
-                && spec.preemption().preemptible()
+                && tenants.isPreemptible(spec)
                 && !PodJob.isProtected(spec)
                 && !NoRequeue.of(spec)
                 && now - gang.startedAt() >= spec.preemption().minRunMillis()

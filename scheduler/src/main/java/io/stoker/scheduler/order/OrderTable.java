@@ -67,4 +67,10 @@ public final class OrderTable {
                 .filter(name -> !List.of(FAIR, MULTIFACTOR, LEARNED).contains(name))
                 .toList();
     }
+
+    /// {@return whether the policy `userShare` applies under an order; empty is a queue without its
+    /// own}
+    public static boolean sharesUsers(String order) {
+        return order.isEmpty() || List.of("priority", FAIR, MULTIFACTOR).contains(order);
+    }
 }

@@ -23,18 +23,23 @@ final class Challenger {
     /// The rule in numbers.
     ///
     /// @param ranks what says who is furthest behind
-    /// @param mostPriority gangs of a higher priority are never stopped
+    /// @param mostPriority gangs of its tier and a higher priority are never stopped
     /// @param queues whose gangs may be stopped, by [HolderTable#queue]
     /// @param mayReclaim whether the job may take back what other queues borrow
     /// @param reclaimable epochs of those that it may take it from now, whatever the rest says
     /// @param spared gangs that this search leaves running; null for none, so that no gang is read
+    /// @param queuesBelow whose gangs of a lower tier may be stopped; includes `queues`
+    /// @param sparesPeers whether other users' gangs of its tier and priority keep running
     record Rule(
             HolderTable.Ranks ranks,
             long mostPriority,
             boolean[] queues,
             boolean mayReclaim,
             Set<Long> reclaimable,
-            @Nullable Predicate<RunningGang> spared) {}
+            @Nullable Predicate<RunningGang> spared,
+            int tier,
+            boolean[] queuesBelow,
+            boolean sparesPeers) {}
 
     private final HolderTable holders;
     private final boolean byOrder;
@@ -43,6 +48,12 @@ final class Challenger {
     private final Set<Long> reclaimable;
     private final boolean mayReclaim;
     private final @Nullable Predicate<RunningGang> spared;
+    private final int tier;
+    private final boolean[] queuesBelow;
+
+    /// Null unless the rule spares peers.
+    private final @Nullable String user;
+
     private final long major;
     private final long minor;
     private final long now;
@@ -55,6 +66,9 @@ final class Challenger {
         this.reclaimable = rule.reclaimable();
         this.mayReclaim = rule.mayReclaim();
         this.spared = rule.spared();
+        this.tier = rule.tier();
+        this.queuesBelow = rule.queuesBelow();
+        this.user = rule.sparesPeers() ? wanted.spec().user() : null;
         this.major = rule.ranks().order().major(wanted);
         this.minor = rule.ranks().order().minor(wanted);
         this.now = now;
@@ -72,7 +86,7 @@ final class Challenger {
         int count = reclaimable.size();
         int number = 0;
         for (String queue : holders.queues()) {
-            if (queues[number++]) {
+            if (queuesBelow[number++]) {
                 yielding.add(running.ofQueue(queue));
                 count += yielding.getLast().size();
             }
@@ -86,7 +100,7 @@ final class Challenger {
         reclaimable.forEach(epoch -> running.find(epoch).ifPresent(add));
         for (Collection<RunningGang> gangs : yielding) {
             for (RunningGang gang : gangs) {
-                if (gang.job().priority() > mostPriority) {
+                if (tier == 0 && gang.job().priority() > mostPriority) {
                     break;
                 }
                 add.accept(gang);
@@ -97,7 +111,7 @@ final class Challenger {
 
     /// {@return whether some queue's gangs are stopped only by reclaim}
     boolean sparesQueues() {
-        for (boolean yields : queues) {
+        for (boolean yields : queuesBelow) {
             if (!yields) {
                 return true;
             }
@@ -134,9 +148,20 @@ final class Challenger {
         if (mayReclaim && reclaimable.contains(holders.gang(node, entry).epoch())) {
             return true;
         }
+        if (HolderTable.tier(row, entry) != tier) {
+            return HolderTable.tier(row, entry) < tier
+                    && queuesBelow[HolderTable.queue(row, entry)];
+        }
         return HolderTable.priority(row, entry) <= mostPriority
                 && goesBefore(row, entry)
-                && queues[HolderTable.queue(row, entry)];
+                && queues[HolderTable.queue(row, entry)]
+                && !isPeer(row, node, entry);
+    }
+
+    private boolean isPeer(long[] row, int node, int entry) {
+        return user != null
+                && HolderTable.priority(row, entry) == mostPriority
+                && !user.equals(holders.gang(node, entry).job().spec().user());
     }
 
     /// Equals do not yield: each of those that were stopped would stop the next.
@@ -163,9 +188,11 @@ final class Challenger {
 
     /// {@return the limits outside which no gang is stopped for the job}
     OfferBounds.Reach reach() {
-        return mayReclaim
+        return mayReclaim || tier > 0
                 ? new OfferBounds.Reach(Long.MAX_VALUE, Long.MAX_VALUE, Long.MIN_VALUE)
                 : new OfferBounds.Reach(
-                        mostPriority, byOrder ? Long.MAX_VALUE : mostPriority, major);
+                        mostPriority,
+                        byOrder || holders.isTiered() ? Long.MAX_VALUE : mostPriority,
+                        major);
     }
 }

@@ -27,6 +27,7 @@ import io.stoker.scheduler.rule.Run;
 import io.stoker.scheduler.running.RunningJobs;
 import io.stoker.scheduler.state.SchedulerState;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,7 +112,10 @@ public final class Preemption {
         this.slow = new SlowStops(free, running, rivalry, rules.quota().isPresent());
         this.quotaVictims = new QuotaVictims(running, rules, rivalry);
         this.displaced =
-                new PriorityQueue<>((a, b) -> order.before(stopped(a), stopped(b)) ? -1 : 1);
+                new PriorityQueue<>(
+                        Comparator.comparingInt((RunningGang gang) -> -rivalry.tier(gang.job()))
+                                .thenComparing(
+                                        (a, b) -> order.before(stopped(a), stopped(b)) ? -1 : 1));
     }
 
     /// {@return whether the policy lets a job stop a gang of its own queue and of a lower priority
@@ -253,8 +257,7 @@ public final class Preemption {
         if (rules.refuses(run).isPresent()) {
             return makeRoomInQuota(wanted, run);
         }
-        boolean roomToCome = !evictions.isEmpty() || !running.stopping().isEmpty();
-        if (!roomToCome && !rivalry.mayYield(running, wanted)) {
+        if (hasNoVictim(wanted)) {
             if (!rivalry.lapsed(wanted) && !rivalry.smallerMayReclaim(wanted)) {
                 miss = Optional.of(new Miss(wanted.priority(), 0, 0));
             }
@@ -290,6 +293,14 @@ public final class Preemption {
                 yield Optional.empty();
             }
         };
+    }
+
+    /// {@return whether no gang is stopping, and none has a priority or tier that yields to the
+    /// job}
+    public boolean hasNoVictim(PendingJob wanted) {
+        return evictions.isEmpty()
+                && running.stopping().isEmpty()
+                && !rivalry.mayYield(running, wanted);
     }
 
     /// Stops gangs of the job's own queue until its quota admits the job, and others as far as its
@@ -413,7 +424,8 @@ public final class Preemption {
                         && worker.scratchMib() == 0
                         && worker.named().isEmpty()
                         && !free.power().active();
-        if (leastOtherwise && view.isPlain() && !shape.isExpired()) {
+        // Where users have shares, a later job of the lane may be older.
+        if (leastOtherwise && !shape.isShared() && view.isPlain() && !shape.isExpired()) {
             miss =
                     Optional.of(
                             new Miss(

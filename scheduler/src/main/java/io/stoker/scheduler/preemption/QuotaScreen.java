@@ -98,7 +98,7 @@ public final class QuotaScreen {
 
     private boolean lacksPlace(Lane lane, VictimBound victims) {
         GpuRequest gpus = lane.demand().key().gpus();
-        if (gpus.fractional() || gpus.wantsMig() || !rivalry.staysInQueue(running)) {
+        if (gpus.fractional() || gpus.wantsMig() || !rivalry.staysInQueue()) {
             return false;
         }
         if (freeLater == null) {

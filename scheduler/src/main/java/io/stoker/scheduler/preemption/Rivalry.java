@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Where queues have quotas, a job within its queue's quota may also take what others borrow,
 /// whatever their priority, and neither rule reaches into another queue ([ReclaimRule]).
+///
+/// A lower tier yields to a higher one under every order, and the rules hold within a tier.
 final class Rivalry {
 
     /// A running gang whose place may be taken.
@@ -61,6 +64,9 @@ final class Rivalry {
     }
 
     private final boolean byOrder;
+    private final boolean onlyTiers;
+    private final Tenants tenants;
+    private final Predicate<String> sharesUsers;
     private final boolean knowsPriorities;
     private final boolean insideQueue;
     private final Order order;
@@ -83,31 +89,30 @@ final class Rivalry {
     private @Nullable Boolean staysInQueue;
 
     private Rivalry(
-            boolean byOrder,
-            boolean knowsPriorities,
-            boolean insideQueue,
-            Order order,
+            PolicySpec policy,
+            PendingQueue queue,
             Optional<ReclaimRule> quotas,
-            HolderTable holders,
+            RunningJobs running,
             long now) {
         this.quotas = quotas;
-        this.byOrder = byOrder;
-        this.knowsPriorities = knowsPriorities;
-        this.insideQueue = insideQueue;
-        this.order = order;
-        this.holders = holders;
+        this.byOrder = policy.preemption().equals(Policies.BY_ORDER);
+        this.onlyTiers = policy.preemption().equals(PolicySpec.TIER_PREEMPTION);
+        this.knowsPriorities = Policies.knowsPriorities(policy.order());
+        this.insideQueue = Policies.takesTurns(policy.order()) || queue.hasOwnOrders();
+        this.order = queue.orderInQueues();
+        this.sharesUsers = queue::sharesUsers;
+        this.tenants = running.tenants();
+        this.holders = running.holders();
         this.now = now;
     }
 
     /// Gangs of a strictly lower priority, without ageing.
     static Rivalry byPriority(RunningJobs running, long now) {
         return new Rivalry(
-                false,
-                true,
-                false,
-                new Orders.Priority(0),
+                PolicySpec.DEFAULT,
+                new PendingQueue(new Orders.Priority(0)),
                 Optional.empty(),
-                running.holders(),
+                running,
                 now);
     }
 
@@ -121,15 +126,7 @@ final class Rivalry {
     /// Where queues take turns, the order speaks of jobs of one queue only, and so does this.
     static Rivalry of(
             PolicySpec policy, SchedulerState state, Optional<ReclaimRule> quotas, long now) {
-        PendingQueue queue = state.pending();
-        return new Rivalry(
-                policy.preemption().equals(Policies.BY_ORDER),
-                Policies.knowsPriorities(policy.order()),
-                Policies.takesTurns(policy.order()) || queue.hasOwnOrders(),
-                queue.orderInQueues(),
-                quotas,
-                state.running().holders(),
-                now);
+        return new Rivalry(policy, state.pending(), quotas, state.running(), now);
     }
 
     /// {@return the job that room is to be searched for, as the rule sees it}
@@ -142,16 +139,21 @@ final class Rivalry {
         boolean mayReclaim = mayReclaim(wanted);
         borrowing.clear();
         reclaimable = mayReclaim ? reclaimable(running, wanted) : Collections.emptySet();
+        int tier = tier(wanted);
+        boolean[] inTier = queues(running, wanted, !insideQueue);
         return new Challenger(
                 holders,
                 ranked(wanted),
                 new Challenger.Rule(
                         ranks,
-                        mostPriority(wanted),
-                        queues(running, wanted),
+                        maxPriorityInTier(wanted),
+                        inTier,
                         mayReclaim,
                         reclaimable,
-                        sparesProtected || sparesSlow ? this::isSpared : null),
+                        sparesProtected || sparesSlow ? this::isSpared : null,
+                        tier,
+                        tier > 0 ? queues(running, wanted, true) : inTier,
+                        sparesPeers(wanted)),
                 now);
     }
 
@@ -220,7 +222,7 @@ final class Rivalry {
         JobSpec job = gang.job().spec();
         return (gang.mayStopAt() > now || !gang.leaving().isEmpty())
                 && gang.live()
-                && !Tenants.isProtected(job)
+                && !tenants.protects(job)
                 && !Tenants.isSlowToStop(job);
     }
 
@@ -238,7 +240,7 @@ final class Rivalry {
                         wanted.spec());
     }
 
-    private boolean[] queues(RunningJobs running, PendingJob wanted) {
+    private boolean[] queues(RunningJobs running, PendingJob wanted, boolean across) {
         boolean[] yielding = new boolean[holders.queueCount()];
         int number = 0;
         for (String queue : holders.queues()) {
@@ -246,7 +248,7 @@ final class Rivalry {
             yielding[number++] =
                     same
                             ? preemptsInQueue(running, wanted)
-                            : !insideQueue
+                            : across
                                     && quotas.filter(rule -> !rule.permits(queue, wanted.spec()))
                                             .isEmpty();
         }
@@ -302,7 +304,9 @@ final class Rivalry {
         boolean sameQueue = one.spec().queue().equals(other.spec().queue());
         return (sameQueue || !insideQueue && quotas.isEmpty())
                 && !inQueueRefused.contains(one.jobId())
-                && mostPriority(one) >= mostPriority(other)
+                && tier(one) == tier(other)
+                && (!sparesPeers(one) || sameQueue && sameUser(one, other))
+                && maxPriorityInTier(one) >= maxPriorityInTier(other)
                 && !isAhead(ranked(other), ranked(one));
     }
 
@@ -348,9 +352,34 @@ final class Rivalry {
 
     /// {@return whether a gang of the job's own queue may be stopped for it now}
     boolean yieldsInQueue(RunningGang gang, PendingJob wanted) {
-        return mayStop(gang)
-                && gang.job().priority() <= mostPriority(wanted)
-                && isAhead(ranked(wanted), order.moves() ? gang.asWaiting(now) : gang.job());
+        return mayStop(gang) && outranks(wanted, gang);
+    }
+
+    private boolean outranks(PendingJob wanted, RunningGang gang) {
+        PendingJob held = gang.job();
+        if (tier(held) != tier(wanted)) {
+            return tier(held) < tier(wanted);
+        }
+        boolean peer =
+                sparesPeers(wanted)
+                        && held.priority() == wanted.priority()
+                        && !sameUser(held, wanted);
+        return held.priority() <= maxPriorityInTier(wanted)
+                && !peer
+                && isAhead(ranked(wanted), order.moves() ? gang.asWaiting(now) : held);
+    }
+
+    int tier(PendingJob job) {
+        return tenants.tier(job.spec());
+    }
+
+    /// Otherwise an older job would preempt the one that its user's share has put first.
+    private boolean sparesPeers(PendingJob wanted) {
+        return byOrder && sharesUsers.test(wanted.spec().queue());
+    }
+
+    private static boolean sameUser(PendingJob one, PendingJob other) {
+        return one.spec().user().equals(other.spec().user());
     }
 
     /// {@return false if [#yieldsInQueue] is false now and at all later times}
@@ -359,20 +388,22 @@ final class Rivalry {
         return gang.live()
                 && gang.job().priority() <= mostPriority(wanted)
                 && gang.job().spec().preemption().preemptible()
-                && (order.moves() || isAhead(wanted, gang.job()));
+                && (order.moves() || tier(wanted) > 0 || isAhead(wanted, gang.job()));
     }
 
     /// {@return the lowest priority of a job that may stop a gang of this priority}
     long minPriorityAgainst(int priority) {
+        if (tenants.anyTier()) {
+            return Long.MIN_VALUE;
+        }
         return !byOrder ? priority + 1L : knowsPriorities ? priority : Long.MIN_VALUE;
     }
 
     /// {@return whether a job under a quota stops gangs of other queues only by reclaim}
-    boolean staysInQueue(RunningJobs running) {
+    boolean staysInQueue() {
         if (staysInQueue == null) {
-            Tenants tenants = running.tenants();
             staysInQueue =
-                    insideQueue
+                    insideQueue && !tenants.anyTier()
                             || tenants.queues().stream()
                                     .allMatch(queue ->
                                             tenants.held(queue).jobs() == 0
@@ -404,6 +435,13 @@ final class Rivalry {
 
     /// {@return the highest priority of gangs that may be stopped for that job}
     long mostPriority(PendingJob wanted) {
+        return tier(wanted) > 0 ? Long.MAX_VALUE : maxPriorityInTier(wanted);
+    }
+
+    private long maxPriorityInTier(PendingJob wanted) {
+        if (onlyTiers) {
+            return Long.MIN_VALUE;
+        }
         if (!byOrder) {
             return wanted.priority() - 1L;
         }
@@ -416,7 +454,7 @@ final class Rivalry {
         return holder.live()
                 && holder.leaving().isEmpty()
                 && !stopped.contains(holder.epoch())
-                && holder.job().spec().preemption().preemptible()
+                && tenants.isPreemptible(holder.job().spec())
                 && !isSpared(holder)
                 && holder.mayStopAt() <= now;
     }

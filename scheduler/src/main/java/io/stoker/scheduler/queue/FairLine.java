@@ -8,8 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.PriorityQueue;
-import org.jspecify.annotations.Nullable;
 
 /// Turns under the order `fair`: the queue that [FairTree] names, and in it the first job by
 /// priority and ageing, or by the queue's own order.
@@ -21,9 +19,8 @@ public final class FairLine implements OrderedLine {
     private static final long MOST = 1L << 42;
 
     private static final class Queue {
-        private final PriorityQueue<Shape> shapes =
-                new PriorityQueue<>((a, b) -> a == b ? 0 : a.before(b) ? -1 : 1);
-        private @Nullable QueuedJob last;
+        private final ShapeHeap shapes = new ShapeHeap();
+
         private boolean done = true;
     }
 
@@ -59,10 +56,8 @@ public final class FairLine implements OrderedLine {
     public Optional<Shape> next() {
         for (Optional<String> name = tree.next(); name.isPresent(); name = tree.next()) {
             Queue queue = Objects.requireNonNull(byQueue.get(name.get()));
-            Shape first = queue.shapes.poll();
-            if (first != null) {
-                queue.last = first.head();
-                return Optional.of(first);
+            if (!queue.shapes.isEmpty()) {
+                return Optional.of(queue.shapes.take());
             }
             queue.done = true;
             tree.queued(name.get(), -1);
@@ -73,7 +68,7 @@ public final class FairLine implements OrderedLine {
     @Override
     public boolean hadTurn(QueuedJob job) {
         Queue queue = queue(job.shape);
-        return queue.done || queue.last != null && !queue.last.before(job);
+        return queue.done || queue.shapes.hadTurn(job);
     }
 
     @Override

@@ -9,12 +9,17 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The shapes of one queue that want the same GPUs for the same number of workers, in the order of
-/// their first jobs. They differ in CPU, memory, topology and the run times of their jobs. A lane
-/// does not change during a cycle.
+/// The shapes of one [Group] that want the same GPUs for the same number of workers, in the order
+/// of their first jobs. They differ in CPU, memory, topology and the run times of their jobs. A
+/// lane does not change during a cycle.
 public final class Lane {
+    /// Jobs that keep one order among themselves, whoever else stands in line.
+    ///
+    /// @param priority 0 unless the queue shares among users
+    public record Group(String queue, int tier, int priority) {}
+
     /// @param plain whether only room and run time decide if its jobs start
-    record Key(Demand demand, String queue, int workers, boolean plain) {
+    record Key(Demand demand, Group group, int workers, boolean plain) {
         static Key of(Shape shape) {
             Shape.Key key = shape.key;
             boolean plain =
@@ -22,7 +27,8 @@ public final class Lane {
                             && key.roles().isEmpty()
                             && shape.last().job.spec().reservation().isEmpty()
                             && !key.elastic().active();
-            return new Key(shape.demand, key.queue(), key.workers(), plain);
+            var group = new Group(key.queue(), shape.tier, shape.sharedPriority);
+            return new Key(shape.demand, group, key.workers(), plain);
         }
     }
 
@@ -41,7 +47,7 @@ public final class Lane {
 
         @Override
         boolean before(Entry other) {
-            return shape.jobs.first().before(other.shape.jobs.first());
+            return shape.jobs.first().beforeInGroup(other.shape.jobs.first());
         }
 
         @Override
@@ -74,6 +80,8 @@ public final class Lane {
     /// The last job that had its turn in the current round, see [Lanes].
     @Nullable QueuedJob reached;
 
+    private long reachedRank;
+
     /// How many of its shapes have a scope, extra GPUs or a time to wait for a domain.
     private int special;
 
@@ -97,7 +105,11 @@ public final class Lane {
     }
 
     public String queue() {
-        return key.queue();
+        return key.group().queue();
+    }
+
+    public Group group() {
+        return key.group();
     }
 
     public int workers() {
@@ -221,13 +233,14 @@ public final class Lane {
 
     /// {@return whether the job's turn came earlier in the current round}
     public boolean hadTurn(QueuedJob job) {
-        return reached != null && !reached.before(job);
+        return reached != null && !job.after(reachedRank, reached);
     }
 
     /// Notes a turn of one of its jobs.
     public void reach(QueuedJob job) {
         if (!hadTurn(job)) {
             reached = job;
+            reachedRank = job.shape.userRank;
         }
     }
 }

@@ -7,26 +7,26 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.Realm;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.job.WaitingQueues;
 import io.stoker.scheduler.job.WaitingTasks;
 import io.stoker.scheduler.order.Order;
 import io.stoker.scheduler.order.Ranking;
 import io.stoker.scheduler.order.ServiceHistory;
 import io.stoker.scheduler.running.Tenants;
+import io.stoker.scheduler.running.UserAccounts;
 import io.stoker.scheduler.score.LearnedMix;
 import io.stoker.scheduler.score.WorkMix;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Waiting jobs, kept in the policy's order and never sorted again.
 ///
@@ -50,8 +50,12 @@ public final class PendingQueue {
     /// The last demand that went: the next job often wants the same, and its target still holds.
     private Optional<Demand> gone = Optional.empty();
 
-    private final Map<String, QueueState> queues = new LinkedHashMap<>();
-    private Set<String> perUser = Collections.emptySortedSet();
+    private final WaitingQueues queues = new WaitingQueues();
+    private ShapeKeys keys = ShapeKeys.PLAIN;
+
+    /// Null while no queue has a tier.
+    private @Nullable Tenants tiers;
+
     private long easedAt;
     private long changes;
     private final Memory memory = new Memory();
@@ -59,6 +63,7 @@ public final class PendingQueue {
     private final Lapses lapses = new Lapses();
     private final Promises promises = new Promises();
     private final Lanes lanes = new Lanes();
+    private final WaitingUsers users = new WaitingUsers(lanes);
     private final LearnedMix learned = new LearnedMix();
     private Optional<WorkMix> foreseen = Optional.empty();
     private Reasons reasons = Reasons.NONE;
@@ -67,12 +72,6 @@ public final class PendingQueue {
     private SortedMap<Long, PendingReason> setAside = new TreeMap<>();
 
     private final Ranking ranking;
-
-    /// How many shapes a queue has waiting, and whether it was paused in the last cycle.
-    private static final class QueueState {
-        private int shapes;
-        private boolean paused;
-    }
 
     /// An empty queue in this order.
     public PendingQueue(Order order) {
@@ -91,6 +90,8 @@ public final class PendingQueue {
     public void setPolicy(PolicySpec policy) {
         ranking.set(policy);
         sort();
+        users.setPolicy(policy);
+        regroup(keys.withPolicy(policy), _ -> true);
     }
 
     /// Gives the jobs of one queue an order of their own; O(n log n).
@@ -99,6 +100,9 @@ public final class PendingQueue {
     public void ownOrder(String queueName, String name) {
         if (ranking.own(queueName, name)) {
             sort();
+            regroup(
+                    keys.withOwnOrder(queueName, name),
+                    queue -> keys.userShare() && queue.equals(queueName));
         }
     }
 
@@ -118,9 +122,37 @@ public final class PendingQueue {
         sort();
     }
 
+    /// The tier of a queue changed; O(n log n).
+    public void setTiers(Tenants tenants) {
+        tiers = tenants.anyTier() ? tenants : null;
+        changes++;
+        promises.clearAll();
+        sort();
+    }
+
+    private int tier(PendingJob job) {
+        return tiers == null ? 0 : tiers.tier(job.spec());
+    }
+
+    /// {@return whether users' shares order the jobs of a queue}
+    public boolean sharesUsers(String queue) {
+        return keys.shares(queue);
+    }
+
+    /// Brings users' ranks up to date. Promised starts do not hold against a new order of users.
+    ///
+    /// @return whether the policy ranks users
+    public boolean rankUsers(UserAccounts accounts, long now) {
+        if (keys.userShare() && users.refresh(accounts, now)) {
+            promises.clearAll();
+        }
+        return keys.userShare();
+    }
+
     private void sort() {
         lanes.clear();
         for (Shape shape : shapes.values()) {
+            shape.tier = tier(shape.jobs.first().job);
             for (QueuedJob job : shape.jobs.drain()) {
                 lapses.remove(job);
                 job.rank(ranking.in(shape.key.queue()), ranking.order());
@@ -150,7 +182,7 @@ public final class PendingQueue {
 
     /// {@return whether jobs of this queue wait}
     public boolean waitsIn(String queueName) {
-        return queues.containsKey(queueName);
+        return queues.contains(queueName);
     }
 
     /// Adds a job.
@@ -160,7 +192,7 @@ public final class PendingQueue {
         if (contains(job.jobId())) {
             throw new IllegalStateException("job %d waits already".formatted(job.jobId()));
         }
-        enlist(job);
+        enlist(job, job.jobId(), Optional.empty());
         if (job.spec().roles().isEmpty()) {
             learned.saw(job.spec().worker(), job.spec().workers());
             return;
@@ -178,16 +210,7 @@ public final class PendingQueue {
         if (contains(arrayId)) {
             throw new IllegalStateException("array %d waits already".formatted(arrayId));
         }
-        QueuedJob queued =
-                new QueuedJob(
-                        first,
-                        shapeOf(first),
-                        ranking.in(first.spec().queue()),
-                        ranking.order(),
-                        arrayId,
-                        Optional.of(tasks));
-        enlist(queued);
-        arrays.put(arrayId, queued);
+        QueuedJob queued = enlist(first, arrayId, Optional.of(tasks));
         int each = first.spec().workers();
         learned.saw(
                 first.spec().worker(),
@@ -221,32 +244,35 @@ public final class PendingQueue {
         shape.jobs.remove(queued);
         shape.jobs.add(queued);
         lanes.changed(shape);
+        users.changed(shape);
         if (wasHead || shape.jobs.first() == queued) {
             shape.demand.headChanged(shape);
         }
     }
 
-    private void enlist(PendingJob job) {
-        enlist(new QueuedJob(job, shapeOf(job), ranking.in(job.spec().queue()), ranking.order()));
-    }
-
-    private void enlist(QueuedJob queued) {
+    private QueuedJob enlist(PendingJob job, long listedAs, Optional<WaitingTasks> tasks) {
+        Order own = ranking.in(job.spec().queue());
+        var queued = new QueuedJob(job, shapeOf(job), own, ranking.order(), listedAs, tasks);
+        if (tasks.isPresent()) {
+            arrays.put(listedAs, queued);
+        }
         changes++;
         jobs.add(queued);
         lapses.add(queued);
+        promises.arrived(queued.shape.tier);
         moreTasks += queued.count - 1;
         list(queued);
+        return queued;
     }
 
     private Shape shapeOf(PendingJob job) {
-        boolean apart = perUser.contains(job.spec().queue());
-        Shape.Key key = Shape.Key.of(job.spec(), job.avoidNodes(), apart);
+        Shape.Key key = keys.of(job.spec(), job.avoidNodes(), job.priority());
         boolean alike = latest.isPresent() && latest.get().key.equals(key);
         if (alike && !latest.get().jobs.isEmpty()) {
             return latest.get();
         }
         Shape known = shapes.get(key);
-        Shape shape = known != null ? known : begin(key, alike ? latest : Optional.empty());
+        Shape shape = known != null ? known : begin(job, key, alike ? latest : Optional.empty());
         latest = Optional.of(shape);
         return shape;
     }
@@ -254,35 +280,22 @@ public final class PendingQueue {
     /// Says whether jobs of different users in a queue are of different shapes, which a queue with
     /// limits for each user needs. A change costs O(log n) for each job that waits in the queue.
     public void tellUsersApart(String queue, boolean apart) {
-        if (apart == perUser.contains(queue)) {
+        regroup(keys.withLimits(queue, apart), queue::equals);
+    }
+
+    private void regroup(ShapeKeys next, Predicate<String> ofQueue) {
+        if (next.equals(keys)) {
             return;
         }
-        TreeSet<String> next = new TreeSet<>(perUser);
-        if (apart) {
-            next.add(queue);
-        } else {
-            next.remove(queue);
-        }
-        perUser = Collections.unmodifiableSet(next);
+        keys = next;
         List<QueuedJob> own = new ArrayList<>();
         for (Shape shape : shapes.values()) {
-            if (shape.key.queue().equals(queue)) {
+            if (ofQueue.test(shape.key.queue())) {
                 own.addAll(shape.jobs.items());
             }
         }
         own.forEach(queued -> remove(queued.listedAs));
-        for (QueuedJob old : own) {
-            QueuedJob queued =
-                    new QueuedJob(
-                            old.job,
-                            shapeOf(old.job),
-                            ranking.in(queue),
-                            ranking.order(),
-                            old.listedAs,
-                            old.tasks);
-            enlist(queued);
-            old.tasks.ifPresent(_ -> arrays.put(queued.listedAs, queued));
-        }
+        own.forEach(old -> enlist(old.job, old.listedAs, old.tasks));
     }
 
     /// Says which mix of work to plan for. Without it the queue learns the mix from the jobs that
@@ -297,7 +310,7 @@ public final class PendingQueue {
     }
 
     /// @param before the last shape of this key; used again where nothing is remembered of it
-    private Shape begin(Shape.Key key, Optional<Shape> before) {
+    private Shape begin(PendingJob job, Shape.Key key, Optional<Shape> before) {
         Demand.Key wanted =
                 before.isPresent()
                         ? before.get().demand.key
@@ -311,7 +324,11 @@ public final class PendingQueue {
                 before.isPresent() && before.get().untouched() && before.get().demand == demand;
         Shape shape = again ? before.get() : new Shape(key, demand);
         shapes.put(shape.key, shape);
-        queues.computeIfAbsent(key.queue(), _ -> new QueueState()).shapes++;
+        shape.tier = tier(job);
+        if (keys.shares(key.queue())) {
+            users.add(shape, job);
+        }
+        queues.addShape(key.queue());
         return shape;
     }
 
@@ -338,15 +355,12 @@ public final class PendingQueue {
 
     private void end(Shape shape) {
         shapes.remove(shape.key);
+        users.remove(shape);
         if (shape.demand.isEmpty()) {
             demands.remove(shape.demand.key);
             gone = Optional.of(shape.demand);
         }
-        String name = shape.key.queue();
-        QueueState state = queues.get(name);
-        if (state != null && --state.shapes == 0) {
-            queues.remove(name);
-        }
+        queues.removeShape(shape.key.queue());
     }
 
     /// {@return whether the job waits}
@@ -371,31 +385,19 @@ public final class PendingQueue {
 
     /// {@return the jobs in the order they would be looked at; O(n log n), for people and tests}
     public List<PendingJob> inOrder() {
-        List<QueuedJob> all = new ArrayList<>();
-        for (Shape shape : shapes.values()) {
-            all.addAll(shape.jobs.items());
-        }
-        List<QueuedJob> single = new ArrayList<>();
-        for (QueuedJob queued : all) {
-            single.add(queued);
-            if (queued.tasks.isPresent()) {
-                WaitingTasks tasks = queued.tasks.get();
-                long next = tasks.first(queued.job.jobId() + 1);
-                while (next != 0) {
-                    single.add(queued.task(next));
-                    next = tasks.first(next + 1);
-                }
-            }
-        }
-        single.sort((a, b) -> a == b ? 0 : a.before(b) ? -1 : 1);
-        return single.stream().map(queued -> queued.job).toList();
+        return shapes.values().stream()
+                .flatMap(shape -> shape.jobs.items().stream())
+                .flatMap(QueuedJob::each)
+                .sorted((a, b) -> a == b ? 0 : a.before(b) ? -1 : 1)
+                .map(QueuedJob::job)
+                .toList();
     }
 
     /// {@return why the job did not start in the last cycle; empty when it does not wait}
     public Optional<PendingReason> reasonFor(long jobId) {
         return job(jobId)
                 .map(job ->
-                        reasons.reasonFor(jobId, job.spec(), job.avoidNodes())
+                        reasons.reasonFor(jobId, job.spec(), job.avoidNodes(), job.priority())
                                 .orElseGet(PendingReason.NotEvaluated::new));
     }
 
@@ -435,10 +437,10 @@ public final class PendingQueue {
         return alarms.next();
     }
 
-    /// {@return when the next waiting job can not be in time any more, epoch ms;
-    /// [Stillness#FOR_EVER] when there is none}
-    public long nextLapse() {
-        return lapses.next();
+    /// {@return when time alone may next change the order, epoch ms; [Stillness#FOR_EVER] for
+    /// never}
+    public long nextReorderAt(long now) {
+        return Math.min(lapses.next(), users.nextPeriodAt(now));
     }
 
     public Lanes lanes() {
@@ -455,7 +457,7 @@ public final class PendingQueue {
         for (Demand demand : demands.values()) {
             all.add(demand.reasons());
         }
-        reasons = new Reasons(all, blocked, perUser, barred, setAside);
+        reasons = new Reasons(all, blocked, keys, barred, setAside);
         return reasons;
     }
 
@@ -486,6 +488,7 @@ public final class PendingQueue {
         Shape shape = queued.shape;
         shape.moreTasks -= queued.count - 1;
         lanes.changed(shape);
+        users.changed(shape);
         boolean wasHead = shape.jobs.first() == queued;
         if (shape.jobs.size() == 1) {
             shape.demand.remove(shape);
@@ -502,6 +505,7 @@ public final class PendingQueue {
         Shape shape = queued.shape;
         shape.moreTasks += queued.count - 1;
         lanes.changed(shape);
+        users.changed(shape);
         boolean first = shape.jobs.isEmpty();
         shape.jobs.add(queued);
         if (first) {
@@ -514,16 +518,12 @@ public final class PendingQueue {
 
     /// Prepares a cycle: what the last one remembered is forgotten where it no longer holds.
     public void begin(FreeIndex free, Tenants tenants, long rules, Predicate<String> queuePaused) {
+        promises.yieldToArrivals(this);
         boolean changed = memory.begin(free);
         boolean all = memory.rulesChanged(rules);
-        for (var queue : queues.entrySet()) {
-            boolean paused = queuePaused.test(queue.getKey());
-            if (paused != queue.getValue().paused) {
-                queue.getValue().paused = paused;
-                changes++;
-                changed = true;
-            }
-        }
+        int switched = queues.readPauses(queuePaused);
+        changes += switched;
+        changed |= switched > 0;
         boolean eased = easedAt != tenants.version();
         easedAt = tenants.version();
         for (Demand demand : demands.values()) {
@@ -537,8 +537,7 @@ public final class PendingQueue {
     }
 
     public boolean paused(String queue) {
-        QueueState state = queues.get(queue);
-        return state != null && state.paused;
+        return queues.isPaused(queue);
     }
 
     /// {@return all kinds of jobs that wait; read only}

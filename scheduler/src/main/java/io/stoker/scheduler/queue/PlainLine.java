@@ -1,15 +1,11 @@
 package io.stoker.scheduler.queue;
 
 import java.util.Optional;
-import java.util.PriorityQueue;
-import org.jspecify.annotations.Nullable;
 
 /// The line in which the queue's order alone decides.
 public final class PlainLine implements OrderedLine {
 
-    private final PriorityQueue<Shape> shapes =
-            new PriorityQueue<>((a, b) -> a == b ? 0 : a.before(b) ? -1 : 1);
-    private @Nullable QueuedJob last;
+    private final ShapeHeap shapes = new ShapeHeap();
 
     @Override
     public void add(Shape shape) {
@@ -18,16 +14,12 @@ public final class PlainLine implements OrderedLine {
 
     @Override
     public Optional<Shape> next() {
-        Shape first = shapes.poll();
-        if (first != null) {
-            last = first.head();
-        }
-        return Optional.ofNullable(first);
+        return shapes.isEmpty() ? Optional.empty() : Optional.of(shapes.take());
     }
 
     @Override
     public boolean hadTurn(QueuedJob job) {
-        return last != null && !last.before(job);
+        return shapes.hadTurn(job);
     }
 
     @Override

@@ -91,6 +91,7 @@ public final class Promises {
     private final Basis[] bases =
             Stream.of(Realm.values()).map(_ -> new Basis()).toArray(Basis[]::new);
     private long broken;
+    private int arrivedTier;
     private long cancelledStarts;
 
     /// {@return the promises of a realm, the soonest first; read only}
@@ -143,6 +144,33 @@ public final class Promises {
     public void clear(Realm realm) {
         basis(realm).byJob.clear();
         all(realm).clear();
+    }
+
+    /// The order has changed, so the next cycle makes all promises again.
+    void clearAll() {
+        for (Basis basis : bases) {
+            if (!basis.inOrder.isEmpty()) {
+                basis.byJob.clear();
+                basis.inOrder.clear();
+                basis.settled = Optional.empty();
+            }
+        }
+    }
+
+    void arrived(int tier) {
+        arrivedTier = Math.max(arrivedTier, tier);
+    }
+
+    /// Promises do not hold against a job of a higher tier that arrived since the last cycle.
+    void yieldToArrivals(PendingQueue queue) {
+        if (arrivedTier > 0
+                && Stream.of(bases)
+                        .flatMap(basis -> basis.inOrder.stream())
+                        .flatMap(promise -> queue.queued(promise.jobId()).stream())
+                        .anyMatch(job -> job.shape.tier < arrivedTier)) {
+            clearAll();
+        }
+        arrivedTier = 0;
     }
 
     /// The world is not as it was expected to be: nobody has a promise any more.

@@ -6,6 +6,8 @@ import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.WaitingTasks;
 import io.stoker.scheduler.order.Order;
 import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /// A waiting job with its place in the order; or the waiting tasks of an array, which are alike and
 /// stand in one place.
@@ -29,6 +31,7 @@ public final class QueuedJob extends SortedBlocks.Item<QueuedJob> {
 
     int passed;
 
+    private int tier;
     private long major;
     private long minor;
     private long acrossMajor;
@@ -38,10 +41,6 @@ public final class QueuedJob extends SortedBlocks.Item<QueuedJob> {
 
     /// @param own the order of its queue
     /// @param across the order of the cluster
-    QueuedJob(PendingJob job, Shape shape, Order own, Order across) {
-        this(job, shape, own, across, job.jobId(), Optional.empty());
-    }
-
     QueuedJob(
             PendingJob job,
             Shape shape,
@@ -63,6 +62,7 @@ public final class QueuedJob extends SortedBlocks.Item<QueuedJob> {
         this.listedAs = job.jobId();
         this.tasks = Optional.empty();
         this.count = 1;
+        this.tier = array.tier;
         this.major = array.major;
         this.minor = array.minor;
         this.acrossMajor = array.acrossMajor;
@@ -70,6 +70,7 @@ public final class QueuedJob extends SortedBlocks.Item<QueuedJob> {
     }
 
     void rank(Order own, Order across) {
+        tier = shape.tier;
         major = own.major(job);
         minor = own.minor(job);
         acrossMajor = own == across ? major : across.major(job);
@@ -117,6 +118,9 @@ public final class QueuedJob extends SortedBlocks.Item<QueuedJob> {
 
     @Override
     public boolean before(QueuedJob other) {
+        if (tier != other.tier) {
+            return tier > other.tier;
+        }
         if (major != other.major) {
             return major < other.major;
         }
@@ -124,6 +128,16 @@ public final class QueuedJob extends SortedBlocks.Item<QueuedJob> {
             return minor < other.minor;
         }
         return job.jobId() < other.job.jobId();
+    }
+
+    /// {@return whether it goes before another job of its [Lane.Group], with users' ranks counted}
+    public boolean beforeInGroup(QueuedJob other) {
+        return other.after(shape.userRank, this);
+    }
+
+    /// {@return whether it goes after a job of its group that had this [UserRank]}
+    boolean after(long userRank, QueuedJob other) {
+        return userRank != shape.userRank ? userRank < shape.userRank : other.before(this);
     }
 
     /// Passes the task that is first.
@@ -160,6 +174,14 @@ public final class QueuedJob extends SortedBlocks.Item<QueuedJob> {
             current = Optional.of(task(job.jobId()));
         }
         return current.get();
+    }
+
+    /// {@return the job, or each waiting task of the array}
+    Stream<QueuedJob> each() {
+        return tasks.isEmpty()
+                ? Stream.of(this)
+                : LongStream.iterate(job.jobId(), id -> id != 0, id -> tasks.get().first(id + 1))
+                        .mapToObj(this::task);
     }
 
     /// {@return one task of the array, as a job of its own}

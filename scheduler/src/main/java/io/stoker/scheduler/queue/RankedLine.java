@@ -4,7 +4,6 @@ import io.stoker.scheduler.quota.SharePoints;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +17,7 @@ public final class RankedLine implements OrderedLine {
     /// A queue with shapes in line; its rank stays as it is while it stands in the set.
     private static final class Queue implements Comparable<Queue> {
         private final String name;
-        private final PriorityQueue<Shape> shapes =
-                new PriorityQueue<>((a, b) -> a == b ? 0 : a.before(b) ? -1 : 1);
+        private final ShapeHeap shapes = new ShapeHeap();
         private long major;
         private long lead;
 
@@ -31,7 +29,7 @@ public final class RankedLine implements OrderedLine {
         }
 
         private QueuedJob offer() {
-            return shapes.element().head();
+            return shapes.first().head();
         }
 
         @Override
@@ -85,7 +83,7 @@ public final class RankedLine implements OrderedLine {
         if (first == null) {
             return Optional.empty();
         }
-        Shape shape = first.shapes.remove();
+        Shape shape = first.shapes.take();
         last = new Turn(first.major, shape.head());
         enter(first);
         return Optional.of(shape);
@@ -139,6 +137,9 @@ public final class RankedLine implements OrderedLine {
     @Override
     public boolean hadTurn(QueuedJob job) {
         Queue queue = queue(job.shape);
+        if (job.shape.isShared()) {
+            return queue.shapes.hadTurn(job);
+        }
         return last != null && last.covers(job, queue.lead)
                 || queue.reached != null && queue.reached.covers(job, 0);
     }
@@ -154,7 +155,7 @@ public final class RankedLine implements OrderedLine {
     @Override
     public void again(Shape shape) {
         Queue queue = queue(shape);
-        if (!queue.shapes.isEmpty() && queue.shapes.element().before(shape)) {
+        if (!shape.isShared() && !queue.shapes.isEmpty() && queue.shapes.first().before(shape)) {
             queue.shapes.add(shape);
             return;
         }

@@ -22,7 +22,7 @@ public final class Reasons {
             new Reasons(
                     List.of(),
                     List.of(),
-                    Collections.emptySortedSet(),
+                    ShapeKeys.PLAIN,
                     Collections.emptySortedMap(),
                     Collections.emptySortedMap());
 
@@ -86,39 +86,39 @@ public final class Reasons {
 
     private final List<OfDemand> demands;
     private final List<Blocked> blocked;
-    private final Set<String> perUser;
+    private final ShapeKeys keys;
     private final Map<Shape.Key, PendingReason> barred;
     private final Map<Long, PendingReason> setAside;
 
-    /// @param perUser queues that tell their users apart; never changed afterwards
     /// @param barred kinds of jobs that reservations kept waiting; never changed afterwards
     Reasons(
             List<OfDemand> demands,
             List<Blocked> blocked,
-            Set<String> perUser,
+            ShapeKeys keys,
             Map<Shape.Key, PendingReason> barred,
             Map<Long, PendingReason> setAside) {
         this.setAside = setAside;
         this.barred = barred;
         this.demands = demands;
-        this.perUser = perUser;
+        this.keys = keys;
         this.blocked = blocked;
     }
 
     /// {@return why this job waits; empty when no cycle has seen a job that wants such GPUs}
     public Optional<PendingReason> reasonFor(long jobId, JobSpec spec, List<Integer> avoidNodes) {
+        return reasonFor(jobId, spec, avoidNodes, spec.priority());
+    }
+
+    Optional<PendingReason> reasonFor(
+            long jobId, JobSpec spec, List<Integer> avoidNodes, int priority) {
         return Optional.ofNullable(setAside.get(PendingQueue.asideKey(jobId, spec)))
-                .or(() -> find(key(spec, avoidNodes), Optional.of(jobId)));
+                .or(() -> find(keys.of(spec, sorted(avoidNodes), priority), Optional.of(jobId)));
     }
 
     /// {@return why the first job of this kind waits; empty when no cycle has seen a job that wants
     /// such GPUs}
     public Optional<PendingReason> reasonFor(JobSpec spec, List<Integer> avoidNodes) {
-        return find(key(spec, avoidNodes), Optional.empty());
-    }
-
-    private Shape.Key key(JobSpec spec, List<Integer> avoidNodes) {
-        return Shape.Key.of(spec, sorted(avoidNodes), perUser.contains(spec.queue()));
+        return find(keys.of(spec, sorted(avoidNodes), spec.priority()), Optional.empty());
     }
 
     private static List<Integer> sorted(List<Integer> nodes) {

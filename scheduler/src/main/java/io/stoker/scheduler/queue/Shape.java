@@ -15,6 +15,7 @@ import io.stoker.model.feature.NvlinkGang;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.rule.Exclusions;
 import io.stoker.scheduler.rule.Rules;
+import io.stoker.scheduler.running.UserAccounts;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +28,7 @@ public final class Shape extends IndexedHeap.Item<Shape> {
     /// What makes jobs one shape.
     ///
     /// @param worker what each worker needs; of a gang with roles what the largest of them needs
+    /// @param user as [ShapeKeys] says: empty, a user, or a user with a priority
     /// @param array the array whose throttle its jobs are under, 0 for none
     /// @param scope what else the rules read of its jobs
     public record Key(
@@ -142,6 +144,23 @@ public final class Shape extends IndexedHeap.Item<Shape> {
                     scope,
                     onePerNode,
                     true);
+        }
+
+        Key withUser(String owner) {
+            return new Key(
+                    realm,
+                    workers,
+                    worker,
+                    queue,
+                    owner,
+                    avoidNodes,
+                    topology,
+                    roles,
+                    array,
+                    elastic,
+                    scope,
+                    onePerNode,
+                    nvlink);
         }
 
         public Key withTopology(TopologyRules rules) {
@@ -296,6 +315,20 @@ public final class Shape extends IndexedHeap.Item<Shape> {
     int firstPriority;
 
     ParkedShapes.@Nullable Watch parked;
+
+    int tier;
+
+    /// Null unless its queue shares among users. Then all its jobs have one user and
+    /// `sharedPriority`.
+    WaitingUsers.@Nullable Waiter waiter;
+
+    int sharedPriority;
+
+    /// The [UserRank] of its first job when the cycle began, and of its head with the cycle's
+    /// starts.
+    long userRank;
+
+    long turnRank;
 
     /// Tasks of arrays beyond the first of each.
     int moreTasks;
@@ -484,5 +517,31 @@ public final class Shape extends IndexedHeap.Item<Shape> {
         if (rest() == Rest.LIMITED) {
             demand.move(this, Rest.READY);
         }
+    }
+
+    public int tier() {
+        return tier;
+    }
+
+    public boolean isShared() {
+        return waiter != null;
+    }
+
+    /// {@return whose use ranks a shape that [#isShared]}
+    public UserAccounts.Key account() {
+        return Objects.requireNonNull(waiter).key;
+    }
+
+    public long userRank() {
+        return userRank;
+    }
+
+    /// Ranks a shape that is not in line. Within a cycle it never moves ahead of its [#userRank].
+    ///
+    /// @return whether its rank got worse
+    public boolean rankForTurn(long rank) {
+        long before = turnRank;
+        turnRank = Math.max(userRank, rank);
+        return turnRank > before;
     }
 }

@@ -36,7 +36,7 @@ final class BorrowRule implements Rule {
 
     @Override
     public Optional<PendingReason> refuses(Run run) {
-        if (!Tenants.isProtected(run.spec())) {
+        if (!context.tenants().protects(run.spec())) {
             return Optional.empty();
         }
         long room = room(run.spec().queue());
@@ -94,7 +94,7 @@ final class BorrowRule implements Rule {
     }
 
     private void add(JobSpec job, long gpuMilli) {
-        if (Tenants.isProtected(job)) {
+        if (context.tenants().protects(job)) {
             planned.merge(job.queue(), gpuMilli, Long::sum);
             left.clear();
         }

@@ -29,13 +29,14 @@ public final class HolderTable {
     /// @param byOrder whether the order says who is furthest behind; else the priority does
     public record Ranks(Order order, boolean byOrder) {}
 
-    private static final int WIDTH = 6;
+    private static final int WIDTH = 7;
     private static final int ORDER_MAJOR = 0;
     private static final int ORDER_MINOR = 1;
     private static final int PRIORITY_QUEUE_GPUS = 2;
     private static final int MAY_STOP_AT = 3;
     private static final int RATE = 4;
     private static final int SINCE = 5;
+    private static final int TIER = 6;
     private static final int GPU_BITS = 8;
     private static final int MOST_GPUS = (1 << GPU_BITS) - 1;
     private static final int BLOCK = 64;
@@ -68,6 +69,8 @@ public final class HolderTable {
     private final ChangeLog changes = new ChangeLog(4_096);
     private final Map<OfferBounds.Key, OfferBounds> bounds = new LinkedHashMap<>();
     private long readUpTo;
+    private long tiersVersion;
+    private boolean tiered;
     private long now;
 
     HolderTable(RunningJobs running) {
@@ -77,7 +80,13 @@ public final class HolderTable {
     /// Brings the rows up to date.
     public void refresh(Ranks wanted, long at) {
         ChangeLog log = running.moved();
-        boolean all = !wanted.equals(ranks) || !log.holds(readUpTo) || at < now;
+        boolean all =
+                !wanted.equals(ranks)
+                        || !log.holds(readUpTo)
+                        || at < now
+                        || tiersVersion != running.tenants().tiersVersion();
+        tiersVersion = running.tenants().tiersVersion();
+        tiered = running.tenants().anyTier();
         now = at;
         ranks = wanted;
         grow(running.nodeLimit());
@@ -133,7 +142,7 @@ public final class HolderTable {
             RunningGang gang = holdings.get(i).gang();
             boolean stays = gang.live() && gang.leaving().isEmpty();
             heldMasks[node] |= stays ? holdings.get(i).allocation().gpuMask() : 0;
-            if (stays && gang.job().spec().preemption().preemptible()) {
+            if (stays && running.tenants().isPreemptible(gang.job().spec())) {
                 int entry = gang.held().size() > 1 ? find(node, gang) : -1;
                 int known = entry >= 0 ? entry : enter(node, gang);
                 addGpus(node, known, holdings.get(i).allocation().gpuCount());
@@ -165,8 +174,9 @@ public final class HolderTable {
         PendingJob job = ranks.order().moves() ? gang.asWaiting(now) : gang.job();
         long major = ranks.order().major(job);
         long minor = ranks.order().minor(job);
+        int tier = running.tenants().tier(job.spec());
         int at = size;
-        while (at > 0 && isBehind(major, minor, job.priority(), node, at - 1)) {
+        while (at > 0 && isBehind(tier, major, minor, job.priority(), node, at - 1)) {
             at--;
         }
         long[] row = rows[node];
@@ -175,6 +185,7 @@ public final class HolderTable {
         sizes[node] = size + 1;
         gangs[node][at] = gang;
         int from = at * WIDTH;
+        row[from + TIER] = tier;
         row[from + ORDER_MAJOR] = major;
         row[from + ORDER_MINOR] = minor;
         row[from + PRIORITY_QUEUE_GPUS] =
@@ -194,7 +205,10 @@ public final class HolderTable {
         return at;
     }
 
-    private boolean isBehind(long major, long minor, int priority, int node, int other) {
+    private boolean isBehind(int tier, long major, long minor, int priority, int node, int other) {
+        if (tier != tier(rows[node], other)) {
+            return tier < tier(rows[node], other);
+        }
         if (!ranks.byOrder()) {
             return priority < priority(rows[node], other);
         }
@@ -256,13 +270,29 @@ public final class HolderTable {
 
     /// {@return the gang's rank as a victim: lower goes first}
     public long major(long[] row, int entry) {
+        return tiered ? tier(row, entry) : majorInTier(row, entry);
+    }
+
+    private long majorInTier(long[] row, int entry) {
         // The complement turns the order round without overflow.
         return ranks.byOrder() ? ~orderMajor(row, entry) : priority(row, entry);
     }
 
     /// {@return the same, between equal majors}
     public long minor(long[] row, int entry) {
+        if (tiered) {
+            return majorInTier(row, entry);
+        }
         return ranks.byOrder() ? ~orderMinor(row, entry) : 0;
+    }
+
+    /// {@return whether [#major] is the tier}
+    public boolean isTiered() {
+        return tiered;
+    }
+
+    public static int tier(long[] row, int entry) {
+        return (int) row[entry * WIDTH + TIER];
     }
 
     public int nodeLimit() {

@@ -67,6 +67,7 @@ public final class RunningJobs {
         rank(gang, 1);
         countKind(gang, 1);
         tenants.began(job.spec());
+        tenants.users().started(job);
         for (Allocation worker : workers) {
             hold(gang, worker);
         }

@@ -4,14 +4,18 @@ import io.stoker.model.Allocation;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.QueueTiers;
 import io.stoker.model.Realm;
 import io.stoker.model.StopRules;
 import io.stoker.model.UsageImage;
+import io.stoker.model.UsageImageBuilder;
 import io.stoker.model.cost.Holding;
 import io.stoker.model.cost.Meter;
 import io.stoker.model.cost.Prices;
 import io.stoker.model.feature.JobQueues;
+import io.stoker.scheduler.job.RunningGang;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +53,10 @@ public final class Tenants {
     /// The `version` of the last change that may help the jobs of any queue.
     private long sharedVersion;
 
+    private final UserAccounts users = new UserAccounts();
+    private int withTier;
+    private int withProtection;
+    private long tiersVersion;
     private int withQuota;
     private int withLimit;
     private long now;
@@ -58,6 +66,11 @@ public final class Tenants {
     /// Time has come to be `at`; it never runs backwards. What happens next happens then.
     public void clock(long at) {
         now = at;
+        users.clock(at);
+    }
+
+    public UserAccounts users() {
+        return users;
     }
 
     /// The rates changed, for the present or a later time.
@@ -127,6 +140,7 @@ public final class Tenants {
         if (spec.limits().budgetWindowMillis() != tenant.spec.limits().budgetWindowMillis()) {
             tenant.usage.resetDollars();
         }
+        countTiers(tenant.spec, spec);
         tenant.spec = spec;
         sharedVersion = ++version;
         tenant.held.changed();
@@ -136,13 +150,37 @@ public final class Tenants {
         eased(tenant);
     }
 
+    private void countTiers(QueueSpec before, QueueSpec after) {
+        if (before.tier() != after.tier() || before.protectsJobs() != after.protectsJobs()) {
+            withTier += Integer.signum(after.tier()) - Integer.signum(before.tier());
+            withProtection += Boolean.compare(after.protectsJobs(), before.protectsJobs());
+            tiersVersion++;
+        }
+    }
+
+    /// Counts the protected GPUs again, after a queue's protection changed.
+    public void recountProtected(Collection<RunningGang> gangs) {
+        queues.values().forEach(tenant -> tenant.held.protectedGpuMilli = 0);
+        for (RunningGang gang : gangs) {
+            JobSpec job = gang.job().spec();
+            tenant(job.queue()).held.protectedGpuMilli += protects(job) ? gang.heldGpuMilli() : 0;
+        }
+    }
+
+    /// {@return whether the job [#isProtected], by itself or by a queue}
+    public boolean protects(JobSpec job) {
+        return isProtected(job) || !isPreemptible(job);
+    }
+
     /// A queue that holds nothing is no more.
     public void forget(String queue) {
         Tenant tenant = queues.remove(queue);
         byName.remove(queue);
+        users.remove(key -> key.queue().equals(queue));
         quotaLayout = null;
         idle = null;
         if (tenant != null) {
+            countTiers(tenant.spec, new QueueSpec(queue, false));
             withLimit -= hasLimit(tenant.spec) ? 1 : 0;
             withQuota -= tenant.spec.hasQuota() ? 1 : 0;
             sharedVersion = ++version;
@@ -173,6 +211,24 @@ public final class Tenants {
                 || queue.limits().any()
                 || queue.maxGpuMilli() > 0
                 || queue.maxJobsRunning() > 0;
+    }
+
+    public boolean anyTier() {
+        return withTier > 0;
+    }
+
+    public int tier(JobSpec job) {
+        return anyTier() ? QueueTiers.of(job, this::spec) : 0;
+    }
+
+    public boolean isPreemptible(JobSpec job) {
+        return job.preemption().preemptible()
+                && (withProtection == 0 || !QueueTiers.isProtected(job, this::spec));
+    }
+
+    /// {@return a number that grows when the tier or protection of a queue changes}
+    public long tiersVersion() {
+        return tiersVersion;
     }
 
     /// {@return whether any queue has a limit or a budget}
@@ -252,9 +308,13 @@ public final class Tenants {
     /// {@return a copy of what all queues have used, by name}
     public List<UsageImage> usage() {
         List<UsageImage> images = new ArrayList<>();
+        Map<String, List<UsageImage.OfUser>> ofUsers = users.images();
         queues.forEach((name, tenant) -> {
             if (!tenant.usage.isNone()) {
-                images.add(tenant.usage.image(name));
+                images.add(
+                        UsageImageBuilder.builder(tenant.usage.image(name))
+                                .users(ofUsers.getOrDefault(name, List.of()))
+                                .build());
             }
         });
         return images;
@@ -263,6 +323,7 @@ public final class Tenants {
     /// Takes over what copies say.
     public void restore(List<UsageImage> images) {
         images.forEach(image -> tenant(image.queue()).usage.restore(image));
+        images.forEach(users::restore);
     }
 
     /// A gang of this job got its place; what its workers hold is told by [#hold].
@@ -322,11 +383,12 @@ public final class Tenants {
         settle(tenant);
         tenant.held.add(job.realm(), worker, 1);
         holdInLayout(job.queue(), worker.gpuMilli());
-        tenant.held.protectedGpuMilli += isProtected(job) ? worker.gpuMilli() : 0;
+        tenant.held.protectedGpuMilli += protects(job) ? worker.gpuMilli() : 0;
         Held user = tenant.ofUser(job.user());
         user.add(job.realm(), worker, 1);
         tenant.raiseBounds(user);
         countGuest(job, worker, 1);
+        users.hold(job, worker, 1);
     }
 
     /// One of its workers gave its place back.
@@ -335,10 +397,11 @@ public final class Tenants {
         settle(tenant);
         tenant.held.add(job.realm(), worker, -1);
         holdInLayout(job.queue(), -worker.gpuMilli());
-        tenant.held.protectedGpuMilli -= isProtected(job) ? worker.gpuMilli() : 0;
+        tenant.held.protectedGpuMilli -= protects(job) ? worker.gpuMilli() : 0;
         tenant.ofUser(job.user()).add(job.realm(), worker, -1);
         tenant.releases++;
         countGuest(job, worker, -1);
+        users.hold(job, worker, -1);
         eased(tenant);
     }
 
@@ -348,6 +411,7 @@ public final class Tenants {
         Held held = new Held();
         held.add(job.realm(), worker, 1);
         tenant.usage.refund(unused, held.amounts, tenant.spec, prices, halfLifeMillis);
+        users.refund(job, worker, unused.fromAt());
         tenant.meters.computeIfPresent(unused.gpuType(), (_, one) -> one.refund(prices, unused));
     }
 

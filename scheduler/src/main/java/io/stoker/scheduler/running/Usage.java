@@ -165,7 +165,7 @@ final class Usage {
         for (long average : averages) {
             copy.add(average);
         }
-        return new UsageImage(queue, at, copy, spent, spentMicroDollars);
+        return new UsageImage(queue, at, copy, spent, spentMicroDollars, List.of());
     }
 
     /// Takes over what a copy says.

@@ -41,7 +41,8 @@ public final class Policies {
     private static final List<String> BACKFILLS = List.of("none", "easy", "conservative");
     private static final List<String> PRIORITY_ORDERS =
             List.of("priority", "deadline", OrderTable.FAIR, OrderTable.MULTIFACTOR);
-    private static final List<String> PREEMPTIONS = List.of("off", "priority", BY_ORDER);
+    private static final List<String> PREEMPTIONS =
+            List.of("off", "priority", BY_ORDER, PolicySpec.TIER_PREEMPTION);
     private static final List<String> DEFRAGMENTS = List.of("off", "on");
 
     private Policies() {}

@@ -10,12 +10,17 @@ import io.stoker.model.TopologyRules;
 import io.stoker.model.UsageImage;
 import io.stoker.scheduler.capacity.FreeIndex;
 import io.stoker.scheduler.learned.LearnedLine;
+import io.stoker.scheduler.line.SharedLine;
+import io.stoker.scheduler.line.TieredLine;
 import io.stoker.scheduler.order.LearnedOrder;
 import io.stoker.scheduler.order.Order;
 import io.stoker.scheduler.order.OrderTable;
+import io.stoker.scheduler.order.UserRank;
 import io.stoker.scheduler.queue.FairLine;
 import io.stoker.scheduler.queue.Line;
+import io.stoker.scheduler.queue.OrderedLine;
 import io.stoker.scheduler.queue.PendingQueue;
+import io.stoker.scheduler.queue.PlainLine;
 import io.stoker.scheduler.queue.RankedLine;
 import io.stoker.scheduler.quota.SharePoints;
 import io.stoker.scheduler.reservation.Claims;
@@ -82,10 +87,21 @@ public record SchedulerState(
     /// A queue was made or changed: its limits and weight hold from the next cycle on.
     public void define(QueueSpec queue) {
         setNodes(queue.name(), queue.admission().nodes());
+        long tiers = running.tenants().tiersVersion();
         running.tenants().define(queue);
+        followTiers(tiers);
         pending.tellUsersApart(
                 queue.name(), queue.limitsUsers() || running.tenants().hasBudget(queue.name()));
         pending.ownOrder(queue.name(), queue.order());
+    }
+
+    private void followTiers(long versionBefore) {
+        if (versionBefore != running.tenants().tiersVersion()) {
+            pending.setTiers(running.tenants());
+            running.tenants().recountProtected(running.byExpectedEnd());
+            pending.memory().forget();
+            free.stir();
+        }
     }
 
     private void setNodes(String queue, String nodes) {
@@ -99,6 +115,7 @@ public record SchedulerState(
     /// Other policies hold from now on.
     public void setPolicy(PolicySpec policy) {
         running.tenants().halfLife(policy.usageHalfLifeMillis());
+        running.tenants().users().setPolicy(policy, running);
         pending.setPolicy(policy);
         pending.memory().forget();
     }
@@ -143,7 +160,9 @@ public record SchedulerState(
     /// A queue without jobs is no more.
     public void forget(String queue) {
         setNodes(queue, "");
+        long tiers = running.tenants().tiersVersion();
         running.tenants().forget(queue);
+        followTiers(tiers);
         pending.tellUsersApart(queue, false);
         pending.ownOrder(queue, "");
     }
@@ -204,6 +223,24 @@ public record SchedulerState(
 
     /// {@return the turns of a policy; empty when one order ranks all jobs}
     public Optional<Line> turns(PolicySpec policy, Realm realm, long now) {
+        Tenants tenants = running.tenants();
+        boolean shares = pending.rankUsers(tenants.users(), now);
+        if (!shares && !tenants.anyTier()) {
+            return turnsInTier(policy, realm, now);
+        }
+        Supplier<Line> inTier = () -> turnsInTier(policy, realm, now).orElseGet(PlainLine::new);
+        Line line =
+                tenants.anyTier()
+                        ? TieredLine.of(inTier, !(pending.order() instanceof LearnedOrder))
+                        : inTier.get();
+        return Optional.of(
+                shares
+                        ? new SharedLine(
+                                (OrderedLine) line, tenants.users(), UserRank.of(policy), now)
+                        : line);
+    }
+
+    private Optional<Line> turnsInTier(PolicySpec policy, Realm realm, long now) {
         Tenants tenants = running().tenants();
         if (pending.order() instanceof LearnedOrder learned) {
             return Optional.of(

@@ -206,12 +206,25 @@ class DefragmentationTest {
         world.carryOut(plan);
         world.carryOut(world.plan());
         world.finish(world.state.running().ofJob(first).orElseThrow());
-        MovableGangs movable = new MovableGangs(world.state.pending(), world.free, ON, world.now);
+        MovableGangs movable =
+                new MovableGangs(
+                        world.state.running().tenants(),
+                        world.state.pending(),
+                        world.free,
+                        ON,
+                        world.now);
         RunningGang gang = world.state.running().ofJob(movedOnce).orElseThrow();
         assertThat(movable.mayMove(gang)).isFalse();
 
         long later = world.now + MovableGangs.REST_MILLIS;
-        assertThat(new MovableGangs(world.state.pending(), world.free, ON, later).mayMove(gang))
+        assertThat(
+                        new MovableGangs(
+                                        world.state.running().tenants(),
+                                        world.state.pending(),
+                                        world.free,
+                                        ON,
+                                        later)
+                                .mayMove(gang))
                 .isTrue();
     }
 }

@@ -71,7 +71,15 @@ class OfferBoundsPropertyTest {
                 long maxPriority = wanted.priority() - 1L;
                 Challenger.Rule rule =
                         new Challenger.Rule(
-                                ranks, maxPriority, new boolean[] {true}, false, Set.of(), null);
+                                ranks,
+                                maxPriority,
+                                new boolean[] {true},
+                                false,
+                                Set.of(),
+                                null,
+                                0,
+                                new boolean[] {true},
+                                false);
                 List<DomainOffers> domains =
                         compare(new Challenger(holders, wanted, rule, now), wanted.spec(), round);
                 if (!domains.isEmpty() && domains.getFirst().wanted() > 0) {

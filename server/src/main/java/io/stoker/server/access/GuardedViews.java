@@ -34,6 +34,8 @@ import io.stoker.model.UserEvent;
 import io.stoker.model.health.WorkerWait;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
+import io.stoker.scheduler.running.UserAccounts;
+import io.stoker.scheduler.running.UserUse;
 import io.stoker.server.history.HistoryReader;
 import io.stoker.server.view.AccessBook;
 import io.stoker.server.view.CheckpointCopies;
@@ -48,8 +50,10 @@ import io.stoker.server.view.WorkerUse;
 import java.util.AbstractCollection;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -232,6 +236,13 @@ final class GuardedViews implements Views {
     @Override
     public QueueAdmission admission(String queue) {
         return all.admission(queue);
+    }
+
+    @Override
+    public Map<UserAccounts.Key, UserUse> userUses() {
+        var visible = new HashMap<>(all.userUses());
+        visible.keySet().removeIf(key -> !caller.identity().uses(key.queue()));
+        return visible;
     }
 
     @Override

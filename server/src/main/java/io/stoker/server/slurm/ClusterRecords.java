@@ -68,7 +68,8 @@ record ClusterRecords(Views views, String user, TimeStyle style) {
                                         ? "UNLIMITED"
                                         : SlurmWords.clock(rules.maxTimeMillis())),
                 "Nodes=" + (nodes.isEmpty() ? "(null)" : NodeWords.names(nodes)),
-                "PriorityJobFactor=1 PriorityTier=1 OverSubscribe=NO",
+                "PriorityJobFactor=1 PriorityTier=%d OverSubscribe=NO"
+                        .formatted(NodeWords.tier(queue)),
                 "State=%s TotalCPUs=%d TotalNodes=%d"
                         .formatted(
                                 queue.paused() ? "DOWN" : "UP",

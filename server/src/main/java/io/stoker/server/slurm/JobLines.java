@@ -2,13 +2,17 @@ package io.stoker.server.slurm;
 
 import io.stoker.model.JobImage;
 import io.stoker.model.JobState;
+import io.stoker.scheduler.running.UserAccounts;
+import io.stoker.server.api.explain.UserShares;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.slurm.LineFormat.Field;
 import io.stoker.server.view.Views;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /// `squeue`: one line for each job, in its user's format.
@@ -48,7 +52,8 @@ record JobLines(Views views, long now, TimeStyle style) {
                         + format.text(!options.containsKey("noheader"), jobs.toList());
     }
 
-    /// `sprio`. A priority is one number here, which counts as the site's factor.
+    /// `sprio`. A priority is one number here, which counts as the site's factor. The user's share
+    /// is no part of it, because it only orders jobs of one priority.
     String priorities(Question question) {
         Map<String, String> options = question.options();
         if (options.containsKey("weights")) {
@@ -67,14 +72,35 @@ record JobLines(Views views, long now, TimeStyle style) {
                                 new Field<>(
                                         "Yy", "", "PRIORITY", job -> "" + job.spec().priority()),
                                 new Field<>("S", "", "SITE", job -> "" + job.spec().priority())));
-        for (String factor :
-                "Aa:AGE Bb:ASSOC Ff:FAIRSHARE Jj:JOBSIZE Pp:PARTITION Qq:QOS N:NICE".split(" ")) {
+        var shares = new UserShares(views, now);
+        ToDoubleFunction<JobImage> share =
+                job ->
+                        shares.of(UserAccounts.Key.of(job.spec()))
+                                .map(UserShares::factor)
+                                .orElse(0.0);
+        fields.add(
+                new Field<>(
+                        "F",
+                        "",
+                        "FAIRSHARE",
+                        job -> "" + Math.round(1_000 * share.applyAsDouble(job))));
+        fields.add(
+                new Field<>(
+                        "f",
+                        "",
+                        "FAIRSHARE",
+                        job ->
+                                shares.any()
+                                        ? String.format(
+                                                Locale.ROOT, "%.7f", share.applyAsDouble(job))
+                                        : "0"));
+        for (String factor : "Aa:AGE Bb:ASSOC Jj:JOBSIZE Pp:PARTITION Qq:QOS N:NICE".split(" ")) {
             fields.add(new Field<>(factor.split(":")[0], "", factor.split(":")[1], _ -> "0"));
         }
         String usual =
                 options.containsKey("long")
                         ? "%.15i %9r %.8u %.8o %.10Y %.10S %.10A %.10B %.10F %.10J %.10P %.10n %.10Q %.11N %.20T"
-                        : "%.15i %9r %.10Y %.10S";
+                        : "%.15i %9r %.10Y %.10S" + (shares.any() ? " %.10F" : "");
         List<JobImage> jobs =
                 chosen(question, true)
                         .sorted(LineFormat.order(fields, options.getOrDefault("sort", "")))

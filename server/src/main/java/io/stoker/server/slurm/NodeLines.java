@@ -138,7 +138,11 @@ record NodeLines(Views views, String defaultQueue, TimeStyle style) {
                             "ACTIVE_FEATURES",
                             line -> NodeWords.featureText(line.first())),
                     new Field<>("O", "CPUsLoad", "CPU_LOAD", _ -> "N/A"),
-                    new Field<>("p", "PriorityTier", "PRIO_TIER", _ -> "1"),
+                    new Field<>(
+                            "p",
+                            "PriorityTier",
+                            "PRIO_TIER",
+                            line -> "" + NodeWords.tier(line.spec())),
                     new Field<>("I", "PriorityJobFactor", "PRIO_JOB_FACTOR", _ -> "1"),
                     new Field<>("r", "Root", "ROOT", _ -> "no"),
                     new Field<>("i", "Reservation", "RESERVATION", _ -> ""),

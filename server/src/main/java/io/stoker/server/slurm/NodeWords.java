@@ -218,4 +218,9 @@ final class NodeWords {
     static String featureText(NodeImage node) {
         return features(node).isEmpty() ? "(null)" : String.join(",", features(node));
     }
+
+    /// Slurm's default tier is 1.
+    static int tier(QueueSpec queue) {
+        return Math.max(1, queue.tier());
+    }
 }

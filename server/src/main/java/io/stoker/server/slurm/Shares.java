@@ -1,6 +1,10 @@
 package io.stoker.server.slurm;
 
+import io.stoker.api.explain.UserShare;
 import io.stoker.model.QueueSpec;
+import io.stoker.model.Realm;
+import io.stoker.scheduler.running.UserAccounts;
+import io.stoker.server.api.explain.UserShares;
 import io.stoker.server.port.ScriptCommands.Question;
 import io.stoker.server.slurm.Associations.Row;
 import io.stoker.server.view.Views;
@@ -8,10 +12,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// `sshare`: the weights of queues, and their recent use of GPUs. Users have no shares of their
-/// own, so their rows repeat their queue's.
+/// `sshare`: the weights of queues, and their recent use of GPUs. A user's row has that user's
+/// share of the queue, or repeats the queue's where users have none.
 final class Shares {
     private static final String USUAL =
             "Account,User,RawShares,NormShares,RawUsage,EffectvUsage,FairShare";
@@ -19,6 +25,7 @@ final class Shares {
             "Account,User,RawShares,NormShares,RawUsage,NormUsage,EffectvUsage,FairShare,LevelFS,GrpTRESMins,TRESRunMins";
 
     private final Question question;
+    private final UserShares users;
     private final Associations associations;
     private final Map<String, Long> weights = new HashMap<>();
     private final Map<String, Long> weightsBelow = new HashMap<>();
@@ -28,6 +35,7 @@ final class Shares {
 
     Shares(Views views, long now, Question question) {
         this.question = question;
+        this.users = new UserShares(views, now);
         this.associations = new Associations(views, question);
         for (QueueSpec queue : views.queues()) {
             weights.put(queue.name(), (long) queue.weight());
@@ -55,7 +63,9 @@ final class Shares {
                                 : "parent");
         fields.put("NormShares", row -> decimal(share(row)));
         fields.put("RawUsage", row -> "" + usage.getOrDefault(row.account(), 0L));
-        fields.put("NormUsage", row -> decimal(used(row, "root")));
+        fields.put(
+                "NormUsage",
+                row -> decimal(used(row, "root") * user(row).map(UserShare::useRatio).orElse(1.0)));
         fields.put("EffectvUsage", row -> decimal(used(row)));
         fields.put(
                 "FairShare",
@@ -63,6 +73,7 @@ final class Shares {
         fields.put("LevelFS", row -> used(row) == 0 ? "inf" : decimal(share(row) / used(row)));
         fields.put("TRESRunMins", _ -> "");
         fields.put("GrpTRESRaw", _ -> "");
+        addUserFields(fields);
         List<String> accounts = JobFilter.list(options, "account");
         Stream<Row> rows =
                 associations
@@ -96,6 +107,32 @@ final class Shares {
                 .text(
                         options.getOrDefault("format", options.containsKey("long") ? LONG : USUAL),
                         rows);
+    }
+
+    private void addUserFields(Map<String, Function<Row, String>> fields) {
+        Map<String, Function<UserShare, String>> ofUser =
+                Map.of(
+                        "RawShares", _ -> "1",
+                        "NormShares", user -> decimal(1.0 / user.users()),
+                        "RawUsage", user -> "" + Math.round(1_000 * user.recentGpus()),
+                        "EffectvUsage", user -> decimal(user.useRatio()),
+                        "FairShare", user -> decimal(UserShares.factor(user)),
+                        "LevelFS",
+                                user ->
+                                        user.useRatio() == 0
+                                                ? "inf"
+                                                : decimal(1 / (user.users() * user.useRatio())));
+        ofUser.forEach((name, own) ->
+                fields.computeIfPresent(
+                        name,
+                        (_, ofQueue) ->
+                                row -> user(row).map(own).orElseGet(() -> ofQueue.apply(row))));
+    }
+
+    private Optional<UserShare> user(Row row) {
+        return row.user().isEmpty()
+                ? Optional.empty()
+                : users.of(new UserAccounts.Key(row.account(), row.user(), Realm.REAL));
     }
 
     private double share(Row row) {

@@ -1,6 +1,7 @@
 package io.stoker.server.view;
 
 import io.stoker.control.state.ClusterState;
+import io.stoker.control.state.Job;
 import io.stoker.model.AccessImage;
 import io.stoker.model.Event;
 import io.stoker.model.FaultImage;
@@ -8,6 +9,7 @@ import io.stoker.model.FeatureLevel;
 import io.stoker.model.GeneratorSpec;
 import io.stoker.model.HeldName;
 import io.stoker.model.JobImage;
+import io.stoker.model.JobSpec;
 import io.stoker.model.NodeFaultEvent;
 import io.stoker.model.NodeImage;
 import io.stoker.model.NodeTestStatus;
@@ -23,6 +25,8 @@ import io.stoker.model.Subject;
 import io.stoker.model.SuspendedNode;
 import io.stoker.model.health.DeferredDrain;
 import io.stoker.scheduler.running.QueueUse;
+import io.stoker.scheduler.running.UserAccounts;
+import io.stoker.scheduler.running.UserUse;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +46,7 @@ final class StateImages {
     final ConcurrentSkipListMap<Long, FaultImage> faults = new ConcurrentSkipListMap<>();
     final ConcurrentHashMap<String, Long> externalIds = new ConcurrentHashMap<>();
     final ConcurrentHashMap<String, Integer> nodeNames = new ConcurrentHashMap<>();
+    volatile Map<UserAccounts.Key, UserUse> userUses = new ConcurrentHashMap<>();
     final MovingJobs moving = new MovingJobs();
     volatile PolicySpec policy = PolicySpec.DEFAULT;
     volatile AccessBook access = AccessBook.of(AccessImage.NONE);
@@ -56,6 +61,7 @@ final class StateImages {
     private final Set<String> touchedQueues = new LinkedHashSet<>();
     private final Set<Long> touchedFaults = new LinkedHashSet<>();
     private final Set<Subject> touchedResources = new LinkedHashSet<>();
+    private boolean touchedUsers;
     private boolean touchedPower;
     private boolean touchedAccess;
 
@@ -68,6 +74,7 @@ final class StateImages {
         image.queues().forEach(queue -> queues.put(queue.name(), queue));
         touchedQueues.addAll(queues.keySet());
         showUses(state);
+        showUsers(state);
         image.faults().forEach(fault -> faults.put(fault.id(), fault));
         access = AccessBook.of(image.access());
         policy = image.policy();
@@ -88,6 +95,10 @@ final class StateImages {
     }
 
     void touch(Event event, ClusterState state) {
+        touchedUsers |=
+                event instanceof Event.QueueEvent
+                        || event instanceof PodEvent.JobReshaped
+                        || event instanceof Event.QueueOfJobChanged;
         switch (event) {
             case Event.JobEvent e -> touchJob(e, state);
             case Event.NodeEvent e -> touchedNodes.add(e.nodeId());
@@ -152,8 +163,29 @@ final class StateImages {
         touchedQueues.clear();
     }
 
+    private void showUsers(ClusterState state) {
+        Map<UserAccounts.Key, UserUse> accounts =
+                state.scheduling().running().tenants().users().all();
+        if (state.policy().userShare()) {
+            for (long id : touchedJobs) {
+                JobSpec spec =
+                        state.jobs().get(id) instanceof Job job
+                                ? job.spec()
+                                : jobs.get(id) instanceof JobImage gone ? gone.spec() : null;
+                if (spec != null) {
+                    userUses.compute(UserAccounts.Key.of(spec), (key, _) -> accounts.get(key));
+                }
+            }
+        }
+        if (touchedUsers || policy != state.policy() || userUses.size() != accounts.size()) {
+            userUses = new ConcurrentHashMap<>(accounts);
+            touchedUsers = false;
+        }
+    }
+
     /// Readers take no lock, so what is named comes before what names it: a job before its service.
     void update(ClusterState state) {
+        showUsers(state);
         showSettings(state);
         showJobs(state);
         showNodes(state);

@@ -32,9 +32,12 @@ import io.stoker.model.health.NodeCheck;
 import io.stoker.model.health.WorkerWait;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
+import io.stoker.scheduler.running.UserAccounts;
+import io.stoker.scheduler.running.UserUse;
 import io.stoker.server.history.HistoryReader;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -452,6 +455,11 @@ public final class ViewStore implements Views {
     @Override
     public Collection<QueueSpec> queues() {
         return shown.queues.values();
+    }
+
+    @Override
+    public Map<UserAccounts.Key, UserUse> userUses() {
+        return Collections.unmodifiableMap(shown.userUses);
     }
 
     @Override

@@ -36,10 +36,13 @@ import io.stoker.model.feature.JobQueues;
 import io.stoker.model.health.WorkerWait;
 import io.stoker.scheduler.CycleReport;
 import io.stoker.scheduler.running.QueueUse;
+import io.stoker.scheduler.running.UserAccounts;
+import io.stoker.scheduler.running.UserUse;
 import io.stoker.server.history.HistoryReader;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -143,6 +146,9 @@ public interface Views {
 
     /// {@return what a queue uses; empty when there is no such queue}
     Optional<QueueUse> queueUse(String queue);
+
+    /// {@return what users hold and held recently; empty without the policy `userShare`}
+    Map<UserAccounts.Key, UserUse> userUses();
 
     /// {@return the resources of a kind, by id} Holds for each kind whose events name the resource
     /// as their subject; power budgets and leases do not come from here.

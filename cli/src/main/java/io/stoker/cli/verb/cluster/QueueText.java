@@ -28,6 +28,12 @@ final class QueueText {
                                 queue.metadata().name(),
                                 spec.paused() ? "paused" : "open",
                                 spec.weight()));
+        if (spec.tier() > 0) {
+            lines.add("  tier     " + spec.tier());
+        }
+        if (spec.protected_()) {
+            lines.add("  its jobs are never preempted");
+        }
         lines.add("  quota    " + quota(spec));
         lines.add(
                 "  limits   %s; per user: %s"

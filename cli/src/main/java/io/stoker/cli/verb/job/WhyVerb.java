@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.job;
 
+import io.stoker.api.explain.UserShare;
 import io.stoker.api.explain.WaitReason;
 import io.stoker.api.explain.Why;
 import io.stoker.cli.core.Arguments;
@@ -80,6 +81,7 @@ public final class WhyVerb extends NamedVerb {
                                 ? ""
                                 : "   (not added: only order=multifactor uses it)");
         session.out().printf("  total       %s%n", points(priority.total()));
+        printShare(why, 1, session);
         if (why.position() != null) {
             String own =
                     priority.queueOrder().equals(priority.order())
@@ -87,6 +89,21 @@ public final class WhyVerb extends NamedVerb {
                             : "; within its queue: " + priority.queueOrder();
             session.out()
                     .printf("  %s (order: %s%s)%n", place(why.position()), priority.order(), own);
+        }
+    }
+
+    private static void printShare(Why why, int minUsers, Session session) {
+        if (why.userShare() instanceof UserShare share && share.users() >= minUsers) {
+            session.out()
+                    .printf(
+                            Locale.ROOT,
+                            "  user share: %s has %.0f %% of the queue's use (%.1f GPUs now, %.1f recently); rank %d of %d, lighter users first%n",
+                            Table.printable(share.user()),
+                            100 * share.useRatio(),
+                            share.heldGpus(),
+                            share.recentGpus(),
+                            share.rank(),
+                            share.users());
         }
     }
 
@@ -109,6 +126,7 @@ public final class WhyVerb extends NamedVerb {
                             + ", pending for "
                             + Spans.age((long) why.waitingSeconds()));
         }
+        printShare(why, 2, session);
         for (WaitReason reason : why.all()) {
             if (!reason.equals(why.primary())) {
                 out.println("  and: " + reason.message());

@@ -4,6 +4,7 @@ import static io.stoker.api.ApiVersion.V1;
 
 import io.stoker.api.explain.Estimate;
 import io.stoker.api.explain.EstimateCalibration;
+import io.stoker.api.explain.UserShare;
 import io.stoker.api.explain.Why;
 import io.stoker.api.job.EstimatedStart;
 import io.stoker.api.job.JobSubmission;
@@ -27,6 +28,7 @@ import io.stoker.server.cost.Costs;
 import io.stoker.server.http.AdmittedCommand;
 import io.stoker.server.http.Asking;
 import io.stoker.server.http.Bodies;
+import io.stoker.server.http.Listing;
 import io.stoker.server.http.Problem;
 import io.stoker.server.http.ProblemException;
 import io.stoker.server.http.Reply;
@@ -62,6 +64,14 @@ public final class EstimateRoutes implements ResourceApi {
                         .query("quick", "boolean", "skips the simulation of possible remedies")
                         .from(Route.Source.LEADER)
                         .replies(Why.class),
+                Route.get(
+                                "/api/v1/user-shares",
+                                TAG,
+                                "Users' shares of their queues, the heaviest first",
+                                this::userShares)
+                        .needs(AccessRole.VIEWER)
+                        .paged()
+                        .lists(UserShare.class),
                 Route.post(
                                 "/api/v1/estimates",
                                 TAG,
@@ -97,6 +107,16 @@ public final class EstimateRoutes implements ResourceApi {
         return JobShape.waits(job) && !request.query().flag("quick")
                 ? turns.take(request, () -> whyOnFork(request))
                 : quickWhy(job);
+    }
+
+    private Reply userShares(Request request) {
+        List<UserShare> all = new UserShares(controller.views(), controller.now()).all();
+        return Listing.of(request.query())
+                .page(
+                        "UserShareList",
+                        controller.views().index(),
+                        Listing.search(request, all, UserShare::user),
+                        share -> share);
     }
 
     private Reply quickWhy(JobImage job) {

@@ -2,30 +2,43 @@ package io.stoker.server.api.explain;
 
 import io.stoker.model.JobImage;
 import io.stoker.model.PolicySpec;
+import io.stoker.model.QueueSpec;
+import io.stoker.model.QueueTiers;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.Progress;
 import io.stoker.scheduler.order.Order;
 import io.stoker.scheduler.order.ServiceHistory;
 import io.stoker.scheduler.state.Policies;
-import java.util.Collection;
-import java.util.Comparator;
+import io.stoker.server.view.Views;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /// Who is next, by the scheduler's own order.
-final class WaitingOrder implements Comparator<JobImage> {
+final class WaitingOrder {
 
     private final Order order;
 
-    /// @param jobs all jobs, for orders that learn from those that ended
-    WaitingOrder(PolicySpec policy, Collection<JobImage> jobs) {
+    private final UserShares shares;
+    private final Map<String, QueueSpec> queues;
+
+    WaitingOrder(Views views, UserShares shares) {
+        this.shares = shares;
+        this.queues =
+                views.queues().stream().collect(Collectors.toMap(QueueSpec::name, queue -> queue));
+        PolicySpec policy = views.policy();
         Order fresh =
                 Policies.order(policy).or(() -> Policies.order(PolicySpec.DEFAULT)).orElseThrow();
-        this.order = fresh.learns() ? fresh.learned(ServiceHistory.of(jobs)) : fresh;
+        this.order = fresh.learns() ? fresh.learned(ServiceHistory.of(views.jobs())) : fresh;
     }
 
-    @Override
-    public int compare(JobImage left, JobImage right) {
+    int compare(JobImage left, JobImage right) {
         PendingJob a = pending(left);
         PendingJob b = pending(right);
+        int tier = QueueTiers.of(b.spec(), queues::get) - QueueTiers.of(a.spec(), queues::get);
+        int ahead = tier != 0 ? tier : shares.compare(a, b);
+        if (ahead != 0) {
+            return ahead;
+        }
         int major = Long.compare(order.major(a), order.major(b));
         if (major != 0) {
             return major;

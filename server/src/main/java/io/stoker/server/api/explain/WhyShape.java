@@ -14,6 +14,7 @@ import io.stoker.model.PolicySpec;
 import io.stoker.model.feature.RefusedNodes;
 import io.stoker.scheduler.cost.BetterHours;
 import io.stoker.scheduler.explain.Standing;
+import io.stoker.scheduler.running.UserAccounts;
 import io.stoker.server.api.job.JobShape;
 import io.stoker.server.api.job.Reasons;
 import io.stoker.server.api.job.ReplacementShape;
@@ -52,7 +53,9 @@ public final class WhyShape {
                 job.id(),
                 job.state().name(),
                 waits ? Math.max(0, now - job.queuedAt()) / 1000.0 : 0.0,
-                standing.map(WhyShape::position).orElse(waits ? position(job) : null),
+                standing.map(WhyShape::position)
+                        .or(() -> Optional.of(job).filter(JobShape::waits).map(this::position))
+                        .orElse(null),
                 waits ? all.getFirst() : null,
                 all,
                 (waits ? summary(primary, all.getFirst().message()) + refusal(job) : summary(job))
@@ -72,7 +75,12 @@ public final class WhyShape {
                 standing.map(WhyShape::priority).orElse(null),
                 start.filter(_ -> Reasons.foreseeable(views, job))
                         .map(one -> JobShape.estimate(one, now))
-                        .orElse(null));
+                        .orElse(null),
+                waits
+                        ? new UserShares(views, now)
+                                .of(UserAccounts.Key.of(job.spec()))
+                                .orElse(null)
+                        : null);
     }
 
     /// {@return the scheduler's reason, followed by the others that the fork found}
@@ -123,7 +131,7 @@ public final class WhyShape {
 
     // Counts the waiting jobs that the order in force puts first.
     private Why.Position position(JobImage job) {
-        WaitingOrder order = new WaitingOrder(views.policy(), views.jobs());
+        WaitingOrder order = new WaitingOrder(views, new UserShares(views, now));
         int inQueue = 1;
         int overall = 1;
         int waiting = 0;

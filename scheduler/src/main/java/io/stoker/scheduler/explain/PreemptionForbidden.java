@@ -1,0 +1,87 @@
+package io.stoker.scheduler.explain;
+
+import io.stoker.model.JobSpec;
+import io.stoker.model.PendingReason;
+import io.stoker.model.PolicySpec;
+import io.stoker.model.QueueTiers;
+import io.stoker.scheduler.job.PendingJob;
+import io.stoker.scheduler.job.RunningGang;
+import io.stoker.scheduler.running.Tenants;
+import io.stoker.scheduler.state.Policies;
+import io.stoker.scheduler.state.SchedulerState;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// A job of a lower priority or tier is in the way, and a rule protects it.
+public record PreemptionForbidden(Rule rule) implements PendingReason.Further {
+
+    public enum Rule {
+        PROTECTED_QUEUE("their queue protects its jobs"),
+        HIGHER_TIER("their queue has a higher tier"),
+        QUOTA("a queue with a quota loses GPUs only to a queue that is within its own quota"),
+        SAME_TIER("under preemption=tier, only a higher tier preempts"),
+        OTHER_QUEUE(
+                "under the orders fair and multifactor, and where a queue has its own order, a priority preempts only within its queue; `stoker queue set NAME --tier N` reaches across queues");
+
+        private final String text;
+
+        Rule(String text) {
+            this.text = text;
+        }
+    }
+
+    /// {@return the first rule that protects such a gang; reads all gangs}
+    public static Optional<PreemptionForbidden> of(
+            SchedulerState state,
+            PolicySpec policy,
+            PendingJob job,
+            Predicate<RunningGang> inTheWay) {
+        if (policy.preemption().equals("off")) {
+            return Optional.empty();
+        }
+        Tenants tenants = state.running().tenants();
+        return state.running().byExpectedEnd().stream()
+                .filter(RunningGang::live)
+                .filter(gang ->
+                        gang.job().priority() < job.priority()
+                                || tenants.tier(gang.job().spec()) < tenants.tier(job.spec()))
+                .filter(inTheWay)
+                .flatMap(gang -> rule(state, policy, job.spec(), gang.job().spec()).stream())
+                .min(Comparator.naturalOrder())
+                .map(PreemptionForbidden::new);
+    }
+
+    private static Optional<Rule> rule(
+            SchedulerState state, PolicySpec policy, JobSpec job, JobSpec holder) {
+        Tenants tenants = state.running().tenants();
+        int higher = tenants.tier(job) - tenants.tier(holder);
+        boolean otherQueue = !job.queue().equals(holder.queue());
+        if (QueueTiers.isProtected(holder, tenants::spec)) {
+            return Optional.of(Rule.PROTECTED_QUEUE);
+        }
+        if (otherQueue
+                && tenants.anyQuota()
+                && tenants.quotaLayout().leaf(holder.queue()).takesPart()) {
+            return Optional.of(Rule.QUOTA);
+        }
+        if (higher != 0) {
+            return higher < 0 ? Optional.of(Rule.HIGHER_TIER) : Optional.empty();
+        }
+        if (policy.preemption().equals(PolicySpec.TIER_PREEMPTION)) {
+            return Optional.of(Rule.SAME_TIER);
+        }
+        boolean insideQueue = Policies.takesTurns(policy.order()) || state.pending().hasOwnOrders();
+        return otherQueue && insideQueue ? Optional.of(Rule.OTHER_QUEUE) : Optional.empty();
+    }
+
+    @Override
+    public String code() {
+        return "PreemptionForbidden";
+    }
+
+    @Override
+    public String message() {
+        return "it may not preempt the jobs in its way: " + rule.text;
+    }
+}

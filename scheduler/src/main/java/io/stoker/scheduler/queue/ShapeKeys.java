@@ -1,0 +1,57 @@
+package io.stoker.scheduler.queue;
+
+import io.stoker.model.JobSpec;
+import io.stoker.model.PolicySpec;
+import io.stoker.scheduler.order.OrderTable;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Which queues tell their users apart in shapes. Immutable: [Reasons] shares it with other
+/// threads.
+///
+/// @param limited queues with a budget or with limits for each user
+/// @param userShare whether the policy ranks users
+/// @param unshared queues whose own order does not
+record ShapeKeys(Set<String> limited, boolean userShare, Set<String> unshared) {
+
+    static final ShapeKeys PLAIN =
+            new ShapeKeys(Collections.emptySortedSet(), false, Collections.emptySortedSet());
+
+    Shape.Key of(JobSpec spec, List<Integer> avoidNodes, int priority) {
+        Shape.Key key = Shape.Key.of(spec, avoidNodes, limited.contains(spec.queue()));
+        return shares(spec.queue()) ? key.withUser(spec.user() + "\n" + priority) : key;
+    }
+
+    boolean shares(String queue) {
+        return userShare && !unshared.contains(queue);
+    }
+
+    ShapeKeys withLimits(String queue, boolean any) {
+        return new ShapeKeys(with(limited, queue, any), userShare, unshared);
+    }
+
+    ShapeKeys withOwnOrder(String queue, String order) {
+        return new ShapeKeys(
+                limited, userShare, with(unshared, queue, !OrderTable.sharesUsers(order)));
+    }
+
+    ShapeKeys withPolicy(PolicySpec policy) {
+        return new ShapeKeys(
+                limited, policy.userShare() && OrderTable.sharesUsers(policy.order()), unshared);
+    }
+
+    private static Set<String> with(Set<String> queues, String queue, boolean member) {
+        if (member == queues.contains(queue)) {
+            return queues;
+        }
+        var next = new TreeSet<>(queues);
+        if (member) {
+            next.add(queue);
+        } else {
+            next.remove(queue);
+        }
+        return Collections.unmodifiableSet(next);
+    }
+}
