@@ -28,8 +28,5 @@ signInSocket: /run/stoker/sign-in.sock
 
 # A new cluster starts with these policies; `stoker policy` changes them later.
 policy:
-  order: priority
-  # EASY backfilling: a job may pass the first waiting one if it does not delay it.
-  backfill: easy
   # A waiting job may evict running jobs of a lower priority.
   preemption: priority

@@ -2,8 +2,11 @@
 # Debian's Slurm with its accounting database: it must still give the answers that ./verify compares Stoker's with.
 # usage: tests/system/slurm.sh [check | record | steps] [WORD]     record: rewrites the answers; steps: times 1,000 short steps on both
 #        tests/system/slurm.sh dump                                prints examples/traces/small-site.txt anew
-# piece: all 420s shared
-# covers: tests/system/slurm
+#        tests/system/slurm.sh sites check|record|stoker           the same for each folder of slurm/sites; stoker: after an import
+# piece: calls 420s shared
+# piece: sites 330s shared sites check
+# piece: imports 300s shared sites stoker
+# covers: tests/system/slurm */spec/site/*
 # needs: python3 python3
 # needs: munged munge
 # needs: /usr/sbin/mariadbd mariadb-server-core
@@ -30,6 +33,15 @@ if [[ ! -d $SLURM_FILES ]]; then
       for daemon in slurmctld slurmd slurmstepd; do ln -s "$daemon-wlm" "usr/sbin/$daemon"; done
   ) || { rm -rf "$next"; unavailable "apt-get did not download Slurm"; }
   mv -T "$next" "$SLURM_FILES" || rm -rf "$next"
+fi
+if [[ ${1:-} = sites ]]; then
+  [[ $2 != stoker ]] || .ci/build || exit
+  status=0
+  for site in tests/system/slurm/sites/*; do
+    echo "$site"
+    tests/system/test-host python3 -B tests/system/slurm/compare.py "$2" "sites/${site##*/}" || status=1
+  done
+  exit "$status"
 fi
 [[ ${1:-} != dump ]] || exec tests/system/test-host python3 tests/system/slurm/dump.py
 [[ ${1:-} != steps ]] || .ci/build --optimize || exit

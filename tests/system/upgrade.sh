@@ -87,6 +87,7 @@ upgrade_from() {
   await "feature level $level" prints "feature level $level" cli events --type FeatureLevelRaised
   expect lostAfter=0s cli policy -o name
   expect privateShm=false cli policy -o name
+  expect userShare=off cli policy -o name
   cluster_works
   for name in n1 n2; do
     section "the new agent on $name"

@@ -22,7 +22,7 @@ controllers:
   # 1 or 3.
   replicas: 1
   heap: 1g
-  # Further settings as environment variables, such as STOKER_POLICY_BACKFILL: easy.
+  # Further settings as environment variables, such as STOKER_POLICY_PREEMPTION: priority.
   env: {}
   storage:
     size: 10Gi

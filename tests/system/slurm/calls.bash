@@ -27,6 +27,25 @@ job() {
 # Starts a job that keeps running: running [OPTION...]
 running() { submit 'sleep 300' "$@" && await is_in RUNNING; }
 
+# Submits a long job as a user, or prints that it is refused: as USER NAME [OPTION...]
+as() {
+  local become=(setpriv --reuid "$1" --regid "$1" --init-groups)
+  [[ ! -v STOKER_SERVER ]] || become=(env "STOKER_TOKEN_FILE=$HOME/$1.token")
+  J=$(cd /tmp && "${become[@]}" sbatch --parsable -J "$2" -o /dev/null -t 10 "${@:3}" --wrap 'exec sleep 300') || echo "$2 refused"
+}
+
+# The same, and waits until the job runs.
+first() { as "$@" && await is_in RUNNING; }
+
+has_running() { (($(squeue -h -t R,CG | wc -l) == $1)) && [[ -z $(squeue -h -t CG) ]]; }
+
+# Prints all jobs once so many run, and the scheduler had time to start another: states COUNT [FORMAT]
+states() {
+  await has_running "$1"
+  sleep 3
+  squeue -h -o "%j %t ${2:-}" | sort
+}
+
 # Prints fields of the job from the accounting, once that has its end: account FIELDS [OPTION...]
 account() { await is_accounted && sacct -XnP -j "$J" -o "$@"; }
 

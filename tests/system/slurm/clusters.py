@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import re
 import shutil
 import socket
 import stat
@@ -15,6 +16,8 @@ from fixture import Daemons
 SITE = Path(__file__).resolve().parent / "site"
 STOKER = os.environ.get("STOKER_LAUNCHER", str(SITE.parents[3] / "stoker"))
 FIRST_JOB = 70_000
+# Accounts that every Debian has.
+OTHER_USERS = ("daemon", "bin", "sys")
 Variables = dict[str, str]
 
 
@@ -26,7 +29,7 @@ class Site(Daemons):
         return done.stdout if done.returncode == 0 else ""
 
     def wait_for_nodes(self) -> None:
-        query = ("sinfo", "-h", "-p", "batch", "-t", "idle", "-o", "%N")
+        query = ("sinfo", "-h", "-t", "idle", "-o", "%N")
         self.await_start("n2", lambda: self.run(*query, check=False).strip() == "n[1-2]")
 
 
@@ -34,8 +37,14 @@ def base_variables(work: Path) -> Variables:
     return {"PATH": "/usr/local/bin:/usr/bin:/bin:/usr/sbin", "HOME": str(work), "LANG": "C.UTF-8", "TZ": "UTC"}
 
 
+def copy_site(site: Path, work: Path) -> None:
+    """A folder of `sites` has only the files in which it differs."""
+    shutil.copytree(SITE, work / "site")
+    shutil.copytree(site, work / "site", dirs_exist_ok=True)
+
+
 @contextlib.contextmanager
-def slurm(work: Path) -> Iterator[Variables]:
+def slurm(work: Path, site: Path = SITE) -> Iterator[Variables]:
     """Needs a test host, whose /usr gets Slurm's files."""
     variables = base_variables(work) | {"SLURM_CONF": str(work / "site/slurm.conf")}
     with Site(work, variables) as daemons:
@@ -47,8 +56,11 @@ def slurm(work: Path) -> Iterator[Variables]:
             os.makedirs(f"/run/{folder}")
         for gpu in range(4):
             os.mknod(f"/run/slurm/gpu{gpu}", stat.S_IFCHR | 0o666, os.makedev(195, gpu))
-        shutil.copytree(SITE, work / "site")
+        copy_site(site, work)
         start_accounting(daemons)
+        # A partition's QOS must exist when slurmctld starts, and only slurmctld makes GPUs known to the accounting.
+        for qos in re.findall(r"^QOS - '(\w+)'", (work / "site/accounts.cfg").read_text(), re.MULTILINE)[1:]:
+            daemons.run("sacctmgr", "-i", "add", "qos", qos)
         daemons.start("slurmctld", "/usr/sbin/slurmctld", "-D")
         for node in ("n1", "n2"):
             daemons.start(node, "/usr/sbin/slurmd", "-D", "-N", node)
@@ -81,18 +93,22 @@ def start_accounting(daemons: Site) -> None:
 def load_accounts(daemons: Site) -> None:
     """Adds the dump line by line: `sacctmgr load` of 22.05 reads no QOS."""
     parent = "root"
-    for line in (SITE / "accounts.cfg").read_text().replace("'", "").splitlines()[1:]:
+    for line in (daemons.work / "site/accounts.cfg").read_text().replace("'", "").splitlines()[1:]:
         kind, fields = line.split(" - ")
         name, *values = fields.split(":")
         if kind == "Parent":
             parent = name
-        elif kind != "Cluster" and (kind, parent) != ("User", "root"):
-            place = {"QOS": [], "Account": [f"Parent={parent}"], "User": [f"Account={parent}"]}[kind]
-            daemons.run("sacctmgr", "-i", "add", kind, name, *place, *(values if kind != "User" else []))
+        elif kind == "QOS":
+            daemons.run("sacctmgr", "-i", "modify", "qos", name, "set", *values)
+        elif kind == "Cluster":
+            daemons.run("sacctmgr", "-i", "modify", "account", "root", "set", *values, check=False)
+        elif (kind, parent) != ("User", "root"):
+            place = {"Account": [f"Parent={parent}"], "User": [f"Account={parent}"]}[kind]
+            own = [value for value in values if not value.startswith("DefaultAccount")]
+            daemons.run("sacctmgr", "-i", "add", kind, name, *place, *own)
     daemons.run("sacctmgr", "-i", "modify", "user", "root", "set", "DefaultAccount=main")
-    daemons.run("sacctmgr", "-i", "modify", "user", "root", "set", "QOS=normal,high,single")
-    trial = "sbatch --test-only --account=lab --qos=high --wrap=: 2>&1"
-    daemons.await_start("slurmctld", lambda: daemons.run("sh", "-c", trial, check=False))
+    query = ("scontrol", "show", "assoc_mgr", "users=root", "flags=users")
+    daemons.await_start("slurmctld", lambda: "DefAccount=main" in daemons.run(*query, check=False))
 
 
 def free_addresses(count: int) -> list[str]:
@@ -102,7 +118,7 @@ def free_addresses(count: int) -> list[str]:
 
 
 @contextlib.contextmanager
-def stoker(work: Path) -> Iterator[Variables]:
+def stoker(work: Path, site: Path = SITE) -> Iterator[Variables]:
     """Sets the site up as an administrator would, from what `stoker import slurm-site` writes."""
     http, raft, agents = free_addresses(3)
     variables = base_variables(work) | {"STOKER_SERVER": f"http://{http}", "STOKER": STOKER, "STOKER_MAVEN": "no"}
@@ -114,18 +130,23 @@ def stoker(work: Path) -> Iterator[Variables]:
     (work / "host/proc").mkdir()
     (work / "host/proc/meminfo").write_text(f"MemTotal: {16_000 << 10} kB\n")
     with Site(work, variables) as daemons:
-        shutil.copytree(SITE, work / "site")
+        copy_site(site, work)
         accounts = work / "site/accounts.cfg"
         accounts.write_text(accounts.read_text().replace("User - 'root'", f"User - '{user()}'"))
         daemons.run(STOKER, "import", "slurm-site", "site", "--out", "imported")
         daemons.run(STOKER, "compat", "slurm", "--install", "bin")
         for node, verb in (("n1", ["up", "--insecure-loopback", "--http", http, "--raft", raft]), ("n2", ["agent"])):
-            places = ["--config", f"{work}/imported/agents/{node}.yaml", "--data-dir", f"{work}/{node}"]
+            settings = work / f"imported/agents/{node}.yaml"
+            # Virtual GPUs stand in for the site's cards.
+            settings.write_text(settings.read_text().replace("expectedGpus", "gpus"))
+            places = ["--config", str(settings), "--data-dir", f"{work}/{node}"]
             daemons.start(node, STOKER, *verb, *places, "--agents", agents, "--host-root", f"{work}/host")
             daemons.await_start(node, partial(daemons.run, STOKER, "node", node, check=False))
         # The tasks of one array take the numbers below Slurm's first.
         daemons.run("scancel", daemons.run("sbatch", "--parsable", "-H", f"-a1-{FIRST_JOB - 2}", "--wrap=:").strip())
         daemons.run("imported/queues.sh")
+        for name in OTHER_USERS if site != SITE else ():
+            (work / f"{name}.token").write_text(daemons.run(STOKER, "token", "create", name, "--role", "submitter"))
         daemons.wait_for_nodes()
         yield variables
 

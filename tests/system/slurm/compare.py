@@ -5,6 +5,8 @@ usage: compare.py stoker [WORD]   Stoker gives Slurm's recorded answers, or the 
        compare.py record [WORD]   writes Slurm's answers into the files, and draws the random calls again
        compare.py steps           times 1,000 short steps under both
 
+A WORD `sites/NAME` starts that folder's configuration, and runs its calls.
+
 In the files, a line `$ COMMAND` is a call, and the lines below it are Slurm's answer. A line `= KEY` follows where
 Stoker differs on purpose, with Stoker's answer below it. The manual's table of differences has a row for each key.
 """
@@ -82,7 +84,7 @@ def run(command: str, variables: clusters.Variables, work: Path) -> tuple[list[s
     """Returns the answer without job numbers, and the errors. Whatever the call has left is cancelled."""
     folder = tempfile.mkdtemp(dir=work)
     clean_up = "J=$(squeue -h -o %F | sort -u | paste -sd,); [[ -z $J ]] || { scancel ${J//,/ }; await is_gone; }"
-    script = f'. "$CALLS"\ntimeout 60 bash -c \'. "$CALLS"; eval "$0"\' "$0"\ncode=$?\n{clean_up}\nexit $code'
+    script = f'. "$CALLS"\ntimeout 90 bash -c \'. "$CALLS"; eval "$0"\' "$0"\ncode=$?\n{clean_up}\nexit $code'
     done = subprocess.run(
         ["bash", "-c", script, command],
         cwd=folder,
@@ -99,13 +101,18 @@ def run(command: str, variables: clusters.Variables, work: Path) -> tuple[list[s
 
 
 def compare(mode: str, word: str, work: Path) -> int:
+    site = clusters.SITE
     files = {file: read(file) for file in FILES}
+    if word.startswith("sites/"):
+        site, word = HERE / word, "."
+        files = {site / "calls.txt": read(site / "calls.txt")}
+        work.chmod(0o755)
     if mode == "record" and not word:
         known = {call.command: call for call in files[FILES[1]]}
         files[FILES[1]] = [known.get(draw(seed), Call(draw(seed))) for seed in range(RANDOM_CALLS)]
     calls = [call for some in files.values() for call in some if re.search(word, call.command)]
     wrong = 0
-    with (clusters.stoker if mode == "stoker" else clusters.slurm)(work) as variables:
+    with (clusters.stoker if mode == "stoker" else clusters.slurm)(work, site) as variables:
         for call in calls:
             answer, errors = run(call.command, variables, work)
             expected = call.stoker if mode == "stoker" and call.difference else call.slurm

@@ -6,9 +6,9 @@ import io.stoker.bench.harness.Parameters;
 import io.stoker.bench.rig.LiveCluster;
 import io.stoker.control.forecast.Calibration;
 import io.stoker.control.forecast.Forecast;
-import io.stoker.control.forecast.StartEstimate;
 import io.stoker.model.Event;
 import io.stoker.scheduler.CycleReport;
+import io.stoker.server.view.EstimateBoard;
 import io.stoker.simulator.edge.experiment.Experiment;
 import io.stoker.simulator.edge.experiment.Experiments;
 import io.stoker.simulator.edge.experiment.Simulation;
@@ -18,7 +18,6 @@ import io.stoker.simulator.shell.SimulatedCluster;
 import io.stoker.simulator.workload.Arrivals;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,10 +32,11 @@ public final class EstimateBenchmark implements Benchmark {
 
     private static final String EXPERIMENT =
             """
-            cluster: {nodes: %d, gpus: 8}
+            cluster: {nodes: %d, gpus: %d}
             workload: {trace: %s, estimate: %s, jobs: %d%s}
             order: %s
             backfill: %s
+            userShare: %s
             place: best-fit
             seed: 1
             """;
@@ -56,6 +56,8 @@ public final class EstimateBenchmark implements Benchmark {
         SortedMap<String, String> defaults = new TreeMap<>();
         defaults.put("trace", "chronus");
         defaults.put("nodes", "32");
+        defaults.put("gpus", "8");
+        defaults.put("userShare", "off");
         defaults.put("jobs", "3000");
         defaults.put("declares", "exact,2x,none");
         defaults.put("order", "fifo");
@@ -125,12 +127,14 @@ public final class EstimateBenchmark implements Benchmark {
                         "estimate",
                         EXPERIMENT.formatted(
                                 parameters.whole("nodes"),
+                                parameters.whole("gpus"),
                                 trace,
                                 declares,
                                 parameters.whole("jobs"),
                                 trace.equals("chronus") ? ", admission: none" : "",
                                 parameters.text("order"),
-                                parameters.text("backfill")),
+                                parameters.text("backfill"),
+                                parameters.text("userShare")),
                         "estimate",
                         Path.of(""),
                         Map.of());
@@ -142,8 +146,7 @@ public final class EstimateBenchmark implements Benchmark {
         private final SimulatedCluster cluster;
         private final long everyMillis;
         private final int steps;
-        private final Map<Long, StartEstimate> first = new LinkedHashMap<>();
-        private Calibration calibration = Calibration.NONE;
+        private final EstimateBoard board = new EstimateBoard();
         private long nextRoundAt;
         private long waitedMillis;
         private int rounds;
@@ -169,30 +172,29 @@ public final class EstimateBenchmark implements Benchmark {
                     estimate();
                 }
             }
-            return calibration;
+            return board.calibration();
         }
 
         private void estimate() {
             if (cluster.state().pendingCount() > 0) {
                 rounds++;
-                Forecast.over(cluster.state().image(), cluster.now(), steps)
-                        .waiting()
-                        .forEach(first::putIfAbsent);
+                board.show(
+                        Forecast.over(cluster.state().image(), cluster.now(), steps).waiting(),
+                        _ -> true);
             }
         }
 
         double meanWaitSeconds() {
-            return waitedMillis / 1_000.0 / Math.max(1, calibration.starts() + calibration.open());
+            return waitedMillis
+                    / 1_000.0
+                    / Math.max(1, board.calibration().starts() + board.calibration().open());
         }
 
         @Override
         public void event(long at, Event event) {
             if (event instanceof Event.GangPlaced placed) {
-                StartEstimate given = first.remove(placed.jobId());
-                if (given != null) {
-                    waitedMillis += at - given.madeAt();
-                    calibration = calibration.and(given, at);
-                }
+                board.first(placed.jobId()).ifPresent(given -> waitedMillis += at - given.madeAt());
+                board.placed(placed.jobId(), at);
             }
         }
 

@@ -1,5 +1,6 @@
 package io.stoker.cli.config;
 
+import io.stoker.model.PolicySpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -280,6 +281,11 @@ public enum Setting {
             "",
             Kind.LABELS,
             "labels of this node for nodeSelector and --constraint, such as zone=a,nvme; at most 64"),
+    GPU_NAMES(
+            "gpuNames",
+            "",
+            Kind.GPU_NAMES,
+            "further names that jobs may use for this node's GPUs, such as ampere, or big=0-1,small=2-3"),
     NODE_RESOURCES(
             "nodeResources",
             "",
@@ -438,11 +444,19 @@ public enum Setting {
             "32",
             Kind.COUNT,
             "minimum number of nodes in a block for relaying their heartbeats through one of them; above 128 turns relaying off"),
-    POLICY_ORDER("policy.order", "priority", Kind.ORDER, "job ordering policy of a new cluster"),
-    POLICY_PLACE("policy.place", "best-fit", Kind.PLACE, "placement policy of a new cluster"),
+    POLICY_ORDER(
+            "policy.order",
+            PolicySpec.NEW_CLUSTER.order(),
+            Kind.ORDER,
+            "job ordering policy of a new cluster"),
+    POLICY_PLACE(
+            "policy.place",
+            PolicySpec.NEW_CLUSTER.place(),
+            Kind.PLACE,
+            "placement policy of a new cluster"),
     POLICY_BACKFILL(
             "policy.backfill",
-            "none",
+            PolicySpec.NEW_CLUSTER.backfill(),
             Kind.BACKFILL,
             "backfill policy of a new cluster: none, easy or conservative"),
     POLICY_BACKFILL_DEPTH(
@@ -450,6 +464,11 @@ public enum Setting {
             "0",
             Kind.BACKFILL_DEPTH,
             "number of pending jobs that conservative backfill plans for, in a new cluster: up to 100000, or 0 for the default"),
+    POLICY_USER_SHARE(
+            "policy.userShare",
+            String.valueOf(PolicySpec.NEW_CLUSTER.userShare()),
+            Kind.TRUTH,
+            "whether users share each queue by their use, in a new cluster"),
     POLICY_LOST_AFTER(
             "policy.lostAfter",
             "2m",
@@ -464,7 +483,7 @@ public enum Setting {
             "policy.preemption",
             "off",
             Kind.PREEMPTION,
-            "preemption policy of a new cluster: off, priority or order"),
+            "preemption policy of a new cluster: off, priority, order or tier"),
     LOG_LEVEL("log.level", "info", Kind.LEVEL, "minimum level of logged messages"),
     LOG_FORMAT("log.format", "text", Kind.LOG_FORMAT, "text or json"),
     LOG_FILE("log.file", "", Kind.TEXT, "log file; default in the data directory");
@@ -507,6 +526,7 @@ public enum Setting {
         HOSTS,
         URL,
         BACKFILL,
+        GPU_NAMES,
         BACKFILL_DEPTH,
         PREEMPTION,
         LABELS,

@@ -118,6 +118,7 @@ final class SettingCheck {
             case URL -> url(value);
             case BACKFILL -> oneOf(value, Policies.backfillNames());
             case BACKFILL_DEPTH -> backfillDepth(value);
+            case GPU_NAMES -> gpuNames(value);
             case PREEMPTION -> oneOf(value, Policies.preemptionNames());
         }
     }
@@ -237,5 +238,15 @@ final class SettingCheck {
         }
         throw new IllegalArgumentException(
                 "expected a number of GPUs from 0 to 64, found " + value);
+    }
+
+    private static void gpuNames(String value) {
+        String range = "\\d{1,2}(-\\d{1,2})?";
+        String name = "[A-Za-z0-9][\\w.-]{0,63}(=%1$s(\\+%1$s){0,15})?".formatted(range);
+        if (!value.matches("|%1$s(, *%1$s){0,15}".formatted(name))) {
+            throw new IllegalArgumentException(
+                    "expected at most 16 names such as ampere or big=0-1,small=2-3, found "
+                            + value);
+        }
     }
 }

@@ -4,10 +4,12 @@ import io.stoker.cli.core.CliFailure;
 import io.stoker.cli.output.Spans;
 import io.stoker.model.Isolation;
 import io.stoker.spec.document.Quantities;
+import io.stoker.spec.jobfile.SiteGpuNames;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -142,6 +144,12 @@ public final class Settings {
         for (String one : text(Setting.NODE_LABELS).split(", *")) {
             if (!one.isEmpty()) {
                 labels.put(one.split("=")[0], one.contains("=") ? one.split("=")[1] : "");
+            }
+        }
+        for (String one : text(Setting.GPU_NAMES).toLowerCase(Locale.ROOT).split(", *")) {
+            String[] pair = (one + "=" + SiteGpuNames.ALL).split("=");
+            if (!one.isEmpty()) {
+                labels.put(SiteGpuNames.LABEL + pair[0], pair[1]);
             }
         }
         return labels;

@@ -4,7 +4,6 @@ import io.stoker.model.AttemptImage;
 import io.stoker.model.Draws;
 import io.stoker.model.JobImage;
 import io.stoker.model.JobSpec;
-import io.stoker.model.JobState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -65,12 +64,11 @@ public final class RunTimeHistory {
 
     private final Map<Group, Known> groups = new LinkedHashMap<>();
 
-    /// Learns from the jobs that ended by themselves or at their limit.
+    /// Learns from every job that ran and ended: a failed or cancelled one frees its GPUs too.
     public static RunTimeHistory of(Collection<JobImage> jobs) {
         RunTimeHistory history = new RunTimeHistory();
         for (JobImage job : jobs) {
-            boolean ran = job.state() == JobState.COMPLETED || job.state() == JobState.TIMED_OUT;
-            if (ran) {
+            if (job.state().terminal()) {
                 history.add(job.spec(), ranMillis(job));
             }
         }

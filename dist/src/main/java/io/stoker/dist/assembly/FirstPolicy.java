@@ -82,6 +82,7 @@ final class FirstPolicy {
                 .withPlace(settings.text(Setting.POLICY_PLACE))
                 .withBackfill(settings.text(Setting.POLICY_BACKFILL))
                 .withBackfillDepth(Integer.parseInt(settings.text(Setting.POLICY_BACKFILL_DEPTH)))
+                .withUserShare(settings.truth(Setting.POLICY_USER_SHARE))
                 .withPrivateShm(settings.truth(Setting.POLICY_PRIVATE_SHM))
                 .withPreemption(settings.text(Setting.POLICY_PREEMPTION));
     }

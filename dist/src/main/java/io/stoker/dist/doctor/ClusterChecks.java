@@ -9,6 +9,7 @@ import io.stoker.client.StokerClient;
 import io.stoker.client.wire.ClientException;
 import io.stoker.client.wire.ServerClient;
 import io.stoker.client.wire.Transport;
+import io.stoker.scheduler.order.OrderTable;
 import io.stoker.spec.json.Json;
 import java.io.IOException;
 import java.net.URI;
@@ -161,6 +162,15 @@ public final class ClusterChecks {
             findings.put(
                     "privateShm=true",
                     "privateShm is false, so what a job leaves in /dev/shm stays there");
+        }
+        if ("off".equals(policy.userShare()) && OrderTable.sharesUsers(policy.order())) {
+            findings.put(
+                    "userShare=on", "userShare is off, so one user's jobs can block all others");
+        }
+        if (policy.backfill().equals("none")) {
+            findings.put(
+                    "backfill=" + Setting.POLICY_BACKFILL.builtIn(),
+                    "backfill is none, so GPUs stay idle while a large job waits");
         }
         return findings.isEmpty()
                 ? Optional.empty()

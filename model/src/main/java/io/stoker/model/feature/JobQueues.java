@@ -19,6 +19,9 @@ public final class JobQueues {
     /// What the name of a queue begins with that stands for a QOS.
     public static final String QOS_PREFIX = "qos/";
 
+    /// Begins the name of an account's queue where a partition has the same name.
+    public static final String ACCOUNT_PREFIX = "accounts/";
+
     private JobQueues() {}
 
     /// {@return its partition and QOS, without its own queue}

@@ -460,6 +460,11 @@ final class GuardedViews implements Views {
     }
 
     @Override
+    public StartEstimate calibrated(StartEstimate raw) {
+        return all.calibrated(raw);
+    }
+
+    @Override
     public List<GpuReading> telemetry(int nodeId) {
         return all.telemetry(nodeId);
     }

@@ -2,6 +2,8 @@ package io.stoker.server.http;
 
 import io.stoker.model.GpuSpec;
 import io.stoker.model.JobSpec;
+import io.stoker.model.NodeImage;
+import io.stoker.model.NodeSpec;
 import io.stoker.model.Pool;
 import io.stoker.model.PoolSpec;
 import io.stoker.model.Rejection;
@@ -81,16 +83,19 @@ public final class Bodies {
                 () -> gpuTypes(views),
                 () -> gpus(views),
                 views::defaultQueue,
-                views::admission);
+                views::admission,
+                () -> nodes(views));
     }
 
     /// {@return the GPUs of the cluster's nodes, and of those that its pools can start}
     public static Stream<GpuSpec> gpus(Views views) {
+        return nodes(views).flatMap(node -> node.gpus().stream());
+    }
+
+    private static Stream<NodeSpec> nodes(Views views) {
         return Stream.concat(
-                views.nodes().stream().flatMap(node -> node.spec().gpus().stream()),
-                views.pools().stream()
-                        .flatMap(pool -> pool.status().learned().stream())
-                        .flatMap(node -> node.gpus().stream()));
+                views.nodes().stream().map(NodeImage::spec),
+                views.pools().stream().flatMap(pool -> pool.status().learned().stream()));
     }
 
     /// {@return the types of the cluster's GPUs}

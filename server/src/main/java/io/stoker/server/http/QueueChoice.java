@@ -166,9 +166,10 @@ public record QueueChoice(Views views, Consumer<String> warn) {
                                                         .equalsIgnoreCase(name)))
                         .toList();
         Optional<String> queue =
-                found.contains(name)
-                        ? Optional.of(name)
-                        : found.stream().findFirst().filter(_ -> found.size() == 1);
+                Stream.of(hasNodes(name) ? JobQueues.ACCOUNT_PREFIX + name : name, name)
+                        .filter(found::contains)
+                        .findFirst()
+                        .or(() -> found.stream().findFirst().filter(_ -> found.size() == 1));
         if (queue.isEmpty() && views.queues().size() > 1) {
             warn.accept(
                     "--account: %s is the name of %s, so it only labels the job; `stoker queues` lists the accounts"

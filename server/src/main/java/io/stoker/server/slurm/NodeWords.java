@@ -11,6 +11,7 @@ import io.stoker.model.QueueSpec;
 import io.stoker.model.Realm;
 import io.stoker.server.api.node.NodeShape;
 import io.stoker.server.view.Views;
+import io.stoker.spec.jobfile.SiteGpuNames;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,7 +71,7 @@ final class NodeWords {
 
     /// {@return its GPUs as Slurm calls them, such as `gpu:H100:8`}
     static String gres(NodeImage node) {
-        List<String> types = node.spec().gpus().stream().map(gpu -> gpu.type()).toList();
+        List<String> types = gpuNames(node.spec());
         String gres =
                 types.stream()
                         .distinct()
@@ -84,7 +85,7 @@ final class NodeWords {
 
     /// {@return the same for those in use, such as `gpu:H100:3(IDX:0-2)`}
     static String gresUsed(NodeImage node) {
-        List<String> types = node.spec().gpus().stream().map(gpu -> gpu.type()).toList();
+        List<String> types = gpuNames(node.spec());
         return types.isEmpty()
                 ? "(null)"
                 : types.stream()
@@ -222,5 +223,11 @@ final class NodeWords {
     /// Slurm's default tier is 1.
     static int tier(QueueSpec queue) {
         return Math.max(1, queue.tier());
+    }
+
+    private static List<String> gpuNames(NodeSpec node) {
+        return IntStream.range(0, node.gpus().size())
+                .mapToObj(gpu -> SiteGpuNames.nameOf(node, gpu))
+                .toList();
     }
 }

@@ -241,6 +241,11 @@ public final class ViewStore implements Views {
         return estimates.calibration();
     }
 
+    @Override
+    public StartEstimate calibrated(StartEstimate raw) {
+        return estimates.calibrated(raw);
+    }
+
     /// Takes a node's newest telemetry.
     public void telemetry(int nodeId, List<GpuReading> readings) {
         telemetry.computeIfAbsent(nodeId, _ -> new NodeTelemetry()).set(readings);

@@ -218,8 +218,15 @@ public interface Views {
         return queues().stream()
                 .filter(queue ->
                         !rules.nodes().isEmpty() && !queue.name().equals(JobSpec.DEFAULT_QUEUE))
+                .filter(queue -> admission(queue.name()).equals(rules))
+                // Partitions may differ in their tier or limits alone.
+                .sorted(
+                        Comparator.comparing(queue ->
+                                !queues().contains(
+                                                queue.toBuilder()
+                                                        .name(JobSpec.DEFAULT_QUEUE)
+                                                        .build())))
                 .map(QueueSpec::name)
-                .filter(queue -> admission(queue).equals(rules))
                 .findFirst()
                 .orElse(JobSpec.DEFAULT_QUEUE);
     }
@@ -335,6 +342,9 @@ public interface Views {
     /// {@return how the first estimates compare with the starts that followed, since this process
     /// began}
     Calibration calibration();
+
+    /// {@return a forecast with the band that recent starts call for}
+    StartEstimate calibrated(StartEstimate raw);
 
     /// {@return events whose sequence is above `afterSequence`, oldest first, at most `most`; only
     /// the newest ten thousand are kept}

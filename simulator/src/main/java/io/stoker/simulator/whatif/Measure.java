@@ -7,6 +7,8 @@ public enum Measure {
     WAIT_MEAN("waitSeconds.mean", "wait, mean", Unit.SECONDS),
     /// Nine in ten jobs wait no longer.
     WAIT_P90("waitSeconds.p90", "wait, p90", Unit.SECONDS),
+    /// The median over users of each one's mean wait.
+    WAIT_MEDIAN_USER("waitSeconds.medianUser", "wait, median user", Unit.SECONDS),
     /// Until the last job that waits has its place; absent when one never gets any.
     QUEUE_EMPTY("queueEmptySeconds", "queue empty after", Unit.SECONDS),
     /// GPU time held of the GPU time there was until then.

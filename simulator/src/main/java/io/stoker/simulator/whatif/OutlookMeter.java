@@ -10,6 +10,7 @@ import io.stoker.model.StateImage;
 import io.stoker.model.feature.PodJob;
 import io.stoker.simulator.physics.Tariff;
 import io.stoker.simulator.report.Distribution;
+import java.util.DoubleSummaryStatistics;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -38,6 +39,7 @@ final class OutlookMeter implements ForecastRun.Watcher {
     /// How long each job that got a place has waited in all: one that is stopped waits again.
     private final Map<Long, Double> waitSeconds = new LinkedHashMap<>();
 
+    private final Map<Long, String> users = new LinkedHashMap<>();
     private long lastPlacedAt;
     private long lastEndAt;
     private GpuMeter.Reading whenPlaced;
@@ -71,6 +73,7 @@ final class OutlookMeter implements ForecastRun.Watcher {
     }
 
     private void note(long jobId, JobSpec spec) {
+        users.put(jobId, spec.user());
         if (spec.time().deadlineAt() != 0) {
             deadlines.put(jobId, spec.time().deadlineAt());
         }
@@ -144,6 +147,7 @@ final class OutlookMeter implements ForecastRun.Watcher {
                                     .toArray());
             all.put(Measure.WAIT_MEAN, waits.mean());
             all.put(Measure.WAIT_P90, waits.p90());
+            all.put(Measure.WAIT_MEDIAN_USER, waitOfMedianUser());
         }
         long never = waitingSince.keySet().stream().filter(id -> !begun.contains(id)).count();
         if (never == 0) {
@@ -160,5 +164,20 @@ final class OutlookMeter implements ForecastRun.Watcher {
         all.put(Measure.COST_USED, whenEnded.heldDollars());
         all.put(Measure.COST_ALL, whenEnded.dollars());
         return all;
+    }
+
+    private double waitOfMedianUser() {
+        Map<String, DoubleSummaryStatistics> byUser = new LinkedHashMap<>();
+        waitSeconds.forEach((id, seconds) ->
+                byUser.computeIfAbsent(
+                                users.getOrDefault(arrayOf.getOrDefault(id, id), ""),
+                                _ -> new DoubleSummaryStatistics())
+                        .accept(seconds));
+        double[] means =
+                byUser.values().stream()
+                        .mapToDouble(DoubleSummaryStatistics::getAverage)
+                        .sorted()
+                        .toArray();
+        return (means[(means.length - 1) / 2] + means[means.length / 2]) / 2;
     }
 }

@@ -56,7 +56,10 @@ final class JobDecoder {
         job = envelope(top, spec.isPresent(), job);
         job = defaults.queued(fields, identity(fields, job));
         ResourceFields resources =
-                new ResourceFields(defaults.gpuTypes(), new ClusterGpus(defaults.gpus()));
+                new ResourceFields(
+                        defaults.gpuTypes(),
+                        new ClusterGpus(defaults.gpus()),
+                        new SiteGpuNames(defaults.nodes()));
         job = job.withWorker(resources.read(fields));
         job = RoleFields.read(fields, resources, gang(fields, job));
         job = job.withWorkload(workload(fields));
@@ -65,6 +68,7 @@ final class JobDecoder {
         job = SharingFields.read(fields, job, perWorker).withTime(time(fields, defaults.now()));
         job = RetryFields.read(fields, retries, job);
         job = MapFields.read(fields, LaunchFields.read(fields, rules(fields, defaults, job)));
+        job = resources.site.apply(job, resources.written());
         job = ResultFields.read(fields, LogFields.read(fields, job));
         job = perWorker.isPresent() ? perWorker.get().applyTo(job) : job;
         job =

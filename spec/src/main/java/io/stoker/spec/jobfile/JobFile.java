@@ -4,6 +4,7 @@ import io.stoker.model.DependencyRules;
 import io.stoker.model.GpuSpec;
 import io.stoker.model.JobSpec;
 import io.stoker.model.NodeSelector;
+import io.stoker.model.NodeSpec;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.ScheduleSpec;
 import io.stoker.spec.document.Fields;
@@ -64,7 +65,8 @@ public final class JobFile {
             Supplier<Collection<String>> gpuTypes,
             Supplier<Stream<GpuSpec>> gpus,
             UnaryOperator<String> queueOfUser,
-            Function<String, QueueAdmission> admission) {
+            Function<String, QueueAdmission> admission,
+            Supplier<Stream<NodeSpec>> nodes) {
 
         /// Defaults where nothing is known of the cluster.
         public Defaults(long now, String user) {
@@ -75,11 +77,12 @@ public final class JobFile {
                     List::of,
                     Stream::empty,
                     _ -> JobSpec.DEFAULT_QUEUE,
-                    _ -> QueueAdmission.OPEN);
+                    _ -> QueueAdmission.OPEN,
+                    Stream::empty);
         }
 
         public Defaults withJobs(Function<String, OptionalLong> named) {
-            return new Defaults(now, user, named, gpuTypes, gpus, queueOfUser, admission);
+            return new Defaults(now, user, named, gpuTypes, gpus, queueOfUser, admission, nodes);
         }
 
         /// {@return the job with its user's queue, and that queue's priority, where the file names

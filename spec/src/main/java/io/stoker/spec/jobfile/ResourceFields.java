@@ -28,14 +28,24 @@ final class ResourceFields {
 
     private final Supplier<Collection<String>> gpuTypes;
     private final ClusterGpus cluster;
+    final SiteGpuNames site;
+
+    /// The types of the last [#read], as they were written.
+    private List<String> written = List.of();
 
     /// @param gpuTypes those of the cluster
-    ResourceFields(Supplier<Collection<String>> gpuTypes, ClusterGpus cluster) {
+    ResourceFields(Supplier<Collection<String>> gpuTypes, ClusterGpus cluster, SiteGpuNames site) {
+        this.site = site;
         this.cluster = cluster;
         this.gpuTypes = gpuTypes;
     }
 
+    List<String> written() {
+        return written;
+    }
+
     WorkerRequest read(Fields job) {
+        written = List.of();
         Optional<Fields> resources = job.map("resources");
         Fields fields = resources.orElse(job);
         if (resources.isPresent()) {
@@ -168,6 +178,7 @@ final class ResourceFields {
     }
 
     private GpuRequest of(GpuRequest plain, long memoryMib, List<String> types) {
+        written = types;
         List<String> clean = names(types);
         // A size in a name, as in A100-80GB, counts unless the cluster's own names tell sizes
         // apart.

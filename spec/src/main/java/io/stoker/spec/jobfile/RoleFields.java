@@ -35,8 +35,10 @@ final class RoleFields {
                 entry.missing("name", "expected a name such as server or trainer");
             }
             int workers = (int) entry.whole("workers", 1, JobSpec.MAX_WORKERS).orElse(1);
-            WorkerRequest worker = resources.read(entry);
-            labels.putAll(SelectorField.read(entry, job, name).labels());
+            SiteGpuNames.Resolved named =
+                    resources.site.resolve(resources.read(entry), resources.written());
+            WorkerRequest worker = named.worker();
+            labels.putAll(named.select(SelectorField.read(entry, job, name), name).labels());
             entry.finish();
             Role role =
                     entry.made(

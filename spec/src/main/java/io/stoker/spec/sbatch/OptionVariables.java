@@ -2,13 +2,16 @@ package io.stoker.spec.sbatch;
 
 import io.stoker.model.feature.JobFeature;
 import io.stoker.spec.document.Quantities;
+import io.stoker.spec.jobfile.SiteGpuNames;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The variables that `sbatch` sets only for options that were given. They travel in the job's
 /// `env`, where the script and its `srun` find them.
@@ -62,6 +65,7 @@ public final class OptionVariables {
                             Quantities.memoryMib(size)
                                     .ifPresent(mib -> variables.put(variable, Long.toString(mib))));
         }
+        gpuName(all).ifPresent(name -> variables.put(SiteGpuNames.VARIABLE, name));
         if (all.has("overcommit")) {
             variables.put("SLURM_OVERCOMMIT", "1");
         }
@@ -74,6 +78,28 @@ public final class OptionVariables {
                         variables.put(
                                 SIGNAL_TO, signal.matches("(?i)R?BR?:.*") ? "batch" : "steps"));
         return variables;
+    }
+
+    /// {@return the type of the GPUs as it is written, where the job file has another}
+    private static Optional<String> gpuName(Translation all) {
+        Stream<String> gres =
+                all.text("gres").stream()
+                        .flatMap(text -> Stream.of(text.split(",")))
+                        .filter(one -> one.matches("(gres[:/])?gpu:.*"))
+                        .map(one -> one.replaceFirst(".*?gpu:", ""));
+        return Stream.concat(
+                        gres,
+                        Stream.of("gpus", "gpus-per-node", "gpus-per-task")
+                                .flatMap(option -> all.text(option).stream()))
+                .map(one -> one.replaceFirst("(^|:)\\d+$", ""))
+                .filter(name ->
+                        !name.isEmpty()
+                                && AskedGpus.of(name + ":1")
+                                        .filter(asked ->
+                                                asked.mig().isEmpty()
+                                                        && !asked.type().equalsIgnoreCase(name))
+                                        .isPresent())
+                .findFirst();
     }
 
     private static String upper(String option) {

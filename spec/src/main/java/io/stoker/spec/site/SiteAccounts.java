@@ -1,23 +1,32 @@
 package io.stoker.spec.site;
 
-import io.stoker.model.JobSpec;
 import io.stoker.model.QueueAdmission;
 import io.stoker.model.feature.JobQueues;
-import java.util.Collection;
+import io.stoker.spec.site.Finding.Kind;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// The accounts, users and QOS of `sacctmgr`'s dump.
 final class SiteAccounts {
     private static final String ROOT = "root";
 
-    /// The priority that the highest QOS adds.
-    private static final int QOS_POINTS = 250;
+    /// A user in an account.
+    ///
+    /// @param accounts that account and those above it
+    record Association(String user, List<String> accounts, Set<String> qos) {
+        boolean isIn(List<String> names) {
+            return accounts.stream().anyMatch(names::contains);
+        }
+    }
 
     /// @param qos those that its users may name
     /// @param members its users; in parentheses where it is not their default
@@ -25,21 +34,28 @@ final class SiteAccounts {
 
     private final Map<String, Account> accounts = new LinkedHashMap<>();
     private final Map<String, SiteLine> qosLines = new TreeMap<>();
-    private final Map<String, Set<String>> usersOfQos = new TreeMap<>();
-    private final Set<String> users = new TreeSet<>();
+    private final Set<String> qosNames = new TreeSet<>(Set.of("normal"));
+    private final List<Association> associations = new ArrayList<>();
+    private final SitePolicy policy;
 
-    SiteAccounts(List<SiteLine> lines) {
-        accounts.put(ROOT, new Account("", new SiteLine(""), Set.of(), new TreeSet<>()));
+    SiteAccounts(List<SiteLine> lines, SitePolicy policy) {
+        this.policy = policy;
+        accounts.put(ROOT, new Account("", new SiteLine(""), Set.of("normal"), new TreeSet<>()));
         Account parent = root();
         for (SiteLine line : lines) {
             line.take("Description");
             line.take("Organization");
+            if (!policy.enforcesLimits()) {
+                line.takeAll("(Grp|Max|Min).*");
+            }
             if (line.is("QOS")) {
-                qosLines.put(name(line, "QOS"), line);
+                String name = name(line, "QOS").toLowerCase(Locale.ROOT);
+                qosNames.add(name);
+                qosLines.merge(name, line, (earlier, later) -> earlier.below(later));
             } else if (line.is("Cluster")) {
                 line.take("Cluster");
                 line.take("Fairshare");
-                parent = new Account("", line, qos(line, Set.of()), new TreeSet<>());
+                parent = new Account("", line, qos(line, root().qos()), new TreeSet<>());
                 accounts.put(ROOT, parent);
             } else if (line.is("Parent")) {
                 parent =
@@ -69,8 +85,7 @@ final class SiteAccounts {
 
     /// A list with `+` or `-` changes the inherited one, and any other replaces it.
     private static Set<String> qos(SiteLine line, Set<String> inherited) {
-        List<String> words =
-                line.take("QOS").map(text -> List.of(text.split(","))).orElse(List.of());
+        List<String> words = line.words("QOS");
         Set<String> all =
                 new TreeSet<>(
                         words.stream().allMatch(word -> word.matches("[+-].*"))
@@ -94,93 +109,91 @@ final class SiteAccounts {
                         .map(account::equals)
                         .orElse(line.take("DefaultAccount").isEmpty());
         account.members().add(usual ? name : QueueAdmission.secondary(name));
-        users.add(name);
-        qos(line, account.qos())
-                .forEach(qos -> usersOfQos.computeIfAbsent(qos, _ -> new TreeSet<>()).add(name));
+        Set<String> qos = qos(line, account.qos());
+        qosNames.addAll(qos);
+        associations.add(
+                new Association(
+                        name,
+                        List.of((ROOT + "/" + account.path()).toLowerCase(Locale.ROOT).split("/")),
+                        qos));
         if (!line.take("Fairshare").orElse("1").matches("1|parent|2147483647")) {
-            line.note("left out: users have no shares of their own", "Fairshare");
+            line.note(
+                    Kind.ORDER, "left out: the users of an account have equal shares", "Fairshare");
         }
     }
 
-    /// {@return the users of these accounts and of those below them}
-    Set<String> usersOf(Collection<String> names) {
-        Set<String> found = new TreeSet<>();
-        accounts.values().stream()
-                .filter(account ->
-                        List.of(account.path().split("/")).stream().anyMatch(names::contains))
-                .forEach(account ->
-                        account.members()
-                                .forEach(member -> found.add(QueueAdmission.userOf(member))));
-        return found;
+    Set<String> users(Predicate<Association> test) {
+        return associations.stream()
+                .filter(test)
+                .map(Association::user)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    Set<String> qosNames() {
+        return qosNames;
     }
 
     boolean isEmpty() {
-        return accounts.size() == 1;
+        return accounts.size() == 1 && associations.isEmpty();
     }
 
     Optional<SiteLine> qosLine(String name) {
         return Optional.ofNullable(qosLines.get(name));
     }
 
-    /// Adds a queue for each account whose name no partition has, and for each QOS.
-    void addTo(Map<String, SiteQueue> queues, List<String> notes) {
-        Set<String> partitions = Set.copyOf(queues.keySet());
-        accounts.forEach((name, account) -> {
-            if (partitions.contains(account.path().split("/")[0])) {
-                account.line()
-                        .note(
-                                "left out: a partition has the name of this account or of one above it",
-                                "Account");
-            } else if (!account.path().isEmpty()) {
-                queues.put(account.path(), queue(account));
+    /// Adds a queue for each account. One that has the name of a partition goes below `accounts`.
+    void addTo(Map<String, SiteQueue> queues, List<Finding> notes) {
+        Set<String> taken = new TreeSet<>(queues.keySet());
+        taken.add("qos");
+        for (Account account : accounts.values()) {
+            if (!account.path().isEmpty()) {
+                queues.put(
+                        (taken.contains(account.path().split("/")[0])
+                                        ? JobQueues.ACCOUNT_PREFIX
+                                        : "")
+                                + account.path(),
+                        queue(account));
             }
-        });
-        long highest =
-                qosLines.values().stream()
-                        .mapToLong(line -> line.number("Priority").orElse(0L))
-                        .max()
-                        .orElse(0);
-        Set<String> names = new TreeSet<>(qosLines.keySet());
-        names.addAll(usersOfQos.keySet());
-        for (String name : names) {
-            var queue = new SiteQueue();
-            SiteLine line = qosLine(name).orElse(new SiteLine(""));
-            queue.limitsOfQos(line);
-            long points =
-                    highest == 0
-                            ? 0
-                            : Math.ceilDiv(
-                                    QOS_POINTS * line.number("Priority").orElse(0L), highest);
-            if (name.equals("normal") && queue.isEmpty() && points == 0) {
-                continue;
-            }
-            queue.set("--priority", JobSpec.NORMAL_PRIORITY + points);
-            Set<String> members = usersOfQos.getOrDefault(name, Set.of());
-            if (!name.equals("normal") && !members.equals(users)) {
-                queue.members(members, line, "QOS");
-            }
-            if (!qosLines.containsKey(name)) {
-                notes.add(
-                        "QOS %s: no file defines it, so it has no limits; save `sacctmgr --parsable2 show qos` in the folder"
-                                .formatted(name));
-            }
-            queues.put(JobQueues.QOS_PREFIX + name, queue);
+        }
+        if (accounts.size() > 1) {
+            notes.add(
+                    Finding.of(
+                            Kind.ACCESS,
+                            "accounts",
+                            "a job file whose `queue` is an account follows no partition or QOS, as batch scripts do; an unknown --account only labels a job"));
+        }
+        if (!policy.enforcesLimits() && !(isEmpty() && qosLines.isEmpty())) {
+            notes.add(
+                    Finding.of(
+                            Kind.LIMIT,
+                            "slurm.conf",
+                            "the limits of accounts and QOS are left out, because AccountingStorageEnforce lacks `limits` and Slurm ignores them too"));
         }
     }
 
     private SiteQueue queue(Account account) {
         var queue = new SiteQueue();
         queue.members(account.members(), account.line(), "Account");
-        // Slurm's limits for each user pass from an account to those below it.
-        queue.limitsOfUsers(root().line());
-        for (String name : account.path().split("/")) {
-            Optional.ofNullable(accounts.get(name))
-                    .ifPresent(above -> queue.limitsOfUsers(above.line()));
+        queue.weight(account.line());
+        if (policy.enforcesLimits()) {
+            List<SiteLine> lines = new ArrayList<>(List.of(root().line()));
+            for (String name : account.path().split("/")) {
+                Optional.ofNullable(accounts.get(name))
+                        .ifPresent(above -> lines.addFirst(above.line()));
+            }
+            queue.inheritedLimits(lines);
+            boolean parent =
+                    accounts.values().stream()
+                            .anyMatch(other -> other.path().startsWith(account.path() + "/"));
+            queue.limitsOfAccount(account.line(), parent);
+            if (queue.has("--quota") && policy.preempts()) {
+                account.line()
+                        .note(
+                                Kind.ORDER,
+                                "it is a quota, so other accounts do not preempt the jobs below it",
+                                "GrpTRES");
+            }
         }
-        queue.limitsOfAccount(
-                account.line(),
-                accounts.values().stream()
-                        .anyMatch(other -> other.path().startsWith(account.path() + "/")));
         return queue;
     }
 }

@@ -1,12 +1,16 @@
 package io.stoker.spec.site;
 
 import io.stoker.spec.sbatch.SlurmTimes;
+import io.stoker.spec.site.Finding.Kind;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// One line of `Key=value` pairs. It remembers which of them were used.
 final class SiteLine {
@@ -16,7 +20,10 @@ final class SiteLine {
         private final String key;
         private final String value;
         private boolean used;
-        private String note = "";
+        private final List<Finding> notes = new ArrayList<>();
+
+        /// The default or earlier value that this one replaces.
+        private @Nullable Pair replaced;
 
         Pair(String origin, String key, String value) {
             this.origin = origin;
@@ -46,22 +53,64 @@ final class SiteLine {
 
     /// Takes the values that it lacks from a line of defaults.
     SiteLine below(SiteLine defaults) {
-        defaults.pairs.forEach(pairs::putIfAbsent);
+        defaults.pairs.forEach((key, pair) -> pairs.merge(key, pair, SiteLine::replacing));
         return this;
     }
 
     /// Takes all values of a later line.
     void merge(SiteLine later) {
-        pairs.putAll(later.pairs);
+        later.pairs.forEach(
+                (key, pair) -> pairs.merge(key, pair, (old, next) -> replacing(next, old)));
     }
 
+    private static Pair replacing(Pair next, Pair old) {
+        next.replaced = old;
+        return next;
+    }
+
+    Optional<String> peek(String key) {
+        return pair(key).map(pair -> pair.value).filter(value -> !value.isEmpty());
+    }
+
+    /// Counts all its own keys that match as used.
+    void takeAll(String keys) {
+        own.stream()
+                .filter(pair -> pair.key.matches("(?i)" + keys))
+                .forEach(pair -> pair.used = true);
+    }
+
+    /// {@return a switch, in any of Slurm's spellings}
+    boolean isOn(String key) {
+        return take(key).orElse("").matches("(?i)yes|up|true|1");
+    }
+
+    /// {@return the parts of a value in lower case; none for `ALL`}
+    List<String> words(String key) {
+        return names(key).stream().map(word -> word.toLowerCase(Locale.ROOT)).toList();
+    }
+
+    /// {@return the same as they are written}
+    List<String> names(String key) {
+        return take(key)
+                .filter(text -> !text.equalsIgnoreCase("ALL"))
+                .map(text -> List.of(text.split("\\s*,\\s*")))
+                .orElse(List.of());
+    }
+
+    /// Its own value goes before a default under another spelling.
     private Optional<Pair> pair(String... keys) {
-        return Stream.of(keys).flatMap(key -> Stream.ofNullable(pairs.get(key))).findFirst();
+        return Stream.of(keys)
+                .flatMap(key -> Stream.ofNullable(pairs.get(key)))
+                .min(Comparator.comparing(pair -> !own.contains(pair)));
     }
 
     /// {@return the value of the first of these keys that it has, which now counts as used}
     Optional<String> take(String... keys) {
-        pair(keys).ifPresent(pair -> pair.used = true);
+        for (String key : keys) {
+            for (Pair pair = pairs.get(key); pair != null && !pair.used; pair = pair.replaced) {
+                pair.used = true;
+            }
+        }
         return pair(keys).map(pair -> pair.value).filter(value -> !value.isEmpty());
     }
 
@@ -88,8 +137,11 @@ final class SiteLine {
     }
 
     /// Says how the result differs from a value.
-    void note(String note, String... keys) {
-        pair(keys).ifPresent(pair -> pair.note = note);
+    void note(Kind kind, String note, String... keys) {
+        if (take(keys).isPresent()) {
+            Pair pair = pair(keys).orElseThrow();
+            pair.notes.add(new Finding(kind, pair.origin, pair.key, pair.value, note));
+        }
     }
 
     IllegalArgumentException wrong(String expected, String... keys) {
@@ -101,16 +153,12 @@ final class SiteLine {
                         .orElse("%s: expected %s".formatted(origin, expected)));
     }
 
-    /// {@return a line for each value that was left out, or that the result only comes near}
-    Stream<String> report() {
+    /// {@return each value that was left out, or that the result only comes near}
+    Stream<Finding> report() {
         return own.stream()
-                .filter(pair -> !pair.used && !pair.value.isEmpty() || !pair.note.isEmpty())
-                .map(pair ->
-                        "%s: %s=%s: %s"
-                                .formatted(
-                                        origin,
-                                        pair.key,
-                                        pair.value,
-                                        pair.note.isEmpty() ? Remedies.of(pair.key) : pair.note));
+                .flatMap(pair ->
+                        pair.used || pair.value.isEmpty()
+                                ? pair.notes.stream()
+                                : Stream.of(Remedies.of(origin, pair.key, pair.value)));
     }
 }

@@ -3,8 +3,10 @@ package io.stoker.spec.site;
 import io.stoker.model.GpuRequest;
 import io.stoker.model.HostList;
 import io.stoker.model.NodeSelector;
+import io.stoker.spec.site.Finding.Kind;
 import io.stoker.spec.slurm.TopologyConf;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,9 @@ final class SiteNodes {
 
     /// @param address empty when the file gives none
     /// @param type of its GPUs; empty when the files name none
+    /// @param memoryMib 0 when the file gives none
+    /// @param gpuNames the value of that setting
+    /// @param sliced whether `gpus` counts MIG slices
     /// @param resources other counted resources, as `efa=4`
     record Node(
             String name,
@@ -28,6 +33,8 @@ final class SiteNodes {
             long memoryMib,
             int gpus,
             String type,
+            String gpuNames,
+            boolean sliced,
             List<String> features,
             List<String> resources) {}
 
@@ -35,7 +42,7 @@ final class SiteNodes {
     private final Map<String, List<String>> sets = new TreeMap<>();
 
     SiteNodes(List<SiteLine> conf, List<SiteLine> gres) {
-        Map<String, String> types = types(gres);
+        var types = new GresTypes(gres);
         var defaults = new SiteLine("");
         for (SiteLine line : conf) {
             if (line.is("NodeName")
@@ -81,7 +88,7 @@ final class SiteNodes {
         return nodes.keySet().stream().filter(names::contains).toList();
     }
 
-    private static List<String> hosts(SiteLine line, String key) {
+    static List<String> hosts(SiteLine line, String key) {
         try {
             return HostList.names(line.take(key).orElse(""));
         } catch (IllegalArgumentException malformed) {
@@ -89,24 +96,7 @@ final class SiteNodes {
         }
     }
 
-    /// {@return GPU types by node; the type of all other nodes under the empty name}
-    private static Map<String, String> types(List<SiteLine> gres) {
-        Map<String, String> types = new TreeMap<>();
-        for (SiteLine line : gres) {
-            List<String> names = hosts(line, "NodeName");
-            // slurm.conf has the counts too.
-            line.take("Count");
-            if (line.take("Name").orElse("").equalsIgnoreCase("gpu")) {
-                line.take("Type")
-                        .ifPresent(type ->
-                                (names.isEmpty() ? List.of("") : names)
-                                        .forEach(name -> types.putIfAbsent(name, type)));
-            }
-        }
-        return types;
-    }
-
-    private void add(SiteLine line, Map<String, String> types) {
+    private void add(SiteLine line, GresTypes types) {
         List<String> names = hosts(line, "NodeName");
         List<String> addresses = hosts(line, "NodeAddr");
         long layout =
@@ -115,28 +105,28 @@ final class SiteNodes {
                         * line.number("CoresPerSocket").orElse(1L)
                         * line.number("ThreadsPerCore").orElse(1L);
         long cores = Math.clamp(line.number("CPUs", "Procs").orElse(layout), 1, 10_000);
-        long memory = line.number("RealMemory").orElse(1L);
+        long memory = line.number("RealMemory").orElse(0L);
         List<String> features = features(line);
         Gres gres = gres(line);
         if (!line.take("State").orElse("UNKNOWN").matches("(?i)UNKNOWN|IDLE")) {
             line.note(
+                    Kind.ACCESS,
                     "the nodes take jobs once they join; use `stoker drain` or `stoker pool`",
                     "State");
         }
         for (int i = 0; i < names.size(); i++) {
             String name = names.get(i);
-            String type =
-                    gres.type().isEmpty()
-                            ? types.getOrDefault(name, types.getOrDefault("", ""))
-                            : gres.type();
+            List<String> cards = types.of(name, gres.cards());
             var node =
                     new Node(
                             name,
                             addresses.size() == names.size() ? addresses.get(i) : "",
                             cores,
                             memory,
-                            gres.gpus(),
-                            type,
+                            cards.size(),
+                            cards.stream().findFirst().orElse(""),
+                            GresTypes.setting(cards),
+                            cards.stream().anyMatch(GresTypes::isSlice),
                             features,
                             gres.others());
             if (!name.matches(NAME)
@@ -159,6 +149,7 @@ final class SiteNodes {
                 all.stream().filter(one -> one.matches(NodeSelector.WORD)).distinct().toList();
         if (!valid.containsAll(all)) {
             line.note(
+                    Kind.OTHER,
                     "left out in part: a label has letters, digits and ._/:+-",
                     "Features",
                     "Feature");
@@ -166,11 +157,11 @@ final class SiteNodes {
         return valid;
     }
 
-    private record Gres(int gpus, String type, List<String> others) {}
+    /// @param cards the type of each GPU; empty texts where it has none
+    private record Gres(List<String> cards, List<String> others) {}
 
     private static Gres gres(SiteLine line) {
-        int gpus = 0;
-        Set<String> types = new TreeSet<>();
+        List<String> cards = new ArrayList<>();
         List<String> others = new ArrayList<>();
         for (String one :
                 line.take("Gres")
@@ -180,22 +171,27 @@ final class SiteNodes {
             boolean counted = words.size() > 1 && words.getLast().matches("\\d{1,6}");
             int count = counted ? Integer.parseInt(words.getLast()) : 1;
             if (words.getFirst().equalsIgnoreCase("gpu")) {
-                gpus += count;
-                types.addAll(words.subList(1, words.size() - (counted ? 1 : 0)));
+                String type = words.size() > (counted ? 2 : 1) ? words.get(1) : "";
+                cards.addAll(
+                        Collections.nCopies(Math.min(count, GpuRequest.MAX_PER_NODE + 1), type));
             } else if (one.matches("(?!mps|shard)[a-z][a-z0-9_-]*(:\\d{1,6})?")) {
                 others.add(words.getFirst() + "=" + count);
             } else {
                 line.note(
+                        Kind.OTHER,
                         "left out in part: only gpu and NAME:COUNT are read; jobs share a GPU by asking for a fraction",
                         "Gres");
             }
         }
-        if (gpus > GpuRequest.MAX_PER_NODE) {
+        if (cards.size() > GpuRequest.MAX_PER_NODE) {
             throw line.wrong("at most %d GPUs".formatted(GpuRequest.MAX_PER_NODE), "Gres");
         }
-        if (types.size() > 1) {
-            line.note("the experiment gives all GPUs of a node one type", "Gres");
+        if (cards.stream().distinct().count() > 1) {
+            line.note(
+                    Kind.OTHER,
+                    "compare the agent's `gpuNames` with the order of `nvidia-smi -L`; the experiment gives a node one type",
+                    "Gres");
         }
-        return new Gres(gpus, types.stream().findFirst().orElse(""), others);
+        return new Gres(cards, others);
     }
 }

@@ -2,17 +2,24 @@ package io.stoker.spec.site;
 
 import io.stoker.model.HostList;
 import io.stoker.model.JobSpec;
+import io.stoker.model.QueueTiers;
+import io.stoker.spec.site.Finding.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Optional;
 
 /// Makes a queue of each partition.
-record SitePartitions(SiteLine settings, SiteNodes nodes, SiteAccounts accounts) {
-    private static final int POINTS_PER_TIER = 100;
+///
+/// @param qosPoints the most that a QOS adds to a priority
+record SitePartitions(SitePolicy policy, SiteNodes nodes, SiteAccounts accounts, long qosPoints) {
 
-    void addTo(Map<String, SiteQueue> queues, List<SiteLine> conf) {
+    /// More than all factors together.
+    private static final long POINTS_PER_TIER = 50_000;
+
+    private static final int MAX_TIERS_IN_POINTS = 18;
+
+    void addTo(Map<String, SiteQueue> queues, List<SiteLine> conf, List<Finding> notes) {
         List<SiteLine> lines = new ArrayList<>();
         var defaults = new SiteLine("");
         for (SiteLine line : conf) {
@@ -24,80 +31,111 @@ record SitePartitions(SiteLine settings, SiteNodes nodes, SiteAccounts accounts)
                 lines.add(line.below(defaults));
             }
         }
-        List<Long> tiers = lines.stream().map(SitePartitions::tier).distinct().sorted().toList();
         for (SiteLine line : lines) {
             SiteQueue queue = queue(line);
-            if (tiers.size() > 1) {
-                queue.set(
-                        "--priority",
-                        JobSpec.NORMAL_PRIORITY + POINTS_PER_TIER * tiers.indexOf(tier(line)));
-            }
+            partitionQos(line, lines, queue);
+            line.minutes("DefaultTime").ifPresent(queue::defaultTime);
+            new PartitionAccess(line, policy, accounts).applyTo(queue);
+            order(line, lines, queue);
             queues.put(SiteAccounts.name(line, "PartitionName"), queue);
-            if (line.take("Default").orElse("").equalsIgnoreCase("YES")) {
+            if (line.isOn("Default")) {
                 queues.put(JobSpec.DEFAULT_QUEUE, queue);
             }
         }
+        if (!queues.containsKey(JobSpec.DEFAULT_QUEUE) && !lines.isEmpty()) {
+            var closed = new SiteQueue();
+            closed.set(
+                    "--nodes",
+                    HostList.of(nodes.all().stream().map(SiteNodes.Node::name).toList()));
+            closed.close();
+            queues.put(JobSpec.DEFAULT_QUEUE, closed);
+            notes.add(
+                    Finding.of(
+                            Kind.OTHER,
+                            "slurm.conf",
+                            "no partition is the default, so the queue `default` accepts no jobs; `stoker queue set default --members` opens it"));
+        }
     }
 
-    private static long tier(SiteLine line) {
-        return line.number("PriorityTier", "Priority").orElse(1L);
+    /// The old key `Priority` sets both the tier and the factor.
+    private static long priority(SiteLine line, String key) {
+        long own = line.number(key).orElse(1L);
+        return line.number("Priority").orElse(own);
+    }
+
+    private static List<Long> values(List<SiteLine> lines, String key) {
+        return lines.stream().map(line -> priority(line, key)).distinct().sorted().toList();
+    }
+
+    private void order(SiteLine line, List<SiteLine> all, SiteQueue queue) {
+        List<Long> tiers = values(all, "PriorityTier");
+        List<Long> factors = values(all, "PriorityJobFactor");
+        long tier = priority(line, "PriorityTier");
+        long points =
+                policy.points(
+                        "Partition",
+                        priority(line, "PriorityJobFactor") - factors.getFirst(),
+                        factors.getLast());
+        if (tiers.size() > 1 && policy.preemptsByQos()) {
+            points += POINTS_PER_TIER * Math.min(MAX_TIERS_IN_POINTS, tiers.indexOf(tier));
+            line.note(
+                    Kind.ORDER,
+                    "it is a priority, because tiers stand for preemption by QOS; a QOS that preempts goes first",
+                    "PriorityTier",
+                    "Priority");
+        } else if (tiers.size() > 1) {
+            queue.set("--tier", Math.min(tier, QueueTiers.MAX));
+        }
+        line.take("PreemptMode");
+        if (policy.preemptsByPartition() && !policy.yields(line)) {
+            queue.set("--protected", true);
+        }
+        if (points > 0) {
+            queue.set("--priority", JobSpec.NORMAL_PRIORITY + points);
+        }
+        // Slurm's users cannot raise a priority. A QOS lifts the maximum to its own priority, but
+        // not to the sum.
+        queue.set(
+                "--max-priority", JobSpec.NORMAL_PRIORITY + (points > 0 ? points + qosPoints : 0));
     }
 
     private SiteQueue queue(SiteLine line) {
         var queue = new SiteQueue();
         List<String> names = nodes.named(line);
-        if (names.isEmpty() || !line.take("State").orElse("UP").equalsIgnoreCase("UP")) {
+        if (names.isEmpty()) {
             queue.pause();
-        }
-        if (!names.isEmpty()) {
+        } else {
             queue.set("--nodes", HostList.of(names));
         }
         line.minutes("MaxTime").ifPresent(queue::maxTime);
-        line.take("QOS")
-                .ifPresent(name ->
-                        accounts.qosLine(name)
-                                .ifPresentOrElse(
-                                        queue::limitsOfQos,
-                                        () ->
-                                                line.note(
-                                                        "left out: no file defines this QOS",
-                                                        "QOS")));
-        line.minutes("DefaultTime").ifPresent(queue::defaultTime);
-        line.number("DefMemPerGPU")
-                .or(() -> settings.number("DefMemPerGPU"))
-                .filter(mib -> mib > 0)
-                .ifPresent(mib -> queue.set("--memory-per-gpu", mib + "Mi"));
-        line.number("DefCpuPerGPU")
-                .or(() -> settings.number("DefCpuPerGPU"))
-                .filter(cores -> cores > 0)
-                .ifPresent(cores -> queue.set("--cpus-per-gpu", cores));
-        members(line, queue);
+        perGpu(line, "DefMemPerGPU").ifPresent(mib -> queue.set("--memory-per-gpu", mib + "Mi"));
+        perGpu(line, "DefCpuPerGPU").ifPresent(cores -> queue.set("--cpus-per-gpu", cores));
         return queue;
     }
 
-    private void members(SiteLine line, SiteQueue queue) {
-        List<String> groups = list(line, "AllowGroups");
-        List<String> allowed = list(line, "AllowAccounts");
-        if (!groups.isEmpty()) {
-            queue.members(groups.stream().map(group -> "@" + group).toList(), line, "AllowGroups");
-            if (!allowed.isEmpty()) {
-                line.note("left out: the members are those of AllowGroups", "AllowAccounts");
-            }
-        } else if (!allowed.isEmpty()) {
-            Set<String> users = new TreeSet<>(accounts.usersOf(allowed));
-            queue.members(users, line, "AllowAccounts");
-            if (accounts.isEmpty()) {
-                line.note(
-                        "nobody is a member, because the folder has no dump of sacctmgr",
-                        "AllowAccounts");
-            }
-        }
+    private Optional<Long> perGpu(SiteLine line, String key) {
+        Optional<Long> ofCluster = policy.settings().number(key);
+        return line.number(key).or(() -> ofCluster).filter(amount -> amount > 0);
     }
 
-    private static List<String> list(SiteLine line, String key) {
-        return line.take(key)
-                .filter(text -> !text.equalsIgnoreCase("ALL"))
-                .map(text -> List.of(text.split(",")))
-                .orElse(List.of());
+    private void partitionQos(SiteLine line, List<SiteLine> all, SiteQueue queue) {
+        for (String name : line.words("QOS")) {
+            if (policy.enforcesLimits()
+                    && accounts.qosLine(name).orElse(null) instanceof SiteLine qos) {
+                queue.limitsOfQos(qos);
+                boolean shared =
+                        all.stream().filter(other -> other.words("QOS").contains(name)).count() > 1;
+                line.note(
+                        Kind.LIMIT,
+                        "its limits bind beside those of a job's own QOS, which they no longer replace"
+                                + (shared ? ", and count each partition apart" : ""),
+                        "QOS");
+            } else if (!name.equals("n/a") && accounts.qosLine(name).isEmpty()) {
+                line.note(
+                        Kind.LIMIT,
+                        "left out: no file defines this QOS; save `sacctmgr --parsable2 show qos` in the folder",
+                        "QOS");
+            }
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.stoker.model.QueueSettings;
 import io.stoker.model.QueueSpec;
 import io.stoker.spec.document.Quantities;
 import io.stoker.spec.json.JsonWriter;
+import io.stoker.spec.site.Finding.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -19,8 +20,13 @@ final class SiteQueue {
     private static final String BUDGET_NOTE =
             "only GPUs count, and the budget begins anew every 30 days";
 
+    private static final String[] WALL = {"MaxWallDurationPerJob", "MaxWall"};
+    private static final String[] JOBS = {"MaxJobsPerUser", "MaxJobsPU", "MaxJobs"};
+    private static final String[] GPUS = {"MaxTRESPerUser", "MaxTRESPU"};
+    private static final String[] SUBMIT = {"MaxSubmitJobs", "MaxSubmit"};
+
     private final Map<String, String> options = new LinkedHashMap<>();
-    private long maxMinutes = Long.MAX_VALUE;
+    private long maxMinutes = QueueAdmission.MAX_TIME_MILLIS / 60_000;
     private boolean paused;
 
     void set(String option, Object value) {
@@ -45,24 +51,59 @@ final class SiteQueue {
         return words;
     }
 
+    boolean has(String option) {
+        return options.containsKey(option);
+    }
+
     /// A queue without members is open, so `nobody` stands for none.
+    void close() {
+        set("--members", "nobody");
+    }
+
+    /// An access rule cannot be kept, so no job starts until an operator has decided.
+    void lose(String why, SiteLine line, String... keys) {
+        pause();
+        line.note(
+                Kind.ACCESS,
+                "left out: "
+                        + why
+                        + ". The queue is paused; set its --members, then `stoker queue resume`",
+                keys);
+    }
+
     void members(Collection<String> names, SiteLine line, String... keys) {
         if (names.size() > QueueAdmission.MAX_MEMBERS) {
-            line.note(
-                    "the queue is open, because it can name at most %d members; give it a group with --members"
+            lose(
+                    "a queue names at most %d users or groups"
                             .formatted(QueueAdmission.MAX_MEMBERS),
+                    line,
                     keys);
+        } else if (names.isEmpty()) {
+            close();
         } else {
-            set("--members", names.isEmpty() ? "nobody" : String.join(",", names));
+            set("--members", String.join(",", names));
         }
     }
 
-    /// Sets the limits of an association or a QOS that hold for each user.
-    void limitsOfUsers(SiteLine line) {
-        line.minutes("MaxWallDurationPerJob", "MaxWall").ifPresent(this::maxTime);
-        count(line, "--max-jobs-per-user", "MaxJobsPerUser", "MaxJobsPU", "MaxJobs");
-        gpus(line, "MaxTRESPerUser", "MaxTRESPU")
-                .ifPresent(gpus -> limit("--max-gpus-per-user", gpus));
+    /// Sets the limits for each user of an account. The nearest value holds, also a higher one.
+    ///
+    /// @param lines the account's, then those above it
+    void inheritedLimits(List<SiteLine> lines) {
+        nearest(lines, WALL).minutes(WALL).ifPresent(this::maxTime);
+        count(nearest(lines, JOBS), "--max-jobs-per-user", JOBS);
+        gpus(nearest(lines, GPUS), GPUS).ifPresent(gpus -> limit("--max-gpus-per-user", gpus));
+        SiteLine submit = nearest(lines, SUBMIT);
+        count(submit, "--max-waiting-per-user", SUBMIT);
+        submit.note(Kind.LIMIT, "running jobs do not count", SUBMIT);
+    }
+
+    private static SiteLine nearest(List<SiteLine> lines, String... keys) {
+        List<SiteLine> having =
+                lines.stream()
+                        .filter(line ->
+                                line.take(keys).filter(value -> !value.equals("-1")).isPresent())
+                        .toList();
+        return (having.isEmpty() ? lines : having).getFirst();
     }
 
     void maxTime(long minutes) {
@@ -77,22 +118,32 @@ final class SiteQueue {
 
     /// Sets the limits of a QOS, which also serve a partition that names it.
     void limitsOfQos(SiteLine line) {
-        limitsOfUsers(line);
+        line.minutes(WALL).ifPresent(this::maxTime);
+        count(line, "--max-jobs-per-user", JOBS);
+        gpus(line, GPUS).ifPresent(gpus -> limit("--max-gpus-per-user", gpus));
         count(line, "--max-jobs", "GrpJobs");
         gpus(line, "GrpTRES").ifPresent(gpus -> limit("--max-gpus", gpus));
     }
 
-    /// @param parent whether accounts lie below it, which only a quota covers
-    void limitsOfAccount(SiteLine line, boolean parent) {
+    void weight(SiteLine line) {
         line.take("Fairshare", "Share", "Shares")
                 .filter(share -> share.matches("[1-9]\\d{0,8}"))
                 .map(Long::valueOf)
                 .ifPresentOrElse(
                         share -> set("--weight", Math.min(share, QueueSpec.MAX_WEIGHT)),
-                        () -> line.note("the weight is 1", "Fairshare", "Share", "Shares"));
+                        () ->
+                                line.note(
+                                        Kind.ORDER,
+                                        "the weight is 1",
+                                        "Fairshare",
+                                        "Share",
+                                        "Shares"));
+    }
+
+    /// @param parent whether accounts lie below it, which only a quota covers
+    void limitsOfAccount(SiteLine line, boolean parent) {
         count(line, "--max-jobs", "GrpJobs");
-        count(line, "--max-waiting-per-user", "MaxSubmitJobs", "MaxSubmit");
-        line.note("running jobs do not count", "MaxSubmitJobs", "MaxSubmit");
+
         gpus(line, "GrpTRES").ifPresent(gpus -> limit(parent ? "--quota" : "--max-gpus", gpus));
         if (options.containsKey("--quota")) {
             set("--borrow", 0);
@@ -103,8 +154,11 @@ final class SiteQueue {
                                 .ifPresent(mib -> set("--max-memory", mib + "Mi")));
         gpus(line, "GrpTRESMins")
                 .ifPresent(minutes -> {
+                    if (minutes == 0) {
+                        pause();
+                    }
                     set("--budget", Math.max(1, minutes / 60) + "/30d");
-                    line.note(BUDGET_NOTE, "GrpTRESMins");
+                    line.note(Kind.LIMIT, BUDGET_NOTE, "GrpTRESMins");
                 });
         if (parent) {
             noteAccountsBelow(line);
@@ -113,10 +167,11 @@ final class SiteQueue {
 
     private static void noteAccountsBelow(SiteLine line) {
         String leftOut = "left out for the accounts below, which need limits of their own";
-        line.note(leftOut, "GrpJobs");
-        line.note(leftOut + "; for its own jobs " + BUDGET_NOTE, "GrpTRESMins");
+        line.note(Kind.LIMIT, leftOut, "GrpJobs");
+        line.note(Kind.LIMIT, leftOut + "; for its own jobs " + BUDGET_NOTE, "GrpTRESMins");
         if (line.take("GrpTRES").filter(text -> !text.matches("gres/gpu=[1-9]\\d*")).isPresent()) {
             line.note(
+                    Kind.LIMIT,
                     "left out in part: only gres/gpu without a type and above 0 binds for the accounts below; mem and gres/gpu=0 bind for its own jobs",
                     "GrpTRES");
         }
@@ -138,8 +193,12 @@ final class SiteQueue {
     private static Optional<Long> gpus(SiteLine line, String... keys) {
         if (line.take(keys).filter(text -> !text.matches("gres/gpu=\\d+")).isPresent()) {
             line.note(
+                    Kind.LIMIT,
                     "left out in part: only gres/gpu without a type binds, and an account's mem",
                     keys);
+        }
+        if (amount(line, "gres/gpu", keys).equals(Optional.of("0"))) {
+            line.note(Kind.LIMIT, "the queue is paused, also for jobs without GPUs", keys);
         }
         return amount(line, "gres/gpu", keys)
                 .filter(count -> count.matches("\\d{1,9}"))

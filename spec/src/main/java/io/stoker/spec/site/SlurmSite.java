@@ -3,6 +3,7 @@ package io.stoker.spec.site;
 import io.stoker.model.JobSpec;
 import io.stoker.spec.json.Json;
 import io.stoker.spec.json.JsonWriter;
+import io.stoker.spec.site.Finding.Kind;
 import io.stoker.spec.slurm.TopologyConf;
 import io.stoker.spec.text.ShellText;
 import java.io.IOException;
@@ -57,44 +58,48 @@ public record SlurmSite(
                     "slurm.conf: expected a line with NodeName, found none; copy the files that it includes too");
         }
         Optional<String> topology = input.text(TOPOLOGY);
-        List<String> notes = new ArrayList<>();
+        List<Finding> notes = new ArrayList<>();
         List<Path> dumps = new ArrayList<>();
-        var accounts = new SiteAccounts(others(input, dumps, notes));
+        var rules = new SitePolicy(settings);
+        var accounts = new SiteAccounts(others(input, dumps, notes), rules);
+        var qos = new SiteQos(rules, accounts);
         Map<String, SiteQueue> queues = new LinkedHashMap<>();
-        new SitePartitions(settings, nodes, accounts).addTo(queues, conf);
+        new SitePartitions(rules, nodes, accounts, qos.maxPoints()).addTo(queues, conf, notes);
         accounts.addTo(queues, notes);
+        qos.addTo(queues, notes);
 
         var files = new TreeMap<String, String>();
-        Map<String, String> policy = policy(settings);
+        Map<String, String> policy = rules.keys(!accounts.isEmpty());
         nodes.all().forEach(node -> files.put("agents/" + node.name() + ".yaml", agent(node)));
         topology.ifPresent(text -> files.put(TOPOLOGY, text));
         files.put(SCRIPT, script(queues, policy, topology.isPresent()));
+        var experiment = new SiteExperiment(nodes.all(), dumps.stream().findFirst());
         files.put(
                 "nodes.csv",
-                nodeTable(nodes.all(), topology.map(SlurmSite::locations).orElse(Map.of())));
-        files.put(
-                "experiment.yaml",
-                experiment(nodes.all(), policy, dumps.stream().findFirst())
-                        + queueKeys(queues, dumps));
+                experiment.nodeTable(locations(topology.orElse(""), notes), rules.countsMemory()));
+        files.put("experiment.yaml", experiment.text(policy) + experiment.queueKeys(queues));
         List<String> leftOut =
-                Stream.concat(input.lines().stream().flatMap(SiteLine::report), notes.stream())
-                        .map(line -> line.replaceAll("\\p{Cc}", "?"))
-                        .toList();
+                Finding.report(
+                        Stream.concat(
+                                        input.lines().stream().flatMap(SiteLine::report),
+                                        notes.stream())
+                                .toList());
         files.put(
                 LEFT_OUT, leftOut.stream().map(line -> line + "\n").collect(Collectors.joining()));
         return new SlurmSite(files, leftOut, nodes.all().size(), queues.size());
     }
 
-    private static Map<String, TopologyConf.Location> locations(String text) {
+    private static Map<String, TopologyConf.Location> locations(String text, List<Finding> notes) {
         try {
-            return TopologyConf.read(text);
+            return TopologyConf.read(
+                    text, warning -> notes.add(Finding.of(Kind.OTHER, TOPOLOGY, warning)));
         } catch (IllegalArgumentException wrong) {
             throw new IllegalArgumentException(TOPOLOGY + ": " + wrong.getMessage(), wrong);
         }
     }
 
     /// {@return the lines of `sacctmgr`} Its files and that of `sacct` are known by their content.
-    private static List<SiteLine> others(SiteFiles input, List<Path> dumps, List<String> notes)
+    private static List<SiteLine> others(SiteFiles input, List<Path> dumps, List<Finding> notes)
             throws IOException {
         List<SiteLine> lines = new ArrayList<>();
         for (Path file : input.others()) {
@@ -107,8 +112,10 @@ public record SlurmSite(
                 dumps.add(file);
             } else {
                 notes.add(
-                        input.name(file)
-                                + ": not read: it is no dump of sacctmgr, and not the first of sacct with Submit, Elapsed, State and GPUs in AllocTRES");
+                        Finding.of(
+                                Kind.OTHER,
+                                input.name(file),
+                                "not read: it is no dump of sacctmgr, and not the first of sacct with Submit, Elapsed, State and GPUs in AllocTRES"));
             }
         }
         return lines;
@@ -123,34 +130,6 @@ public record SlurmSite(
         return head.contains("gres/gpu")
                 && Stream.of("JobID", "Submit", "State", "Elapsed|End", "(Alloc|Req)TRES")
                         .allMatch(column -> header.matches("(?i).*\\b(" + column + ").*"));
-    }
-
-    private static Map<String, String> policy(SiteLine settings) {
-        Map<String, String> policy = new LinkedHashMap<>();
-        policy.put(
-                "order",
-                settings.take("PriorityType").orElse("multifactor").endsWith("basic")
-                        ? "priority"
-                        : "multifactor");
-        policy.put(
-                "backfill",
-                settings.take("SchedulerType").orElse("backfill").endsWith("builtin")
-                        ? "none"
-                        : "conservative");
-        boolean preempts = !settings.take("PreemptType").orElse("none").endsWith("none");
-        if (!settings.take("PreemptMode").orElse("OFF").equalsIgnoreCase("OFF") && preempts) {
-            settings.note(
-                    "any job of a higher priority preempts, and its victim is requeued",
-                    "PreemptType");
-        } else {
-            preempts = false;
-        }
-        policy.put("preemption", preempts ? "priority" : "off");
-        settings.minutes("PriorityDecayHalfLife")
-                .ifPresent(
-                        minutes -> policy.put("usageHalfLifeSeconds", Long.toString(60 * minutes)));
-        Stream.of("GresTypes", "SelectType", "TopologyPlugin").forEach(settings::take);
-        return policy;
     }
 
     private static String quoted(String text) {
@@ -168,7 +147,8 @@ public record SlurmSite(
                 + (node.resources().isEmpty()
                         ? ""
                         : "nodeResources: " + quoted(String.join(",", node.resources())) + "\n")
-                + (node.gpus() == 0
+                + (node.gpuNames().isEmpty() ? "" : "gpuNames: " + quoted(node.gpuNames()) + "\n")
+                + (node.gpus() == 0 || node.sliced()
                         ? ""
                         : (node.type().equals("virtual") ? "gpus: " : "expectedGpus: ")
                                 + node.gpus()
@@ -210,76 +190,5 @@ public record SlurmSite(
                             : "");
         });
         return text.toString();
-    }
-
-    /// The simulator needs GPUs, so each node of a site without any counts as one.
-    private static String nodeTable(
-            List<SiteNodes.Node> nodes, Map<String, TopologyConf.Location> locations) {
-        boolean anyGpus = nodes.stream().anyMatch(node -> node.gpus() > 0);
-        return nodes.stream()
-                .map(node -> {
-                    TopologyConf.Location where =
-                            locations.getOrDefault(
-                                    node.name(), new TopologyConf.Location("", "", ""));
-                    String model = node.type().matches("\\w[\\w.+-]*") ? node.type() : "GPU";
-                    return "%s,%d,%d,%d,%s,%s,%s,%s\n"
-                            .formatted(
-                                    node.name(),
-                                    1_000 * node.cores(),
-                                    node.memoryMib(),
-                                    anyGpus ? node.gpus() : 1,
-                                    model,
-                                    where.rack(),
-                                    where.block(),
-                                    String.join(" ", node.features()));
-                })
-                .collect(
-                        Collectors.joining(
-                                "", "sn,cpu_milli,memory_mib,gpu,model,rack,block,labels\n", ""));
-    }
-
-    private static String experiment(
-            List<SiteNodes.Node> nodes, Map<String, String> policy, Optional<Path> dump) {
-        int largest = nodes.stream().mapToInt(SiteNodes.Node::gpus).max().orElse(0);
-        String sizes =
-                Stream.of(1, 1, 2, 4, 8)
-                        .filter(gpus -> gpus <= Math.max(1, largest))
-                        .map(String::valueOf)
-                        .collect(Collectors.joining(", "));
-        String workload =
-                dump.map(file ->
-                                "workload: {trace: %s, estimate: limit}"
-                                        .formatted(quoted(file.toString())))
-                        .orElse(
-                                "# Drawn jobs, because the folder has no dump of sacct.\nworkload: {generate: poisson, jobs: 2000, load: 0.9, meanDuration: 2h, gpus: [%s]}"
-                                        .formatted(sizes));
-        return "# The site's nodes%s and policies.\ncluster: nodes.csv\n%s\norder: %s\nbackfill: %s\npreemption: \"%s\"\nseed: 1\n"
-                .formatted(
-                        largest == 0 ? ", each as one GPU," : "",
-                        workload,
-                        policy.get("order"),
-                        policy.get("backfill"),
-                        policy.get("preemption"));
-    }
-
-    /// Only jobs that name their partition or account are put under the site's queues.
-    private static String queueKeys(Map<String, SiteQueue> queues, List<Path> dumps)
-            throws IOException {
-        if (queues.isEmpty()
-                || dumps.isEmpty()
-                || !SiteFiles.head(dumps.getFirst())
-                        .matches("(?is).*\\b(Partition|Account)\\b.*")) {
-            return "";
-        }
-        return queues.entrySet().stream()
-                .map(queue ->
-                        "  %s: {%s}\n"
-                                .formatted(
-                                        quoted(queue.getKey()), queue.getValue().experimentKeys()))
-                .collect(
-                        Collectors.joining(
-                                "",
-                                "# Without members, budgets, and limits on time and memory.\nqueues:\n",
-                                ""));
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -42,6 +43,7 @@ public final class TopologyConf {
     private final Map<String, Group> leafOfNode = new TreeMap<>();
     private final Map<String, Group> blockOfNode = new TreeMap<>();
     private final Map<String, Integer> tiers = new TreeMap<>();
+    private final List<String> warnings = new ArrayList<>();
     private int blocksPerRow;
     private int listed;
     private int line;
@@ -52,6 +54,11 @@ public final class TopologyConf {
     ///
     /// @throws IllegalArgumentException that names the line and the remedy
     public static SortedMap<String, Location> read(String text) {
+        return read(text, _ -> {});
+    }
+
+    /// @param warn hears of each line with nodes that an earlier leaf has; Slurm accepts those too
+    public static SortedMap<String, Location> read(String text, Consumer<String> warn) {
         if (text.length() > MAX_CHARS) {
             throw new IllegalArgumentException(
                     "topology: expected at most %d characters, found %d; use host lists such as n[1-8]"
@@ -76,6 +83,7 @@ public final class TopologyConf {
                 joined.setLength(0);
             }
         }
+        conf.warnings.forEach(warn);
         return conf.locations();
     }
 
@@ -105,7 +113,7 @@ public final class TopologyConf {
                 throw wrong(
                         "switch %.60s: expected either Nodes or Switches; give exactly one", name);
             }
-            assign(nodes, define(switches, name, children), leafOfNode);
+            assign(withoutLeaf(nodes), define(switches, name, children), leafOfNode);
         } else if (pairs.remove("BlockName") instanceof String name) {
             assign(names(pairs.remove("Nodes")), define(blocks, name, List.of()), blockOfNode);
             requireNoOther(pairs, "Nodes");
@@ -118,6 +126,16 @@ public final class TopologyConf {
             }
             requireNoOther(pairs, "SwitchName, BlockName or BlockSizes");
         }
+    }
+
+    private List<String> withoutLeaf(List<String> nodes) {
+        List<String> known = nodes.stream().filter(leafOfNode::containsKey).toList();
+        if (!known.isEmpty()) {
+            warnings.add(
+                    "line %d: an earlier switch also lists %.200s; a node's rack is its first switch"
+                            .formatted(line, HostList.of(known)));
+        }
+        return nodes.stream().filter(node -> !leafOfNode.containsKey(node)).distinct().toList();
     }
 
     private void requireNoOther(Map<String, String> pairs, String expected) {

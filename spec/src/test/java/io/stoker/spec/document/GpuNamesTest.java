@@ -29,7 +29,8 @@ class GpuNamesTest {
                         () -> Stream.of(cluster).map(GpuSpec::type).distinct().toList(),
                         () -> Stream.of(cluster),
                         _ -> JobSpec.DEFAULT_QUEUE,
-                        _ -> QueueAdmission.OPEN);
+                        _ -> QueueAdmission.OPEN,
+                        Stream::empty);
         var job =
                 (JobFile.Accepted)
                         JobFile.parse("{run: x, gpus: '" + name + ":1'}", Format.YAML, defaults);

@@ -27,7 +27,8 @@ class ClusterGpusTest {
                         () -> Stream.of(cluster).map(GpuSpec::type).distinct().toList(),
                         () -> Stream.of(cluster),
                         _ -> JobSpec.DEFAULT_QUEUE,
-                        _ -> QueueAdmission.OPEN);
+                        _ -> QueueAdmission.OPEN,
+                        Stream::empty);
         return ((JobFile.Accepted)
                         JobFile.parse("{run: x, gpus: " + gpus + "}", Format.YAML, defaults))
                 .spec()

@@ -1,5 +1,6 @@
 package io.stoker.spec.site;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SlurmSiteTest {
     private static final String CONF =
             """
-            ClusterName=hill
+            ClusterName=hill AccountingStorageEnforce=limits,qos PriorityWeightQOS=10
             Include /etc/slurm/%c-nodes.conf
             Prolog=/etc/slurm/prolog.sh # a comment
             PartitionName=DEFAULT MaxTime=2-00:00:00
@@ -54,12 +55,8 @@ class SlurmSiteTest {
     void partitionsAccountsAndQosBecomeQueues() throws IOException {
         assertThat(SlurmSite.read(folder).files().get(SlurmSite.SCRIPT).replace("'", ""))
                 .contains(
-                        "queue gpu --nodes g[01-02] --max-time 2880m --default-time 30m\n",
-                        "queue default --nodes g[01-02] ",
-                        "queue cpu --nodes c1 --max-time 2880m --members ada,bo\n\"$stoker\" queue pause cpu\n",
-                        "queue lab --members ada --quota 12 --borrow 0\n",
-                        "queue lab/vision --members (ada),bo --weight 3 --max-gpus 4\n",
-                        "queue qos/high --max-time 60m --priority 750 --members ada\n");
+                        "queue gpu --nodes g[01-02] --max-time 2880m --default-time 30m --members ada,bo --max-priority 500\n",
+"queue default --nodes g[01-02] ", "\"$stoker\" queue pause cpu\n", "queue lab --members ada --quota 12 --borrow 0\n", "queue lab/vision --members (ada),bo --weight 3 --max-gpus 4\n", "queue qos/high --max-time 60m --members ada --priority 1500\n");
     }
 
     @Test
@@ -67,7 +64,7 @@ class SlurmSiteTest {
         assertThat(SlurmSite.read(folder).files())
                 .containsEntry(
                         "agents/g02.yaml",
-                        "nodeName: \"g02\"\nnodeLabels: \"ib\"\nexpectedGpus: 8\n")
+                        "nodeName: \"g02\"\nnodeLabels: \"ib\"\ngpuNames: \"h100\"\nexpectedGpus: 8\n")
                 .hasEntrySatisfying(
                         "nodes.csv", text -> assertThat(text).contains("g01,32000,500000,8,h100"));
     }
@@ -96,7 +93,7 @@ class SlurmSiteTest {
                 """);
         assertThat(SlurmSite.read(folder).leftOut())
                 .filteredOn(line -> line.contains("accounts below"))
-                .map(line -> line.substring(0, line.indexOf('=')))
+                .map(line -> line.substring("limit: ".length(), line.indexOf('=')))
                 .containsExactly(
                         "hill.cfg:1: GrpJobs",
                         "hill.cfg:1: GrpTRES",
@@ -133,4 +130,26 @@ class SlurmSiteTest {
         Files.writeString(folder.resolve("slurm.conf"), CONF + line);
         assertThatThrownBy(() -> SlurmSite.read(folder)).hasMessageContaining(message);
     }
+
+@ParameterizedTest
+@ValueSource(strings = {"AllowQos=admin", "DenyQos=low", "DenyAccounts=guests", "AllowAccounts=lab", "ReqResv=true", "AllocNodes=login1"})
+void aLostAccessRulePausesItsQueueAndIsListedFirst(String rule) throws IOException {
+Files.delete(folder.resolve("hill.cfg"));
+Files.writeString(folder.resolve("slurm.conf"), "Prolog=x\nSlurmUser=a\nSlurmdPort=1\nNodeName=n\nPartitionName=p Nodes=n MaxNodes=2 " + rule);
+SlurmSite site = SlurmSite.read(folder);
+assertThat(site.files().get(SlurmSite.SCRIPT)).contains("queue pause p\n");
+assertThat(site.leftOut().getFirst()).startsWith("access: slurm.conf:5: " + rule);
+assertThat(site.leftOut().get(1)).startsWith("limit: slurm.conf:5: MaxNodes");
+assertThat(site.leftOut().getLast()).startsWith("harmless: 2 keys");
+}
+
+@Test void nodesKeepTheNamesOfUnlikeCardsTheirFirstSwitchAndRoomForJobs() throws IOException {
+Files.writeString(folder.resolve("slurm.conf"), "NodeName=n Gres=gpu:big:2,gpu:small:1");
+Files.writeString(folder.resolve("gres.conf"), "Name=gpu Type=big File=/dev/nvidia[1-2]\nName=gpu Type=small File=/dev/nvidia0");
+Files.writeString(folder.resolve("topology.conf"), "SwitchName=a Nodes=n\nSwitchName=b Nodes=n");
+SlurmSite site = SlurmSite.read(folder);
+assertThat(site.files().get("agents/n.yaml")).contains("gpuNames: \"small=0,big=1+2\"");
+assertThat(site.files().get("nodes.csv")).contains("n,12000,67108864,3,small,a,");
+assertThat(site.leftOut()).anyMatch(line -> line.startsWith("topology.conf: line 2"));
+}
 }

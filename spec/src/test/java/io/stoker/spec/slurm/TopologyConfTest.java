@@ -62,7 +62,7 @@ class TopologyConfTest {
             delimiter = '|',
             textBlock =
                     """
-                    SwitchName=a Nodes=n[1-2];SwitchName=b Nodes=n2 | line 2: node n2 is listed twice
+                    BlockName=a Nodes=n[1-2];BlockName=b Nodes=n2 | line 2: node n2 is listed twice
                     BlockName=a Nodes=n;;BlockName=a Nodes=m        | line 3: a is also defined in line 1
                     SwitchName=a Switches=b;SwitchName=c Nodes=n    | line 1: switch b is unknown
                     SwitchName=a Switches=b;SwitchName=b Switches=a | line 2: switches form a cycle: a > b > a

@@ -18,6 +18,7 @@ import io.stoker.client.ClusterTopology;
 import io.stoker.client.Reply;
 import io.stoker.model.HostList;
 import io.stoker.model.edge.SmallFile;
+import io.stoker.spec.slurm.TopologyConf;
 import io.stoker.spec.text.TextInput;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
@@ -66,11 +67,11 @@ public final class TopologyVerb extends NamedVerb {
         }
         OutputFormat format = Listing.format(arguments);
         ClusterTopology topology = Servers.client(arguments, session).topology();
+        String text = sets ? read(session, words.getLast()) : "";
         Reply<TopologyFile> file =
-                sets
-                        ? topology.set(read(session, words.getLast()))
-                        : words.isEmpty() ? topology.file() : topology.unset();
+                sets ? topology.set(text) : words.isEmpty() ? topology.file() : topology.unset();
         print(session, format, topology.get());
+        TopologyConf.read(text, warning -> session.say("warning: " + warning));
         if (file.value().nodes() > 0) {
             warn(
                     session,

@@ -46,6 +46,7 @@ final class NodeOptions {
                     Setting.PRIVATE_TMP,
                     Setting.GPU_SHARING,
                     Setting.NODE_LABELS,
+                    Setting.GPU_NAMES,
                     Setting.NODE_RESOURCES,
                     Setting.NODE_RACK,
                     Setting.NODE_BLOCK,

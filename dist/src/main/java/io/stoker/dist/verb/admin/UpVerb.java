@@ -140,6 +140,7 @@ public record UpVerb(Kind kind) implements Verb {
                         Setting.POLICY_PLACE,
                         Setting.POLICY_BACKFILL,
                         Setting.POLICY_BACKFILL_DEPTH,
+                        Setting.POLICY_USER_SHARE,
                         Setting.POLICY_PREEMPTION,
                         Setting.POLICY_LOST_AFTER,
                         Setting.POLICY_PRIVATE_SHM,

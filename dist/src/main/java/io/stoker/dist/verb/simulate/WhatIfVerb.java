@@ -35,7 +35,7 @@ public final class WhatIfVerb extends NamedVerb {
                 Group.WHAT_IF,
                 "Simulate the current cluster with and without a change, and compare.",
                 List.of(
-                        "stoker whatif --set order=fair --set backfill=easy",
+                        "stoker whatif --set order=fair --set userShare=on,backfill=easy",
                         "stoker whatif --add-nodes 16 --gpus 8 --type H100 --load forecast --job 12",
                         "stoker whatif --lose-node rack:r7 --quota research=64 --together",
                         "stoker whatif --failures llama3 --failure-factor 2 --checkpoint 30m",

@@ -99,7 +99,9 @@ public final class EstimateRoutes implements ResourceApi {
             return known;
         }
         StateImage image = Asking.await(controller.image());
-        return Forecast.over(image, controller.now(), Forecast.DEFAULT_STEPS).waiting(jobId);
+        return Forecast.over(image, controller.now(), Forecast.DEFAULT_STEPS)
+                .waiting(jobId)
+                .map(controller.views()::calibrated);
     }
 
     private Reply why(Request request) {
@@ -173,7 +175,11 @@ public final class EstimateRoutes implements ResourceApi {
                 startsNow
                         ? null
                         : JobShape.estimate(
-                                Forecast.over(image, now, Forecast.DEFAULT_STEPS).submitted(spec),
+                                controller
+                                        .views()
+                                        .calibrated(
+                                                Forecast.over(image, now, Forecast.DEFAULT_STEPS)
+                                                        .submitted(spec)),
                                 now);
         List<Estimate.WorkerPlace> place = new ArrayList<>();
         for (Allocation worker : advice.startsNow()) {
