@@ -14,6 +14,7 @@ import io.stoker.model.WorkerState;
 import io.stoker.model.feature.KubeNodes;
 import io.stoker.model.reason.DrainSource;
 import io.stoker.scheduler.job.RunningGang;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -119,6 +120,10 @@ public final class OrderDeadlines {
         return node.holders().stream()
                 .filter(one ->
                         one.state() == WorkerState.STOPPING && isOverdue(now, state, one.attempt()))
+                // A replica that began with a snapshot has its holders in another order.
+                .sorted(
+                        Comparator.comparingLong((Worker one) -> one.attempt().epoch())
+                                .thenComparingInt(one -> one.allocation().rank()))
                 .toList();
     }
 

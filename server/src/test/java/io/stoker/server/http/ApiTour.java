@@ -130,7 +130,7 @@ final class ApiTour {
         api.run(
                 """
                 GET /api/v1/estimates/calibration
-            GET /api/v1/user-shares
+                GET /api/v1/user-shares
                 PUT /api/v1/queues/research {'weight':3,'quotaGpuMilli':4000,'borrowGpuMilli':5000,
                  'lendGpuMilli':1000,'maxGpuMilli':9000,'maxJobsRunning':7,'maxGpuMilliPerUser':8000,
                  'maxJobsPerUser':6,'budgetGpuSeconds':9000000,'budgetWindowSeconds':86400,
