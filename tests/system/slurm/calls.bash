@@ -30,7 +30,7 @@ running() { submit 'sleep 300' "$@" && await is_in RUNNING; }
 # Submits a long job as a user, or prints that it is refused: as USER NAME [OPTION...]
 as() {
   local become=(setpriv --reuid "$1" --regid "$1" --init-groups)
-  [[ ! -v STOKER_SERVER ]] || become=(env "STOKER_TOKEN_FILE=$HOME/$1.token")
+  [[ ! -v STOKER_SERVER ]] || become=(env "USER=$1")
   J=$(cd /tmp && "${become[@]}" sbatch --parsable -J "$2" -o /dev/null -t 10 "${@:3}" --wrap 'exec sleep 300') || echo "$2 refused"
 }
 

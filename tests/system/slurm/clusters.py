@@ -16,8 +16,6 @@ from fixture import Daemons
 SITE = Path(__file__).resolve().parent / "site"
 STOKER = os.environ.get("STOKER_LAUNCHER", str(SITE.parents[3] / "stoker"))
 FIRST_JOB = 70_000
-# Accounts that every Debian has.
-OTHER_USERS = ("daemon", "bin", "sys")
 Variables = dict[str, str]
 
 
@@ -145,8 +143,6 @@ def stoker(work: Path, site: Path = SITE) -> Iterator[Variables]:
         # The tasks of one array take the numbers below Slurm's first.
         daemons.run("scancel", daemons.run("sbatch", "--parsable", "-H", f"-a1-{FIRST_JOB - 2}", "--wrap=:").strip())
         daemons.run("imported/queues.sh")
-        for name in OTHER_USERS if site != SITE else ():
-            (work / f"{name}.token").write_text(daemons.run(STOKER, "token", "create", name, "--role", "submitter"))
         daemons.wait_for_nodes()
         yield variables
 

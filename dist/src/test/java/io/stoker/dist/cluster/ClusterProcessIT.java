@@ -72,7 +72,7 @@ class ClusterProcessIT {
 
     @Test
     void configuredPoliciesSurviveAnUnfinishedFirstStart() throws Exception {
-        Settings settings = settings("c1").with(Setting.POLICY_BACKFILL, "easy", "test");
+        Settings settings = settings("c1").with(Setting.POLICY_BACKFILL, "conservative", "test");
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (var _ = new ServerSocket(settings.address(Setting.AGENTS).port(), 1, loopback)) {
             assertThatThrownBy(() -> policyAfterStart(settings)).hasMessageContaining("--agents");
@@ -91,7 +91,7 @@ class ClusterProcessIT {
                     .get();
         }
 
-        assertThat(policyAfterStart(settings)).containsPattern("backfill +easy");
+        assertThat(policyAfterStart(settings)).containsPattern("backfill +conservative");
     }
 
     @Test
@@ -105,8 +105,8 @@ class ClusterProcessIT {
         Settings settings = settings("c1");
         policyAfterStart(settings);
 
-        assertThat(policyAfterStart(settings.with(Setting.POLICY_BACKFILL, "easy", "test")))
-                .containsPattern("backfill +none");
+        assertThat(policyAfterStart(settings.with(Setting.POLICY_BACKFILL, "conservative", "test")))
+                .containsPattern("backfill +easy");
     }
 
     @Test
