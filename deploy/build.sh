@@ -7,7 +7,7 @@
 # Whether something to be built is newer than the last build.
 stale() {
     [ -f "$builds/current/lib.list" ] || return 0
-    [ -n "$(find "$home"/pom.xml "$home"/*/pom.xml "$home"/*/src/main "$home"/python/{,stoker/,stoker/warm/}*.py \
+    [ -n "$(find "$home"/pom.xml "$home"/*/pom.xml "$home"/*/src/main "$home"/python/{,stoker/,stoker/*/}*.py \
         -newer "$builds/current/started" ! -name '.*' -print -quit 2>/dev/null)" ]
 }
 

@@ -12,15 +12,15 @@ trap 'rm -rf "$work"' EXIT
 cd "$work"
 
 info="stoker-$version.dist-info"
-mkdir -p stoker/warm "$info"
+mkdir -p stoker/{resume,warm} "$info"
 cp "$source"/stoker/{*.py,py.typed} stoker/
-cp "$source"/stoker/warm/*.py stoker/warm/
+for package in resume warm; do cp "$source/stoker/$package"/*.py "stoker/$package/"; done
 cp "$source/../LICENSE" "$info/"
 printf '%s\n' 'Metadata-Version: 2.1' 'Name: stoker' "Version: $version" 'Requires-Python: >=3.9' \
     'Summary: Client and worker library of the GPU cluster orchestrator Stoker' >"$info/METADATA"
 printf '%s\n' 'Wheel-Version: 1.0' 'Generator: stoker' 'Root-Is-Purelib: true' 'Tag: py3-none-any' >"$info/WHEEL"
 export LC_ALL=C
-files=(stoker/*.* stoker/warm/* "$info"/*)
+files=(stoker/*.* stoker/*/* "$info"/*)
 for file in "${files[@]}"; do
     hash=$(printf '%b' "$(sha256sum "$file" | cut -c1-64 | sed 's/../\\x&/g')" | base64 | tr '+/' '-_')
     echo "$file,sha256=${hash%=},$(wc -c <"$file")"

@@ -66,7 +66,7 @@ class Comparison:
         return {name: checksum(local(one)) for name, one in self._objects.parameters.items() if _is_dense(local(one))}
 
     def check(self, group: Group, with_gradients: set[int]) -> None:
-        """Parameters that are not trained may differ, such as an average that only rank 0 keeps."""
+        """Buffers, and parameters that are not trained, may differ, such as an average that only rank 0 keeps."""
         if group.size == self._replica.size == 1:
             return
         objects = self._objects
@@ -85,6 +85,9 @@ class Comparison:
                 values[name] = checksum(part)
                 if not is_sharded(tensor) or all(placement.is_replicate() for placement in tensor.placements):
                     in_all_shards[name] = values[name]
+        buffers = {name: checksum(local(one)) for name, one in objects.buffers().items() if _is_dense(local(one))}
+        values |= buffers
+        optional |= buffers.keys()
         when = f"their state after step {objects.step}"
         remedy = "seed all shards alike, and call fully_shard on the whole model too"
         require_same(self._replica, {k: v for k, v in in_all_shards.items() if k not in optional}, when, remedy)

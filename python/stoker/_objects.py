@@ -138,6 +138,12 @@ class Objects:
         self.refresh()
         states = [self.loader_states.get(id(one)) or one.state_dict() for one in self._all]
         state = {"step": self.step, "version": self.version, "loss": self.loss, "objects": states}
+        state["buffers"] = {
+            f"{prefix}.{name}": layer._buffers[name]
+            for prefix, layer in self._modules.named_modules()
+            for name in sorted(layer._non_persistent_buffers_set)
+            if name in layer._buffers
+        }
         return self._replica.pack(state | {"structure": self.structure.state(), "gradients": self._accumulated})
 
     def load(self, state: dict[str, Any]) -> None:
@@ -148,12 +154,22 @@ class Objects:
         state = self._replica.unpack(state)
         self._load_each(state["objects"], modules=True)  # First, because a module may build layers as it loads.
         self.refresh()
+        self._load_buffers(state.get("buffers", {}))
         if "structure" in state:
             self.structure.load(state["structure"])
         self._load_each(state["objects"], modules=False)
         self._accumulated, self.loader_states = state.get("gradients", {}), {}
         self._restore_gradients()
         self.step, self.version, self.loss = state["step"], state["version"], state["loss"]
+
+    def buffers(self) -> dict[str, torch.Tensor]:
+        return dict((self._modules[0] if len(self._modules) == 1 else self._modules).named_buffers())
+
+    def _load_buffers(self, saved: dict[str, Any]) -> None:
+        """No `state_dict` has these. One of another shape is a cache, which belongs with other attributes."""
+        for name, buffer in self._modules.named_buffers():
+            if saved.get(name) is not None and saved[name].shape == buffer.shape and buffer.is_contiguous():
+                buffer.data.copy_(saved[name])
 
     def _load_each(self, states: list[Any], modules: bool) -> None:
         for index, one in enumerate(self._all):

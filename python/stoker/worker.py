@@ -145,8 +145,12 @@ def refuse(reason: str) -> None:
 
 
 def _answer(line: str) -> None:
-    global _answered
     _report(line)
+    _mark_answered()
+
+
+def _mark_answered() -> None:
+    global _answered
     _answered = _seen
 
 

@@ -212,8 +212,8 @@ class WarmTest(WarmGangTest):
     def test_half_a_step_is_not_rescued(self):
         self.gives_up("gan", "between2", "a step has several updates")
 
-    def test_another_version_of_a_framework_is_told_at_the_start(self):
-        self.gives_up("lightning", 0, "expected Lightning 2.6, found 3.0.0", VERSION="3.0.0")
+    def test_another_version_of_a_framework_is_rescued_too(self):
+        self.survives("lightning", [2], VERSION="3.0.0")
 
     def test_only_a_worker_with_the_token_gets_an_answer(self):
         (self.folder / "token").write_text("secret")

@@ -42,10 +42,14 @@ class WarmGangTest(GangTest):
         sys.argv[1:], sys.path[:0] = [str(self.script)], [str(SCRIPTS)]
         lightning.__version__ = variables.get("VERSION", lightning.__version__)
         lightning.pytorch.__version__ = lightning.__version__
+        self.prepare()
         if self.plain:
             runpy.run_path(str(self.script), run_name="__main__")
         else:
             runpy.run_module("stoker.warm", run_name="__main__")
+
+    def prepare(self):
+        """Runs in each rank before its script."""
 
     def fault(self, point, rank, kind):
         (self.folder / f"fault-{point}-{rank}").write_text(kind)
@@ -110,4 +114,4 @@ class WarmGangTest(GangTest):
         self.until(lambda: len(self.failed()) == 2)
         self.assertIn(text, self.read(0) + self.read(1))
         self.assertIn("the job restarts from its checkpoint", self.read(0))
-        self.assertEqual(self.checkpoint(0, 1), "")
+        self.assertRegex(self.checkpoint(0, 1), "^$|/job-0-", "only the framework may have saved")

@@ -6,8 +6,8 @@ A record has their states at the mark. It also has those at the start of the loa
 from __future__ import annotations
 
 import contextlib
-import ctypes
 import functools
+import itertools
 import marshal
 import random
 import socket
@@ -21,61 +21,14 @@ from torch.utils.data import DataLoader
 from torch.utils.data.dataloader import _BaseDataLoaderIter
 
 from .. import worker
+from .._imports import AfterImport
+from .._random_states import capture, restore, to_bytes, to_tensor
 from .._ranks import log
 from .._rpc import Interrupted, request
 from ._link import SupervisorLink
-from ._script import AfterImport
 from ._store import RECORD_HEADER
 
 _MARSHAL_VERSION = 2  # Later ones encode equal values differently, by their reference counts.
-_MT19937_BYTES = 625 * 4
-_numpy_states: dict[bytes, Any] = {}
-
-
-def _bytes(state: Any) -> bytes:
-    return bytes(state.numpy().tobytes() if "numpy" in sys.modules else state.tolist())
-
-
-def _tensor(state: bytes) -> Any:
-    return torch.frombuffer(bytearray(state), dtype=torch.uint8)
-
-
-def _of_numpy(numpy: Any) -> dict[str, Any]:
-    """`get_state` takes longer than all the rest of a mark, and most steps leave NumPy's generator as it is."""
-    bits = numpy.mtrand._rand._bit_generator
-    if type(bits) is not numpy.MT19937:
-        return {}
-    memory = ctypes.string_at(bits.ctypes.state_address, _MT19937_BYTES)
-    if not (state := _numpy_states.get(memory)):
-        kind, keys, position, has_gauss, gauss = numpy.get_state()
-        state = kind, keys.tobytes(), position, has_gauss, gauss
-        _numpy_states.clear()
-        if not has_gauss:  # Using the stored number would not change that memory.
-            _numpy_states[memory] = state
-    return {"numpy": state}
-
-
-def _get() -> dict[str, Any]:
-    states: dict[str, Any] = {"python": random.getstate(), "cpu": _bytes(torch.get_rng_state())}
-    if numpy := sys.modules.get("numpy.random"):
-        states |= _of_numpy(numpy)
-    if torch.cuda.is_initialized():
-        states["cuda"] = _bytes(torch.cuda.get_rng_state())
-    return states
-
-
-def _set(states: dict[str, Any]) -> None:
-    if "python" in states:
-        random.setstate(states["python"])
-    if "cpu" in states:
-        torch.set_rng_state(_tensor(states["cpu"]))
-    if "numpy" in states:
-        import numpy
-
-        kind, keys, *rest = states["numpy"]
-        numpy.random.set_state((kind, numpy.frombuffer(keys, numpy.uint32), *rest))
-    if "cuda" in states:
-        torch.cuda.set_rng_state(_tensor(states["cuda"]))
 
 
 def _length(sized: Any) -> int:
@@ -101,6 +54,13 @@ def _at_reset(function: Callable[[], None]) -> Iterator[None]:
         _BaseDataLoaderIter._reset = original
 
 
+def _draw_order(iterator: Any) -> None:
+    """A sampler draws its order at its first index, which must come from the state at the start of the pass."""
+    if type(iterator).__module__ == DataLoader.__module__:
+        indices = iterator._sampler_iter
+        iterator._sampler_iter = itertools.chain(list(itertools.islice(indices, 1)), indices)
+
+
 class _Pass:
     """One pass over a loader. It counts the batches that remain, because a loader that skips some is shorter."""
 
@@ -118,11 +78,11 @@ class _Pass:
         self.before_read: dict[str, Any] = {}
 
     def own(self) -> list[bytes]:
-        return [_bytes(generator.get_state()) for generator in self._generators]
+        return [to_bytes(generator.get_state()) for generator in self._generators]
 
     def set_own(self, states: list[bytes]) -> None:
         for index, generator in enumerate(self._generators[: len(states)]):
-            generator.set_state(_tensor(states[index]))
+            generator.set_state(to_tensor(states[index]))
 
 
 class Generators:
@@ -168,9 +128,9 @@ class Generators:
             saved = self._saved
             now.catches_up = self._repeats_pass or not saved["ended"]
             states, own = marshal.loads(saved["start"]) if now.catches_up else (saved["now"], saved["own"])
-            _set(states)
+            restore(states)
             now.set_own(own)
-        now.start = marshal.dumps((_get(), now.own()), _MARSHAL_VERSION)
+        now.start = marshal.dumps((capture(), now.own()), _MARSHAL_VERSION)
 
     def _next(self, read: Any, iterator: Any) -> Any:
         if not (now := getattr(iterator, "_stoker_pass", None)):
@@ -179,8 +139,10 @@ class Generators:
         self._read, now.remaining = now, now.remaining - 1
         caught_up = now.catches_up and self._armed and now.remaining <= self._saved["remaining"]
         if now.reads_ahead and not iterator._num_workers:
-            _set(self._saved["before_read"] if caught_up else {})
-            now.before_read = _get()
+            if not now.before_read:
+                _draw_order(iterator)
+            restore(self._saved["before_read"] if caught_up else {})
+            now.before_read = capture()
         try:
             return read(iterator)
         except StopIteration:
@@ -194,7 +156,7 @@ class Generators:
                 self.restore()
 
     def restore(self) -> None:
-        _set(self._saved.get("now", {}))
+        restore(self._saved.get("now", {}))
 
     def resume_loop(self) -> None:
         """The script skips the batches itself. Until it does, it may draw the same numbers as at its first start."""
@@ -204,7 +166,7 @@ class Generators:
 
     def resume_loader(self, ended: bool, reads: bool = True) -> None:
         """As `resume_loop`, after `restore` and an evaluation that has drawn numbers."""
-        self._saved, self._armed = self._saved | {"now": _get(), "ended": ended}, reads
+        self._saved, self._armed = self._saved | {"now": capture(), "ended": ended}, reads
 
     @contextlib.contextmanager
     def repeating_pass(self, skipped: int) -> Iterator[None]:
@@ -233,7 +195,7 @@ class Generators:
         self.record(serial)
 
     def record(self, serial: int) -> None:
-        record: dict[str, Any] = {"now": _get()}
+        record: dict[str, Any] = {"now": capture()}
         if now := self._training:
             ended = now.ended or now.remaining <= 0 and not now.reads_ahead
             record |= {"loader": now.name, "remaining": now.remaining, "ended": ended}
@@ -264,5 +226,5 @@ def _choose(rank: int, records: dict[str, str]) -> dict[str, Any]:
     if others and same != common["now"]:
         random.seed()
         # The pass keeps the others' order. Their numbers from here on would repeat their dropout in this rank.
-        same = _get() | {"cpu": _bytes(torch.Generator().manual_seed(random.getrandbits(63)).get_state())} | same
+        same = capture() | {"cpu": to_bytes(torch.Generator().manual_seed(random.getrandbits(63)).get_state())} | same
     return common | {"now": same}

@@ -18,10 +18,20 @@ from torch.utils.data import DataLoader, IterableDataset, RandomSampler
 
 from .._ranks import log
 from .._replicas import load_optimizer
+from ._hooks import missing
 from ._marks import Marks
 from ._model import copy_containers, numbers
 
-_VERSION = "2.6"
+_NEEDED = dict.fromkeys(
+    """fit_loop.on_run_end fit_loop._last_train_dl_reload_epoch fit_loop.epoch_loop._batches_that_stepped
+    fit_loop.epoch_loop._results fit_loop.epoch_loop.automatic_optimization.optim_progress
+    fit_loop.epoch_loop.manual_optimization.optim_step_progress fit_loop.epoch_loop.scheduler_progress
+    fit_loop.is_resuming _logger_connector._callback_metrics _checkpoint_connector._loaded_checkpoint
+    _checkpoint_connector.resume_start _checkpoint_connector.restore_model
+    _checkpoint_connector.restore_callbacks _checkpoint_connector.restore_lr_schedulers""".split(),
+    "",
+) | {"fit_loop.epoch_loop.advance": "data_fetcher"}
+_NEEDED_CALLBACKS = {"WeightAveraging": "", "ModelCheckpoint._save_last_checkpoint": ""}
 
 
 def install(lightning: Any, marks: Marks) -> None:
@@ -29,7 +39,8 @@ def install(lightning: Any, marks: Marks) -> None:
 
     @functools.wraps(original)
     def fit(trainer: Any, *arguments: Any, **options: Any) -> Any:
-        if not marks.begin(_refusal(lightning, trainer)):
+        sharded = type(trainer.strategy).__name__.startswith(("FSDP", "DeepSpeed", "ModelParallel"))
+        if not marks.begin(_refusal(lightning, trainer), sharded):
             return original(trainer, *arguments, **options)
         adapter = _Adapter(lightning, trainer, marks)
         try:
@@ -42,8 +53,8 @@ def install(lightning: Any, marks: Marks) -> None:
 
 
 def _refusal(lightning: Any, trainer: Any) -> str:
-    if not lightning.__version__.startswith(_VERSION + "."):
-        return f"expected Lightning {_VERSION}, found {lightning.__version__}"
+    if name := missing(trainer, _NEEDED) or missing(lightning.callbacks, _NEEDED_CALLBACKS):
+        return f"this release of Lightning has no {name}"
     kind, strategies, callbacks = type(trainer.strategy), lightning.strategies, lightning.callbacks
     if kind not in (strategies.DDPStrategy, strategies.SingleDeviceStrategy):
         return f"expected the strategy ddp or one device, found {kind.__name__}"
@@ -75,13 +86,14 @@ class _Adapter:
         self._as_marked: dict[int, Any] = {}
         self._unfinished: list[str] = []
         self._savers: list[Any] = []
+        self._after_mark: list[Any] = []
         self._saves: dict[str, tuple[int, Any]] = {}
         self._wrapped: list[tuple[Any, str]] = []
         self._wrap(loop, "advance", self._advance)
         self._wrap(trainer.fit_loop, "on_run_end", self._on_run_end)
         if self._saved:
             self._wrap(trainer._checkpoint_connector, "resume_start", self._resume_start)
-            # Each round logs under a new version, and the best checkpoint must stay known.
+            # A state of release 0.3.0 has no other record of the run's folder.
             for callback in trainer.checkpoint_callbacks:
                 if getattr(callback, "dirpath", "") is None:
                     callback.dirpath = self._saved["checkpoint"]["callbacks"].get(callback.state_key, {}).get("dirpath")
@@ -105,6 +117,8 @@ class _Adapter:
                     self._wrap(callback, "_save_last_checkpoint", self._end_save)
                 elif isinstance(callback, self._lightning.callbacks.WeightAveraging):
                     self._wrap(callback, "on_train_epoch_end", self._before_average)
+                elif isinstance(callback, self._lightning.callbacks.Timer):  # It broadcasts.
+                    self._wrap(callback, "on_train_batch_end", self._defer)
             # A checkpoint has a barrier, in which the update must be over. Only the module's hook comes later.
             if type(module).on_train_batch_end is self._lightning.LightningModule.on_train_batch_end:
                 for callback in trainer.checkpoint_callbacks[:1]:
@@ -114,6 +128,11 @@ class _Adapter:
         self._step = trainer.global_step
         original(fetcher)
         self._mark()
+        while self._after_mark:
+            self._after_mark.pop()()
+
+    def _defer(self, original: Any, *arguments: Any) -> None:
+        self._after_mark.append(functools.partial(original, *arguments))
 
     def _before_checkpoint(self, original: Any, *arguments: Any) -> None:
         self._mark()

@@ -6,6 +6,8 @@ import contextlib
 import functools
 import os
 import threading
+import time
+import traceback
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
@@ -18,14 +20,17 @@ from .._errors import StokerError
 from .._ranks import Progress, log, ranks_of_worker
 from .._replicas import CHECK_EVERY_STEPS
 from .._rpc import Interrupted, call
+from ..resume import _states, _training
+from ..resume._protection import Protection
 from ._generators import Generators
 from ._link import SupervisorLink
 from ._meeting import Membership, attempt_key
 from ._model import Model, copy_containers, loading_flags
-from ._store import Snapshots, deadline
+from ._store import Snapshots, checkpoint_name, deadline
 
 _UPDATE_SECONDS = 30
 _GRADIENT_SECONDS = 0.5
+_QUERY_SECONDS = 50e-6
 _UPDATES_WITHOUT_MARK = 8
 _STEP = "the step"
 
@@ -36,7 +41,7 @@ class Marks:
         self._first = self._serial = link.plan.snapshot[0]
         self._step = _hang.step = link.plan.snapshot[1]
         self._gate, self._turn = threading.Lock(), threading.Lock()
-        self.updating = self._halves = self._begun = self._finished = self._resumed = False
+        self.updating = self._halves = self._begun = self._finished = self._resumed = self._computes = False
         self._updates = 0
         self._settled = threading.Event()
         self._settled.set()
@@ -47,12 +52,16 @@ class Marks:
         self.generators = Generators(link, self._key)
         self._progress = Progress(*ranks_of_worker())
         self._resuming = contextlib.ExitStack()
+        self.round, self._fallback = link.plan.round, Protection.NO_RESCUE
+        self._run: dict[str, Any] = {}
+        _training.rescue = self
         register_optimizer_step_pre_hook(self._before_step)
         backward = torch.autograd.backward
 
         @functools.wraps(backward)
         def before_backward(*arguments: Any, **options: Any) -> Any:
             self._resuming.close()
+            self._computes = True
             self._refuse_graph()
             if not link.refusal:
                 self._settled.clear()
@@ -75,7 +84,23 @@ class Marks:
 
         setattr(owner, name, torch.compiler.disable(timed))
 
-    def refuse(self, reason: str) -> None:
+    def protection(self) -> Protection:
+        return self._fallback if self._link.refusal else Protection.SURVIVORS
+
+    def rescued_run(self) -> dict[str, Any] | None:
+        """Returns the identity of the run if the training that begins now continues from the survivors' state."""
+        return dict(self._loaded.get("run", {})) if self._loaded and not self._link.refusal else None
+
+    def reject_if_unloadable(self, error: Exception) -> None:
+        if self._serial == self._first > 0 and not self._computes and _training.is_load_error(error):
+            traceback.print_exc()
+            log(f"the state of step {self._step} did not load; the next attempt takes an older one")
+            _states.rejection(checkpoint_name(self._step)).touch()
+            _training.requeue()
+
+    def refuse(self, reason: str, fallback: Protection = Protection.NO_RESCUE) -> None:
+        self._fallback = fallback
+        (fallback if _training.current or fallback is not Protection.NO_RESCUE else Protection.NONE).report()
         self._link.refuse(reason)
         self._state = None
         self._release()
@@ -84,12 +109,13 @@ class Marks:
         if torch.cuda.is_initialized() and torch.cuda.is_current_stream_capturing():
             self.refuse("the steps of a CUDA graph run without hooks")
 
-    def begin(self, refusal: str) -> bool:
+    def begin(self, refusal: str, sharded: bool) -> bool:
         """An adapter calls this when a training starts. Returns whether it is to mark that training."""
         if refusal and self._first and not self._begun:
             raise StokerError(f"step {self._step} cannot be resumed: {refusal}")
         if refusal or self._begun:
-            self.refuse(refusal or "it is the script's second one")
+            fallback = Protection.SHARDED if sharded else Protection.OTHER_LOOP
+            self.refuse(refusal or "it is the script's second one", fallback if refusal else Protection.NO_RESCUE)
         self._begun = True
         return not self._link.refusal
 
@@ -157,7 +183,10 @@ class Marks:
         if not self.updating:
             if torch.cuda.is_initialized():
                 # Kernels run behind Python: the gradients' all-reduce may still wait for a dead rank.
-                torch.cuda.current_stream().synchronize()
+                # A thread inside `synchronize` could block the CUDA calls of the one that writes the state.
+                reached = torch.cuda.current_stream().record_event()
+                while not reached.query():
+                    time.sleep(_QUERY_SECONDS)
             with self._turn:  # A lock is not fair, and the writing thread must get it after this step.
                 self._gate.acquire()
             self.updating = True
@@ -192,6 +221,7 @@ class Marks:
             return self.refuse(refusal)
         self._serial, self._step, self._state, self._updates = self._serial + 1, step, state, 0
         self.generators.record(self._serial)
+        self._run = _training.current.identity() if _training.current else {}
         _hang.step = step
         if seconds := self.model.mark(tensors or []):
             self._progress.add(seconds)
@@ -202,6 +232,7 @@ class Marks:
             if self._halves and self._link.rank == 0:
                 log("a step has several updates; a fault between them restarts the job from its checkpoint")
             self._link.report(trained=True, marked=True)
+            Protection.SURVIVORS.report()
         if first or self._serial % CHECK_EVERY_STEPS == 0:
             self._compare(self.model)
         if self._progress.due() or step == total:
@@ -281,6 +312,7 @@ class Marks:
             compiled = torch.compiler.save_cache_artifacts()[0]
         with model.copy_stream():
             if not (name := model.changed()):
-                torch.save({"state": state(), "compiled": compiled, "rank": self._link.rank} | model.flags(), path)
+                fields = {"state": state(), "compiled": compiled, "rank": self._link.rank, "run": self._run}
+                torch.save(fields | model.flags(), path)
             if name := name or model.changed():
                 raise StokerError(f"{name} was changed outside an optimizer's step")

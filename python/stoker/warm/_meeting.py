@@ -8,6 +8,8 @@ from __future__ import annotations
 import hashlib
 import json
 import os
+import random
+import socket
 import threading
 import time
 import uuid
@@ -44,6 +46,15 @@ def trainers(gang: worker.Gang) -> list[int]:
     return [by_rank[rank] for rank in sorted(by_rank)]
 
 
+def has_ended(address: str, port: int) -> bool:
+    """Only a refused connection is certain; a slow node may answer later."""
+    try:
+        socket.create_connection((address, port), timeout=0.1).close()
+    except OSError as failed:
+        return isinstance(failed, ConnectionRefusedError)
+    return False
+
+
 class Membership:
     """Parses the gang file only when it has changed, because supervisors poll it."""
 
@@ -68,6 +79,7 @@ class Coordinator:
         self._now = Membership()
         self._waiting: dict[int, Entry] = {}
         self._plans: dict[int, Plan] = {}
+        self._running: list[Entry] = []
         self._ended: dict[str, int] = {}  # By round: the process that reported its end first.
         self._waits_since = self._decided_at = 0.0
         self._checksums: dict[str, tuple[int, dict[str, int]]] = {}
@@ -144,24 +156,36 @@ class Coordinator:
             view=digest(self._now.trainers),
             ended=self._ended,
         )
-        self._failure = self._failure or last.failure()
+        self._failure = self._failure or last.failure() or self._lost_rank()
         state = last.state(failed=bool(self._failure))
         if state is GangState.FINISHED:
             return dict.fromkeys(self._waiting, Plan(Action.FINISH))
         if state is GangState.FINISHING:
-            return {}
+            return dict.fromkeys(self._waiting, Plan(Action.FINISH)) if self._failure else {}
+        save = {last.newest.process: Plan(Action.SAVE, everyone=[entry.store for entry in last.entries])}
         if state is GangState.REPLACING:
             assert last.culprit
+            if last.unsaved():  # Its exit ends the attempt if no retry or no other worker is left.
+                return save
+            if not self._now.gang.peers:
+                self._failure = "the script failed in another rank, which cannot be replaced"
             return {last.culprit.process: Plan(Action.EXIT, "its script failed" + (" again" if last.faults else ""))}
         if state is GangState.READY:
             return self._run(last.entries, last.newest, last.faults + last.had_fault())
         self._waits_since = self._waits_since or time.monotonic()
         if state is GangState.UNSAVED and self._save_is_due(last):
-            return {last.newest.process: Plan(Action.SAVE, everyone=[entry.store for entry in last.entries])}
+            return save
         if state is GangState.ENDING:
             ending = [entry for entry in last.entries if self._failure or entry.stopping]
             return {entry.process: Plan(Action.FAIL, self._failure) for entry in ending}
         return {}
+
+    def _lost_rank(self) -> str:
+        """Under `scope: gang` nobody replaces a supervisor that has ended, and `srun` lets the others run on."""
+        absent = [entry for entry in self._running if entry.process not in self._waiting]
+        if absent and not self._now.gang.peers and has_ended(*random.SystemRandom().choice(absent).store[2:4]):
+            return "another rank has ended, and cannot be replaced"
+        return ""
 
     def _save_is_due(self, last: LastRound) -> bool:
         if last.complete and (last.stopping or self._failure):
@@ -184,7 +208,9 @@ class Coordinator:
             asked = [*stores.get(rank, ()), source.store]
             plan = Plan(Action.RUN, "", name, faults, master, source.snapshot, source.store, asked, backup)
             plans[entry.process] = plan
-        plans[running[0].process].everyone = [entry.store for entry in running]
+        self._running = running
+        for entry in (*running[:2], running[-1]):
+            plans[entry.process].everyone = [one.store for one in running]
         self._waiting.clear()
         self._waits_since = 0
         return plans

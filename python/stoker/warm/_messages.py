@@ -63,7 +63,7 @@ class Plan:
     source: list[Any] = field(default_factory=list)
     stores: list[list[Any]] = field(default_factory=list)  # Those to ask for generators.
     backup: list[Any] = field(default_factory=list)  # The store on another node that gets this rank's generators.
-    everyone: list[list[Any]] = field(default_factory=list)  # All stores, for the rank that saves checkpoints.
+    everyone: list[list[Any]] = field(default_factory=list)  # All stores, for the few ranks that may save.
 
     def __post_init__(self) -> None:
         self.action = Action(self.action)

@@ -94,6 +94,8 @@ class Model:
         self._trained = [one for one in self._parameters if one.requires_grad and type(one.data) is torch.Tensor]
         self._sample: Any = None
         self._gpu = next((parameter.device for parameter in self._parameters if parameter.is_cuda), None)
+        # Streams come from a small pool in turn, so one that is taken later may be that of NCCL.
+        self._stream = torch.cuda.Stream(self._gpu) if self._gpu else None
         self._marked_at: Any = None
         self._computed_at: Any = None
         self._waits: list[tuple[Any, Any]] = []
@@ -196,9 +198,8 @@ class Model:
 
     def copy_stream(self) -> Any:
         """The training's stream may wait for a dead rank for ever."""
-        if not self._gpu:
+        if self._stream is None:
             return contextlib.nullcontext()
         torch.cuda.set_device(self._gpu)
-        stream = torch.cuda.Stream(self._gpu)
-        stream.wait_event(self._marked_at)
-        return torch.cuda.stream(stream)
+        self._stream.wait_event(self._marked_at)
+        return torch.cuda.stream(self._stream)

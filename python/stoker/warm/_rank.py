@@ -19,21 +19,18 @@ import traceback
 from functools import partial
 from typing import TYPE_CHECKING, Any, NoReturn
 
-from .. import _hang, warm
+from .. import _hang, resume, warm
+from .._imports import AfterImport
 from .._ranks import log
 from ._child import CONTINUE, SAVE
 from ._link import SupervisorLink
-from ._script import AfterImport, Script
+from ._script import Script
 
 if TYPE_CHECKING:
     from ._marks import Marks
 
 _PR_SET_PDEATHSIG = 1
-_ADAPTERS = {
-    "transformers.trainer": "_transformers",
-    "lightning.pytorch": "_lightning",
-    "pytorch_lightning": "_lightning",
-}
+_WATCHDOG_MILLIS = 600_000
 
 
 class Rank:
@@ -48,6 +45,8 @@ class Rank:
         # Modes 1 and 2 abort a collective, whose garbage then reaches the optimizer. Mode 3 only ends the process,
         # perhaps before its state is written, but without retries.hangTimeout nothing else would end a hang.
         os.environ["TORCH_NCCL_ASYNC_ERROR_HANDLING"] = "0" if os.environ.get("STOKER_RANK_STATE_DIR") else "3"
+        # After an error, the watchdog waits four times this long before it ends the process.
+        os.environ.setdefault("TORCH_NCCL_WAIT_TIMEOUT_DUMP_MILSEC", str(_WATCHDOG_MILLIS // 4))
         warm._running_rank = self
         threading.Thread(target=self._obey, daemon=True).start()
         _hang.publish(self._index, partial(_hang.process_groups, plan.round[:8]))
@@ -55,7 +54,9 @@ class Rank:
             log(f"rank {self._link.rank} continues after step {plan.snapshot[1]}")
         pid = os.getpid()
         try:
-            AfterImport({"torch": self._start} | {name: partial(self._adapt, one) for name, one in _ADAPTERS.items()})
+            resume._install()
+            adapters = {name: partial(self._adapt, one) for name, one in resume._ADAPTERS.items()}
+            AfterImport({"torch": self._start} | adapters)
             self._script.run()
         except SystemExit as end:
             # Hydra turns every error into an exit, also that of a collective whose peer has died.
@@ -63,9 +64,11 @@ class Rank:
                 self._fail(end.code if isinstance(end.code, int) else 1)
             if end.code or os.getpid() != pid:
                 raise
-        except Exception:
+        except Exception as error:
             if os.getpid() != pid:
                 raise
+            if self._marks:
+                self._marks.reject_if_unloadable(error)
             self._fail()
         if self._marks:
             self._marks.finish()

@@ -75,10 +75,13 @@ class LastRound:
             # A process that was killed gets one more start in its worker.
             must_leave = self.culprit and (self.culprit.outcome is Outcome.FAILED or self.faults)
             return GangState.REPLACING if must_leave else GangState.READY
-        if self.newest.snapshot[0] > max(entry.saved for entry in self.entries) and not self._refusal:
+        if self.unsaved():
             return GangState.UNSAVED
         stopped = self.stopping and (self.complete or self.newest.saved)
         return GangState.ENDING if failed or stopped else GangState.WAITING
+
+    def unsaved(self) -> bool:
+        return self.newest.snapshot[0] > max(entry.saved for entry in self.entries) and not self._refusal
 
     def failure(self) -> str:
         """Returns why the attempt cannot go on, if that is certain."""

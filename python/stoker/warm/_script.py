@@ -5,16 +5,14 @@ from __future__ import annotations
 import ast
 import contextlib
 import gc
-import importlib.abc
 import importlib.machinery
-import importlib.util
 import os
 import re
 import runpy
 import sys
 import threading
 import warnings
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator
 from pathlib import Path
 from types import ModuleType
 from typing import Any, NoReturn
@@ -30,6 +28,8 @@ _OF_RANK = re.compile(r".*RANK|.*WORLD_SIZE|MASTER_.*|STOKER_.*")
 _KNOWN = re.compile(
     r"(torch|transformers|accelerate|torchmetrics|(pytorch_)?lightning\w*|fsspec|subprocess|stoker)(\..*)?"
 )
+_LAUNCHERS = {"torchrun", "torch.distributed.run", "torch.distributed.launch", "deepspeed", "llamafactory-cli"}
+_LAUNCHERS |= {"accelerate", "accelerate.commands.launch", "accelerate.commands.accelerate_cli"}
 _KEPT_RANKS = {"lightning_utilities.core.rank_zero": "RANK", "torchmetrics.utilities.prints": "LOCAL_RANK"}
 
 
@@ -38,6 +38,8 @@ class Script:
         self._command = [sys.executable, *getattr(sys, "orig_argv", ["", "-m", "stoker.warm", *words])[1:]]
         self._module = words[1] if words[:1] == ["-m"] and words[1:] else None
         self._words = words[1:] if self._module else words
+        if (name := self._module or Path(next(iter(words), "")).name) in _LAUNCHERS:
+            raise StokerError(f"{name} starts ranks itself; run it without stoker.warm, with `checkpoint.framework: auto`")
         if self._module:
             files = _files(self._module) + _files(self._module + ".__main__")
         else:
@@ -186,34 +188,12 @@ def fork() -> int:
 
 
 def _started_cuda() -> bool:
+    for descriptor in os.listdir("/proc/self/fd"):  # Other libraries start the driver too, which opens this device.
+        with contextlib.suppress(OSError):
+            if os.readlink(f"/proc/self/fd/{descriptor}") in ("/dev/nvidia-uvm", "/dev/kfd"):
+                return True
     if not (cuda := sys.modules.get("torch.cuda")):
         return False
     if not (pid := fork()):
         os._exit(int(cuda._is_in_bad_fork()))
     return os.waitpid(pid, 0)[1] != 0
-
-
-class AfterImport(importlib.abc.MetaPathFinder):
-    """Calls a function with a module once that is imported. An earlier import would miss the script's variables."""
-
-    def __init__(self, functions: Mapping[str, Callable[[Any], None]]) -> None:
-        self._functions = {name: one for name, one in functions.items() if name not in sys.modules}
-        loaded = [name for name in functions if name in sys.modules]
-        sys.meta_path.insert(0, self)
-        for name in loaded:
-            functions[name](sys.modules[name])
-
-    def find_spec(self, name: str, path: Any, target: Any = None) -> Any:
-        if not (function := self._functions.pop(name, None)):
-            return None
-        spec: Any = importlib.util.find_spec(name)
-        self._functions[name] = function  # Libraries also look for modules that they do not import.
-        if spec and spec.loader:
-            execute = spec.loader.exec_module
-
-            def execute_and_call(module: ModuleType) -> None:
-                execute(module)
-                function(module)
-
-            spec.loader.exec_module = execute_and_call
-        return spec

@@ -24,12 +24,17 @@ from .. import worker
 from .._errors import StokerError
 from .._ranks import log, worker_folder
 from .._rpc import POLL_SECONDS, Interrupted, Server, call, receive, request
+from ..resume._states import newest_step, rejection
 
 RECORD_HEADER = struct.Struct("!QI")
 _KEPT_RECORDS = 4
 _KEPT_CHECKPOINTS = 2
 _FORMAT = 1
 _STATE, _RECORDS, _INDEX = "state.pt", "generators.zip", "warm.json"
+
+
+def checkpoint_name(step: int) -> str:
+    return f"warm-step-{step}"
 
 
 class Snapshots:
@@ -164,9 +169,9 @@ class Store:
     def save(self, snapshot: list[int], records: dict[str, str]) -> None:
         """Reports a snapshot as a checkpoint."""
         serial, step, _ = snapshot
-        folder = worker.checkpoint_dir() / f"warm-step-{step}"
-        new = folder.with_suffix(f".{self.peer[0]}.new")
-        index = {"format": _FORMAT, "serial": serial, "step": step, "ranks": self._size}
+        folder = worker.checkpoint_dir() / checkpoint_name(step)
+        new = folder.with_suffix(f".{self.peer[0]}-{os.getpid()}.new")
+        index = {"format": _FORMAT, "serial": serial, "step": step, "ranks": self._size, "job": _job()}
         try:
             new.mkdir(parents=True, exist_ok=True)
             folder.mkdir(exist_ok=True)
@@ -195,6 +200,10 @@ class Store:
         if not (folder / _INDEX).is_file():
             return False
         index = json.loads((folder / _INDEX).read_bytes())
+        if rejection(checkpoint_name(index["step"])).exists():
+            return self._restore_older()
+        if newest_step() > index["step"] and worker.gang().world_size == 1:
+            return True
         if (index["format"], index["ranks"]) != (_FORMAT, self._size):
             raise StokerError(
                 f"{folder}: expected format {_FORMAT} and {self._size} ranks, found {index['format']} and"
@@ -204,6 +213,17 @@ class Store:
         state = (folder / _STATE).absolute()
         self.snapshots.add([index["serial"], index["step"]], lambda path: path.symlink_to(state), lambda: None)
         return True
+
+    def _restore_older(self) -> bool:
+        """Takes no snapshot if the framework's own state is newer."""
+        indexes = [json.loads(file.read_bytes()) for file in worker.checkpoint_dir().glob(f"warm-step-*/{_INDEX}")]
+        steps = [one["step"] for one in indexes if one.get("job") == _job()]
+        step = max((one for one in steps if not rejection(checkpoint_name(one)).exists()), default=0)
+        return step <= newest_step() or self.restore(worker.checkpoint_dir() / checkpoint_name(step))
+
+
+def _job() -> str:
+    return os.environ.get("STOKER_JOB_ID", "")
 
 
 def deadline(seconds: float) -> Callable[[], None]:

@@ -22,7 +22,7 @@ from .._rendezvous import peers
 from .._rpc import POLL_SECONDS, Interrupted, Server, call
 from ._child import CONTINUE, EXIT, REFUSE, SAVE, Child
 from ._link import SupervisorLink
-from ._meeting import Coordinator, Membership, attempt_key, digest
+from ._meeting import Coordinator, Membership, attempt_key, digest, has_ended
 from ._messages import Action, Entry, Outcome, Plan
 from ._rank import Rank
 from ._rounds import SupervisorState, supervisor_state
@@ -32,6 +32,7 @@ from ._store import Store, deadline
 _DEFAULT_SAVE_SECONDS = 600
 _STALL_SECONDS = 40
 _NOTICE_SECONDS = 0.1
+_LINGER_SECONDS = 1
 
 
 class Supervisor:
@@ -56,6 +57,7 @@ class Supervisor:
             os.environ["STOKER_RESUME_FROM"] = ""
             self._entry.saved = self._store.snapshots.newest()[0]
         self._child: Child | None = None
+        self._everyone: list[list[Any]] = []
         self._saving: threading.Thread | None = None
         self._saved_at, self._noticed_at = time.monotonic(), 0.0
         self._signals: list[int] = []
@@ -99,6 +101,7 @@ class Supervisor:
                 answered_at = time.monotonic()
             except Interrupted as reason:
                 plan = Plan(Action.WAIT, str(reason))
+                self._end_without_coordinator()
             state = supervisor_state(entry, plan, coordinator_silent=time.monotonic() - answered_at > 1)
             if state is SupervisorState.STARTING:
                 return plan
@@ -115,6 +118,24 @@ class Supervisor:
                 log(f"waits for {plan.reason}")
                 log_at = math.inf  # More lines would count as signs of life for retries.hangTimeout.
             time.sleep(POLL_SECONDS / 2)
+
+    def _end_without_coordinator(self) -> None:
+        """Under `scope: gang` no other worker takes its place."""
+        if self._entry.round and not self._now.gang.peers and has_ended(self._now.host.address, self._now.host.port):
+            if self._entry.outcome is Outcome.DONE:
+                self._exit(0)
+            self._save_last()
+            if self._entry.stopping:
+                self._exit(worker.REQUEUE)
+            self._fail("the first rank has ended, and cannot be replaced; the job restarts from its checkpoint")
+
+    def _save_last(self) -> None:
+        """Saves without a plan, because the attempt ends. The other ranks stay a moment, for their generators."""
+        snapshot = self._store.snapshots.newest()
+        if snapshot[0] > self._entry.saved and not self._entry.refusal:
+            if self._everyone:
+                self._store.save(snapshot, self._store.records(self._everyone, snapshot[0]))
+            time.sleep(_LINGER_SECONDS)
 
     def _exit_if_finished(self) -> None:
         if self._entry.outcome is Outcome.DONE and (self._entry.refusal or self._now.gang.finishing):
@@ -140,7 +161,7 @@ class Supervisor:
         """Returns whether this rank got the snapshot that the round begins with."""
         entry = self._entry
         first, entry.round, entry.round_view = not entry.round, plan.round, digest(self._trainers)
-        entry.began, entry.faults = plan.snapshot[0], plan.faults
+        entry.began, entry.faults, self._everyone = plan.snapshot[0], plan.faults, plan.everyone
         entry.needs_state = bool(entry.began or worker.resume_from())
         self._store.forget_after(entry.began)
         try:
@@ -188,7 +209,7 @@ class Supervisor:
             return False  # The script may save by itself.
         self._entry.stopping = worker.should_stop()
         busy = self._asked or self._entry.stopping or self._saving and self._saving.is_alive()
-        if plan.everyone and "trained" in child.reports and not busy:
+        if self._rank == 0 and "trained" in child.reports and not busy:
             interval = worker.checkpoint_interval() or _DEFAULT_SAVE_SECONDS
             if worker.should_save() or time.monotonic() - self._saved_at > interval:
                 self._asked = True
@@ -267,6 +288,8 @@ class Supervisor:
             elif refused and worker.should_stop():
                 self._exit(worker.REQUEUE)
             return
+        if number == signal.SIGTERM and not refused:
+            self._save_before_term(child)
         if child:
             child.signal(number)
             child.signal(signal.SIGCONT)
@@ -275,6 +298,16 @@ class Supervisor:
                 time.sleep(POLL_SECONDS)
                 child.poll()
         self._exit(128 + number)
+
+    def _save_before_term(self, child: Child | None) -> None:
+        """`TERM` is also how a rank learns that another has failed the attempt."""
+        if child and "trained" in child.reports:
+            if not self._asked:
+                child.tell(SAVE)
+            while child.code is None and "paused" not in child.reports:
+                child.poll(POLL_SECONDS)
+            self._keep_records(child)
+        self._save_last()
 
     def _unchanged(self, also: Callable[[], None]) -> Callable[[], None]:
         def check() -> None:

@@ -4,14 +4,25 @@ from __future__ import annotations
 
 import copy
 import functools
-import sys
 from typing import Any
 
+from torch.utils.data import IterableDataset
+
+from .._errors import StokerError
+from .._ranks import log
 from .._replicas import load_optimizer
+from ..resume._carried import Carried
+from ._hooks import missing
 from ._marks import Marks
 from ._model import copy_containers, numbers
 
-_VERSION = "5.17"
+_NEEDED = dict.fromkeys(("_init_training_state", "_finalize_training", "_load_rng_state"), "")
+_NEEDED |= dict.fromkeys(("_get_grad_norm", "_get_learning_rate", "_inner_training_loop"), "")
+_NEEDED["_maybe_log_save_evaluate"] = "tr_loss grad_norm model trial epoch start_time learning_rate"
+_NEEDED["_run_epoch"] = (
+    "model epoch train_dataloader steps_in_epoch trial ignore_keys_for_eval start_time resume_from_checkpoint"
+    " epochs_trained steps_trained_in_current_epoch"
+)
 _TOTALS = ("_total_loss_scalar", "_globalstep_last_logged", "current_flos")
 _OF_PROCESS = ("is_local_process_zero", "is_world_process_zero")
 
@@ -21,7 +32,7 @@ def install(module: Any, marks: Marks) -> None:
 
     @functools.wraps(original)
     def train(trainer: Any, resume_from_checkpoint: Any = None, *arguments: Any, **options: Any) -> Any:
-        if not marks.begin(_refusal(module.Trainer, trainer)):
+        if not marks.begin(_refusal(module.Trainer, trainer), trainer.is_deepspeed_enabled or trainer.is_fsdp_enabled):
             return original(trainer, resume_from_checkpoint, *arguments, **options)
         adapter = _Adapter(trainer, marks)
         try:
@@ -34,8 +45,8 @@ def install(module: Any, marks: Marks) -> None:
 
 
 def _refusal(base: Any, trainer: Any) -> str:
-    if not (version := sys.modules["transformers"].__version__).startswith(_VERSION + "."):
-        return f"expected Transformers {_VERSION}, found {version}"
+    if name := missing(base, _NEEDED):
+        return f"the Trainer of this release of Transformers has no {name}"
     if trainer.is_deepspeed_enabled or trainer.is_fsdp_enabled:
         return "with DeepSpeed or FSDP no rank has the whole state"
     if trainer.args.auto_find_batch_size:
@@ -57,8 +68,14 @@ class _Adapter:
         for name in ("grad_norm", "learning_rate"):
             self._wrap(trainer, f"_get_{name}", functools.partial(self._note, name))
         self._reads = True
+        self._carried = Carried(trainer)
+        # Skipping costs nothing where data has an index.
+        self._restarts_stream = trainer.args.ignore_data_skip and isinstance(trainer.train_dataset, IterableDataset)
+        if self._restarts_stream and trainer.args.process_index == 0:
+            log("a fault would start the stream at its beginning, because ignore_data_skip is set")
         if self.saved:
-            trainer.args.eval_on_start = trainer.args.ignore_data_skip = False
+            trainer.args.eval_on_start = False
+            trainer.args.ignore_data_skip = self._restarts_stream
             self._wrap(trainer, "_init_training_state", self._init_state)
             self._wrap(trainer, "_load_rng_state", lambda *_: None if self._reads else marks.generators.restore())
 
@@ -100,13 +117,15 @@ class _Adapter:
             "logged": dict(self._logged),
             "numbers": numbers([trainer, *self._callbacks()]),
             "loss": trainer._tr_loss.clone(),
+            "counters": self._carried.numbers(),
         }
 
         def whole() -> dict[str, Any]:
             weights, (optimizer,) = tensors()
+            others = self._carried.modules()
             fields = {name: value for name, value in vars(state).items() if name not in _OF_PROCESS}
             fields["log_history"] = state.log_history[:logged]
-            return small | {"model": weights, "optimizer": optimizer, "trainer": fields}
+            return small | {"model": weights, "optimizer": optimizer, "trainer": fields, "others": others}
 
         def metrics() -> dict[str, float]:
             return {"loss": float(trainer._tr_loss) / max(1, state.global_step - trainer._globalstep_last_logged)}
@@ -118,7 +137,7 @@ class _Adapter:
         original(*arguments, **options)
         vars(self._trainer.state).update(self.saved["trainer"])
         epoch, steps = self.saved["position"]
-        return epoch, steps * self._trainer.args.gradient_accumulation_steps
+        return epoch, 0 if self._restarts_stream else steps * self._trainer.args.gradient_accumulation_steps
 
     def _run_epoch(self, original: Any, **options: Any) -> None:
         trainer, self._epoch = self._trainer, options["epoch"]
@@ -141,6 +160,9 @@ class _Adapter:
             trainer._maybe_log_save_evaluate(trainer._tr_loss, norm, *rest, learning_rate=rate)
             self._marks.generators.resume_loader(ended=True)
             return
+        if self._restarts_stream:
+            original(**options)
+            return
         if hasattr(options["train_dataloader"], "set_epoch"):
             options["train_dataloader"].set_epoch(self._epoch)  # The loader that skips does not pass it to the sampler.
         dispatched = type(options["train_dataloader"]).__name__ == "DataLoaderDispatcher"
@@ -150,7 +172,10 @@ class _Adapter:
 
     def _restore(self) -> None:
         trainer, saved, self.saved = self._trainer, self.saved, None
-        trainer.model.load_state_dict(saved["model"])
+        # A quantized layer saves entries that it does not load.
+        if absent := trainer.model.load_state_dict(saved["model"], strict=False).missing_keys:
+            raise StokerError(f"the state lacks {absent[0]}")
+        self._carried.load(saved.get("counters", {}), saved.get("others", {}))
         self._marks.restore_flags(trainer.model)
         load_optimizer(trainer.optimizer, saved["optimizer"])
         for index, part in enumerate(self._stateful()):

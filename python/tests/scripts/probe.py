@@ -33,6 +33,9 @@ def reach(point):
         note("fault", point=point)
         if fault in ("error", "always"):
             raise RuntimeError("a planted error")
+        if fault == "notice":
+            with open(os.environ["STOKER_NOTICE_FILE"], "w") as notice:
+                return json.dump({"action": "checkpoint-and-exit"}, notice)
         if fault == "hang":
             time.sleep(3600)
         os.kill(os.getppid() if fault == "worker" else os.getpid(), signal.SIGKILL)

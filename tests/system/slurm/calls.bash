@@ -37,6 +37,9 @@ as() {
 # The same, and waits until the job runs.
 first() { as "$@" && await is_in RUNNING; }
 
+# Cancels jobs as their owners: end [FILTER...]
+end() { squeue -h -o '%u %F' "$@" | sort -u | while read -r owner id; do USER=$owner scancel "$id"; done; }
+
 has_running() { (($(squeue -h -t R,CG | wc -l) == $1)) && [[ -z $(squeue -h -t CG) ]]; }
 
 # Prints all jobs once so many run, and the scheduler had time to start another: states COUNT [FORMAT]

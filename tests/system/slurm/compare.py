@@ -83,7 +83,7 @@ def draw(seed: int) -> str:
 def run(command: str, variables: clusters.Variables, work: Path) -> tuple[list[str], str]:
     """Returns the answer without job numbers, and the errors. Whatever the call has left is cancelled."""
     folder = tempfile.mkdtemp(dir=work)
-    clean_up = "J=$(squeue -h -o %F | sort -u | paste -sd,); [[ -z $J ]] || { scancel ${J//,/ }; await is_gone; }"
+    clean_up = "J=$(squeue -h -o %F | sort -u | paste -sd,); [[ -z $J ]] || { end; await is_gone; }"
     script = f'. "$CALLS"\ntimeout 90 bash -c \'. "$CALLS"; eval "$0"\' "$0"\ncode=$?\n{clean_up}\nexit $code'
     done = subprocess.run(
         ["bash", "-c", script, command],

@@ -74,6 +74,9 @@ class JobScreen extends Part {
           ${this.summary(job)}
           ${replacementsPanel(status.attempts)}
           ${ran ? html`<job-use .job=${job}></job-use>` : ''}
+          ${status.protection ? html`<section class="panel"><header><h2>Protection: ${status.protection.level}</h2></header><div class="body">
+            <p>${status.protection.reason}</p>
+            <p class="muted">Unsaved: ${status.protection.unsavedSteps === null ? '' : `${plural(status.protection.unsavedSteps, 'step')}, `}${duration(status.protection.unsavedSeconds)}</p></div></section>` : ''}
           ${status.progress ? html`<section class="panel"><header><h2>Progress</h2></header><div class="body">
             <job-curves .jobId=${job.metadata.id} .progress=${status.progress}></job-curves></div></section>` : ''}
           ${status.attempts?.length ? html`<section class="panel"><header><h2>Attempts</h2><span class="grow"></span><span>${status.requeues ? plural(status.requeues, 'requeue') : ''}</span></header>

@@ -141,6 +141,7 @@ public enum ClusterFeature {
     // Release 0.4.0, which is still open
     EXPIRED_LEASES(16),
     FAILING_NODE_DRAINS(16),
+    FRAMEWORK_CHECKPOINTS(16),
     QUEUE_TIERS(16),
     REFUSED_STARTS(16),
     USER_INFO(16),

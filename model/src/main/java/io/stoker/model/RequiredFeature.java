@@ -2,6 +2,7 @@ package io.stoker.model;
 
 import io.stoker.model.cost.WaitFor;
 import io.stoker.model.feature.BindMount;
+import io.stoker.model.feature.FrameworkCheckpoints;
 import io.stoker.model.feature.JobQueues;
 import io.stoker.model.feature.Matrix;
 import io.stoker.model.feature.NvlinkGang;
@@ -201,6 +202,9 @@ public final class RequiredFeature {
 
     static ClusterFeature of(JobSpec job) {
         // Only constants of model.feature, which are inlined: it depends on this package.
+        if (job.environment().containsKey(FrameworkCheckpoints.VARIABLE)) {
+            return ClusterFeature.FRAMEWORK_CHECKPOINTS;
+        }
         if (job.labels().containsKey(Adapters.LABEL)) {
             return ClusterFeature.ADAPTERS;
         }

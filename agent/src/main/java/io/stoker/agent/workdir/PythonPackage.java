@@ -1,5 +1,6 @@
 package io.stoker.agent.workdir;
 
+import io.stoker.model.feature.FrameworkCheckpoints;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -7,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +25,9 @@ public final class PythonPackage {
                     _discovery _errors _exchange _git _gradients _hang _job _login _membership _platform
                     _objects _process _ranks _regrouping _rendezvous _replicas _rotation _rpc _shards _state
                     _inference _inference_calls _inference_files _map _structure _transport torch worker
-                    warm/_child warm/_generators warm/_lightning warm/_link warm/_marks warm/_meeting
+                    _imports _random_states resume/__init__ resume/_carried resume/_lightning resume/_lightning_run
+                    resume/_loaders resume/_protection resume/_states resume/_training resume/_transformers
+                    warm/_hooks warm/_child warm/_generators warm/_lightning warm/_link warm/_marks warm/_meeting
                     warm/_messages warm/_model warm/_rank warm/_rounds warm/_script warm/_store
                     warm/_supervisor warm/_transformers warm/__main__ warm/__init__ __init__
                     """
@@ -64,7 +69,16 @@ public final class PythonPackage {
         }
         String folder = tools.resolve(FOLDER).toString();
         String own = variables.getOrDefault(VARIABLE, "");
-        if (!List.of(own.split(":")).contains(folder)) {
+        if (FrameworkCheckpoints.areOn(variables) && !(own + ":").startsWith(folder + ":")) {
+            // Python runs only the first `sitecustomize`, and this one runs the job's own too.
+            variables.put(
+                    VARIABLE,
+                    Stream.concat(
+                                    Stream.of(folder),
+                                    Stream.of(own.split(":"))
+                                            .filter(one -> !own.isEmpty() && !one.equals(folder)))
+                            .collect(Collectors.joining(":")));
+        } else if (!List.of(own.split(":")).contains(folder)) {
             variables.put(VARIABLE, own.isEmpty() ? folder : own + ":" + folder);
         }
     }

@@ -28,6 +28,7 @@ while IFS= read -r _line; do
 done <"$_state/environment"
 export PATH="$_tools:$PATH"
 [ -z "$_libraries" ] || export LD_LIBRARY_PATH="${LD_LIBRARY_PATH:+$LD_LIBRARY_PATH:}$_libraries"
+[ -z "$_python" ] || [ "$STOKER_CHECKPOINT_FRAMEWORK" != auto ] || export PYTHONPATH="$_python${PYTHONPATH:+:$PYTHONPATH}"
 [ -z "$_python" ] || case :$PYTHONPATH: in *":$_python:"*) ;; *) export PYTHONPATH="${PYTHONPATH:+$PYTHONPATH:}$_python" ;; esac
 [ ! -f "$_state/exported" ] || . "$_state/exported"
 [ -d "$TMPDIR" ] || export TMPDIR="$STOKER_TMPDIR"

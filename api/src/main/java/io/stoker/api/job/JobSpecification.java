@@ -403,7 +403,19 @@ public record JobSpecification(
             boolean onNotice,
             double everySeconds,
             double restartSeconds,
-            @Nullable String path) {}
+            @Nullable String path,
+            @Omitted @Nullable String framework) {
+
+        /// The constructor of release 0.3.0.
+        public Checkpointing(
+                boolean resumes,
+                boolean onNotice,
+                double everySeconds,
+                double restartSeconds,
+                @Nullable String path) {
+            this(resumes, onNotice, everySeconds, restartSeconds, path, null);
+        }
+    }
 
     public record Preemption(boolean preemptible, double minRunSeconds) {}
 }

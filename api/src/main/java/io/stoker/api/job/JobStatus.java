@@ -78,7 +78,91 @@ public record JobStatus(
         @Doc("the last report of the worker with the lowest rank") @Omitted(with = "workers")
                 @Nullable Progress progress,
         @Doc("when its last hold or dependency ended, before its first start") @Omitted @Timestamp
-                @Nullable String releasedAt) {
+                @Nullable String releasedAt,
+        @Doc("of a running training; only for a single job") @Omitted
+                @Nullable Protection protection) {
+
+    /// The constructor of release 0.3.0.
+    public JobStatus(
+            String state,
+            String display,
+            List<String> flags,
+            @Nullable EstimatedStart estimate,
+            @Nullable Reason reason,
+            @Nullable String heldBy,
+            @Nullable String decision,
+            @Nullable DeadlineStatus deadline,
+            String request,
+            int size,
+            int attempt,
+            int retries,
+            int requeues,
+            @Nullable String submittedAt,
+            @Nullable String queuedAt,
+            @Nullable String pausedUntil,
+            @Nullable String firstStartedAt,
+            @Nullable String startedAt,
+            @Nullable String finishedAt,
+            double waitSeconds,
+            double runSeconds,
+            List<String> nodes,
+            int nodeCount,
+            boolean virtual,
+            @Nullable String cause,
+            @Nullable Integer exitCode,
+            String message,
+            List<String> avoidNodes,
+            GpuSeconds gpuSeconds,
+            @Nullable JobCost cost,
+            @Nullable Tasks tasks,
+            @Nullable List<Worker> workers,
+            @Nullable List<Attempt> attempts,
+            @Nullable Checkpoint checkpoint,
+            @Nullable AwaitedCheckpoint checkpointAsked,
+            @Nullable List<CheckpointOutcome> checkpoints,
+            @Nullable Progress progress,
+            @Nullable String releasedAt) {
+        this(
+                state,
+                display,
+                flags,
+                estimate,
+                reason,
+                heldBy,
+                decision,
+                deadline,
+                request,
+                size,
+                attempt,
+                retries,
+                requeues,
+                submittedAt,
+                queuedAt,
+                pausedUntil,
+                firstStartedAt,
+                startedAt,
+                finishedAt,
+                waitSeconds,
+                runSeconds,
+                nodes,
+                nodeCount,
+                virtual,
+                cause,
+                exitCode,
+                message,
+                avoidNodes,
+                gpuSeconds,
+                cost,
+                tasks,
+                workers,
+                attempts,
+                checkpoint,
+                checkpointAsked,
+                checkpoints,
+                progress,
+                releasedAt,
+                null);
+    }
 
     public JobStatus(
             String state,
@@ -325,4 +409,11 @@ public record JobStatus(
             double stepSeconds,
             double medianSeconds,
             @Doc("whether it takes more than 1.5 times the median") boolean slow) {}
+
+    @Doc("What a training continues from after a fault.")
+    public record Protection(
+            @Values({"survivors", "checkpoints", "none"}) String level,
+            String reason,
+            @Doc("steps since the newest checkpoint") @Nullable Long unsavedSteps,
+            double unsavedSeconds) {}
 }

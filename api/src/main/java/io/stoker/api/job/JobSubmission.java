@@ -446,7 +446,23 @@ public record JobSubmission(
             @Quantity @Nullable Object every,
             @Quantity @Nullable Object restart,
             @Nullable String path,
-            @Values({"stoker", "path"}) @Nullable String store) {}
+            @Values({"stoker", "path"}) @Nullable String store,
+            @Values({"auto", "none"}) @Nullable String framework) {
+
+        /// The constructor of release 0.3.0.
+        public Checkpointing(
+                @Nullable String signal,
+                @Nullable Object grace,
+                @Nullable Object lead,
+                @Nullable Boolean resumes,
+                @Nullable Boolean onNotice,
+                @Nullable Object every,
+                @Nullable Object restart,
+                @Nullable String path,
+                @Nullable String store) {
+            this(signal, grace, lead, resumes, onNotice, every, restart, path, store, null);
+        }
+    }
 
     public record Preemption(@Nullable Boolean preemptible, @Quantity @Nullable Object minRun) {}
 

@@ -70,6 +70,12 @@ public enum JobFeature {
             "setup",
             variables(List.of(SetupCommand.VARIABLE), job -> SetupCommand.of(job).isPresent()),
             Capability.SETUP),
+    FRAMEWORK(
+            "checkpoint.framework",
+            variables(
+                    List.of(FrameworkCheckpoints.VARIABLE),
+                    job -> FrameworkCheckpoints.areOn(job.environment())),
+            Capability.FRAMEWORK),
     BATCH("", field(JobFeature::runsBatch), Capability.BATCH),
     PORTS(
             "ports",

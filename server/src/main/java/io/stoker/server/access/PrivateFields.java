@@ -41,6 +41,7 @@ final class PrivateFields {
     private static final Set<String> STEP_SERIES =
             Set.of(
                     JobProgress.STEP,
+                    JobProgress.PROTECTION,
                     StepTimes.NAME,
                     "data_seconds",
                     "compute_seconds",

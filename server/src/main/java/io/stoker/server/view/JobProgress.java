@@ -15,6 +15,9 @@ public record JobProgress(SortedMap<Integer, Worker> workers, SortedMap<String, 
     /// The series of steps.
     public static final String STEP = "step";
 
+    /// The scalar by which a training reports its protection. It is no metric.
+    public static final String PROTECTION = "stoker/protection";
+
     public JobProgress {
         workers = new TreeMap<>(workers);
         series = new TreeMap<>(series);

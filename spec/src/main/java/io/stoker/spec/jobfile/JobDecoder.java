@@ -313,6 +313,7 @@ final class JobDecoder {
                     }
                     environment.put(JobSpec.SECRET + name, secret);
                 });
+        environment.putAll(start.environment());
         JobSpec job = ArrayFields.read(fields, start.withEnvironment(environment));
         job = job.withDependencies(DependencyFields.read(fields, defaults.jobNamed()));
         if (job.realm() == Realm.REAL) {

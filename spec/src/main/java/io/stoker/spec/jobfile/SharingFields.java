@@ -10,6 +10,7 @@ import io.stoker.model.StopRules;
 import io.stoker.model.TopologyRules;
 import io.stoker.model.WarmStart;
 import io.stoker.model.Workload;
+import io.stoker.model.feature.FrameworkCheckpoints;
 import io.stoker.spec.document.Fields;
 import java.util.List;
 import java.util.Optional;
@@ -139,6 +140,10 @@ final class SharingFields {
         long every = inner.durationMillis("every").orElse(0);
         long restart = inner.durationMillis("restart").orElse(0);
         String path = sharedPath(inner);
+        String framework = inner.text("framework").orElse("none");
+        if (!framework.matches("auto|none")) {
+            inner.wrong("framework", "expected auto or none, found " + framework);
+        }
         inner.notYet("interval", "set `every` to how often the job saves by itself");
         inner.notYet("sizeHint", "leave it out");
         inner.finish();
@@ -151,7 +156,10 @@ final class SharingFields {
                         "resumes",
                         CheckpointRules.NONE,
                         () -> new CheckpointRules(resumes, onNotice, every, restart, path));
-        return job.withStop(stop).withCheckpoint(rules);
+        JobSpec saving = job.withStop(stop).withCheckpoint(rules);
+        return framework.equals(FrameworkCheckpoints.AUTO)
+                ? FrameworkCheckpoints.addTo(saving)
+                : saving;
     }
 
     /// {@return where the job saves on a shared file system; empty when the nodes keep its

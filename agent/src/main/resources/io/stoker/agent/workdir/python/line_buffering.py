@@ -4,6 +4,8 @@ import io
 import os
 import sys
 
+_OLDEST_PYTHON = (3, 9)
+
 if os.environ.get("STOKER_PYTHON_LINES") and "-u" not in getattr(sys, "orig_argv", ()):
     for _stream in (sys.stdout, sys.stderr):
         if isinstance(_stream, io.TextIOWrapper) and hasattr(_stream, "reconfigure"):
@@ -18,3 +20,8 @@ try:
     __import__(__name__)
 finally:
     sys.path.insert(_place, _folder)
+    if os.environ.get("STOKER_CHECKPOINT_FRAMEWORK") == "auto" and sys.version_info[:2] >= _OLDEST_PYTHON:
+        try:
+            __import__("stoker.resume").resume._install()
+        except ImportError:
+            sys.stderr.write("checkpoint.framework has no effect: the job's own package stoker is older than 0.4\n")

@@ -147,6 +147,15 @@ public final class JobVerb extends NamedVerb {
             line("cost", cost(status.cost()));
             line("nodes", nodes(status));
             line("progress", CheckpointText.progress(status.progress()));
+            if (status.protection() instanceof JobStatus.Protection protection) {
+                line("protection", protection.level() + ": " + protection.reason());
+                line(
+                        "unsaved",
+                        (protection.unsavedSteps() instanceof Long steps
+                                        ? Plural.of(steps, "step") + ", "
+                                        : "")
+                                + Spans.clock((long) protection.unsavedSeconds()));
+            }
             if (status.checkpoint() != null) {
                 line("saved", CheckpointText.newest(status.checkpoint()));
                 line("kept", CheckpointText.kept(status.checkpoint()));

@@ -98,6 +98,7 @@ final class CheckpointShape {
         JobProgress.Worker first = workers.values().iterator().next();
         Map<String, @Nullable Double> scalars = new LinkedHashMap<>();
         first.scalars().forEach((name, value) -> scalars.put(name, finite(value)));
+        scalars.remove(JobProgress.PROTECTION);
         return new JobStatus.Progress(
                 workers.firstKey(),
                 Json.time(first.at()),
@@ -122,6 +123,7 @@ final class CheckpointShape {
         List<SeriesList.Series> items = new ArrayList<>();
         progress.ifPresent(
                 known -> known.series().forEach((name, series) -> items.add(series(name, series))));
+        items.removeIf(series -> series.name().equals(JobProgress.PROTECTION));
         return new SeriesList(V1, "SeriesList", jobId, items);
     }
 

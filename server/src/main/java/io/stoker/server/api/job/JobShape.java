@@ -131,7 +131,8 @@ public final class JobShape {
                 full ? CheckpointShape.awaited(job) : null,
                 full ? CheckpointShape.outcomes(job) : null,
                 full ? CheckpointShape.progress(views.progress(job.id())) : null,
-                Json.time(job.releasedAt()));
+                Json.time(job.releasedAt()),
+                full ? TrainingProtection.of(job, views.progress(job.id()), now) : null);
     }
 
     private static List<String> flags(JobImage job) {

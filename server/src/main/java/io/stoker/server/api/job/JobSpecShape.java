@@ -27,6 +27,7 @@ import io.stoker.model.WorkerSplit;
 import io.stoker.model.Workload;
 import io.stoker.model.cost.WaitFor;
 import io.stoker.model.feature.BindMount;
+import io.stoker.model.feature.FrameworkCheckpoints;
 import io.stoker.model.feature.JobFeature;
 import io.stoker.model.feature.Matrix;
 import io.stoker.model.feature.NvlinkGang;
@@ -75,7 +76,7 @@ public final class JobSpecShape {
                 elastic(spec.elastic()),
                 roles(spec),
                 topology(spec),
-                checkpoint(spec.checkpoint()),
+                checkpoint(spec),
                 new JobSpecification.Preemption(
                         spec.preemption().preemptible(), spec.preemption().minRunMillis() / 1000.0),
                 spec.held(),
@@ -266,13 +267,15 @@ public final class JobSpecShape {
                 rules.spares());
     }
 
-    private static JobSpecification.Checkpointing checkpoint(CheckpointRules rules) {
+    private static JobSpecification.Checkpointing checkpoint(JobSpec spec) {
+        CheckpointRules rules = spec.checkpoint();
         return new JobSpecification.Checkpointing(
                 rules.resumes(),
                 rules.onNotice(),
                 rules.everyMillis() / 1000.0,
                 rules.restartMillis() / 1000.0,
-                Json.orNull(rules.path()));
+                Json.orNull(rules.path()),
+                FrameworkCheckpoints.areOn(spec.environment()) ? FrameworkCheckpoints.AUTO : null);
     }
 
     /// {@return what it asks for, such as `16x8 H100` or `1x0.5`}

@@ -1,0 +1,205 @@
+"""Saves and resumes Lightning's `Trainer.fit`, through a callback, `save_checkpoint` and `ckpt_path`.
+
+A requested save is made before a batch, when every validation, schedule and callback of the last one is done.
+"""
+
+from __future__ import annotations
+
+import functools
+import importlib
+import inspect
+import sys
+from pathlib import Path
+from typing import Any
+
+from torch.utils.data import DataLoader, IterableDataset
+
+from .. import _random_states
+from . import _lightning_run, _training
+from ._carried import Unsaved
+from ._loaders import RepeatableBatches, SkippingStream
+from ._training import Training, requeue
+
+
+def install(lightning: Any) -> None:
+    fit, save = lightning.Trainer.fit, lightning.Trainer.save_checkpoint
+    process = lightning.strategies.Strategy.process_dataloader
+
+    @functools.wraps(fit)
+    def fit_and_resume(trainer: Any, model: Any, *arguments: Any, **options: Any) -> Any:
+        finders = (lightning.callbacks.LearningRateFinder, lightning.callbacks.BatchSizeFinder)
+        if _training.current or trainer.fast_dev_run or any(isinstance(one, finders) for one in trainer.callbacks):
+            return fit(trainer, model, *arguments, **options)
+        numbers = sorted((str(k), v) for k, v in dict(getattr(model, "hparams", {})).items() if type(v) is float)
+        training = Training([type(model).__name__, numbers, trainer.max_steps])
+        call = inspect.signature(fit).bind(trainer, model, *arguments, **options)
+        if training.state:
+            call.arguments["ckpt_path"] = str(training.state.path)
+            if "weights_only" in call.signature.parameters:
+                call.arguments["weights_only"] = False  # The job wrote it.
+        _lightning_run.continue_run(trainer, training.run)
+        trainer.callbacks.insert(0, _callback(lightning.__name__, training))
+        try:
+            with training.running():
+                return fit(*call.args, **call.kwargs)
+        finally:
+            trainer.callbacks[:] = [one for one in trainer.callbacks if not isinstance(one, _Hooks)]
+
+    @functools.wraps(save)
+    def save_and_report(trainer: Any, filepath: Any, weights_only: Any = False, *arguments: Any, **options: Any) -> None:
+        save(trainer, filepath, weights_only, *arguments, **options)
+        for hooks in () if weights_only else _hooks(trainer):
+            hooks.saved(trainer, str(filepath))
+
+    @functools.wraps(process)
+    def process_dataloader(strategy: Any, dataloader: Any) -> Any:
+        loader, trainer = process(strategy, dataloader), strategy.lightning_module.trainer
+        return next((hooks.follow(loader) for hooks in _hooks(trainer) if trainer.training), loader)
+
+    lightning.Trainer.fit, lightning.Trainer.save_checkpoint = fit_and_resume, save_and_report
+    lightning.strategies.Strategy.process_dataloader = process_dataloader
+
+
+def _hooks(trainer: Any) -> list[_Hooks]:
+    return [one for one in trainer.callbacks if isinstance(one, _Hooks)]
+
+
+def _callback(package: str, training: Training) -> Any:
+    """Lightning has two packages, each with its own `Callback`."""
+    bases = _Hooks, importlib.import_module(package).Callback
+    return type("StokerCallback", bases, {"__module__": __name__})(package, training)
+
+
+class _Hooks:
+    def __init__(self, package: str, training: Training) -> None:
+        self._package, self._training = package, training
+        self._own: dict[str, Any] = {}
+        self._samplers: list[RepeatableBatches] = []
+        self._followed: list[RepeatableBatches] = []
+        self._folder: Path | None = None
+        self._unsaved = Unsaved((), bool)
+        self._done, self._step, self._in_batch = 0, -1, False
+        self._epoch_ended = False
+
+    def __reduce__(self) -> Any:
+        """Spawned ranks, and copies of the module, get the trainer with its callbacks."""
+        return _callback, (self._package, self._training)
+
+    def setup(self, trainer: Any, pl_module: Any, stage: str) -> None:
+        self._own = self._training.begin()
+
+    def on_load_checkpoint(self, trainer: Any, pl_module: Any, checkpoint: dict[str, Any]) -> None:
+        _lightning_run.move_paths(checkpoint, self._training.run)
+        if self._own.get("epoch_ended"):
+            for counts in checkpoint["loops"]["fit_loop"]["epoch_progress"].values():
+                counts["completed"] = counts["processed"]
+
+    def follow(self, loader: Any) -> Any:
+        if hasattr(loader, "load_state_dict"):  # Lightning saves its position.
+            return loader
+        indexed = isinstance(loader, DataLoader) and not isinstance(loader.dataset, IterableDataset)
+        if not indexed or loader.batch_sampler is None:
+            return SkippingStream(loader, self._own["done"]) if self._own.get("done") else loader
+        if not isinstance(loader.batch_sampler, RepeatableBatches):
+            vars(loader)["batch_sampler"] = RepeatableBatches(loader.batch_sampler)
+        self._followed.append(loader.batch_sampler)
+        self._continue_passes()
+        return loader
+
+    def _continue_passes(self) -> None:
+        own = self._own
+        for index, sampler in enumerate(self._followed[: len(own.get("positions", ()))]):
+            sampler.continue_at(own["positions"][index], own["epoch"] + (own["done"] is None), own["done"])
+
+    def on_train_start(self, trainer: Any, pl_module: Any) -> None:
+        self._training.run |= _lightning_run.describe(trainer)
+        if trainer.is_global_zero:
+            self._unsaved = Unsaved([pl_module, trainer.datamodule, *trainer.callbacks], _has_state)
+        if self._own.get("done") is not None:
+            _random_states.restore(self._own["random"])
+        elif self._own.get("epoch_ended") and hasattr(trainer.fit_loop, "on_iteration_done"):
+            # Under `max_steps`, Lightning would end the saved epoch again, and so skip the next one's order.
+            for loop in (trainer.fit_loop, trainer.fit_loop.epoch_loop, trainer.fit_loop.epoch_loop.val_loop):
+                loop.on_iteration_done()
+            _random_states.restore(self._own["random"])
+            self._continue_passes()
+
+    def on_train_batch_start(self, trainer: Any, pl_module: Any, batch: Any, batch_idx: int) -> None:
+        training, self._epoch_ended = self._training, False
+        if self._own:
+            self._end_resume(trainer)
+        self._samplers, self._followed, self._done = self._followed or self._samplers, [], batch_idx
+        if trainer.global_step != self._step:  # Otherwise gradients are being accumulated.
+            first, self._step = self._step < 0, trainer.global_step
+            training.poll()
+            self._unsaved.step()
+            if trainer.local_rank == 0:
+                training.progress(self._step, trainer.max_steps if trainer.max_steps > 0 else None)
+            if training.wanted and not first:
+                self._save(trainer)
+        self._in_batch = True
+
+    def _end_resume(self, trainer: Any) -> None:
+        own, self._own = self._own, {}
+        if own["requested"]:
+            _random_states.restore(own["random"])
+            vars(trainer.fit_loop.epoch_loop).update(own["loop"])
+        # Otherwise Lightning omits this epoch's step of a scheduler such as ReduceLROnPlateau.
+        vars(trainer.fit_loop)["_restarting"] = False
+
+    def on_train_batch_end(self, trainer: Any, pl_module: Any, outputs: Any, batch: Any, batch_idx: int) -> None:
+        self._done, self._in_batch = batch_idx + 1, False
+        self._training.run["step"] = trainer.global_step
+
+    def on_train_epoch_end(self, trainer: Any, pl_module: Any) -> None:
+        self._epoch_ended = True
+        self._continue_passes()  # After a save in the last validation, the next epoch begins another pass.
+
+    def _save(self, trainer: Any) -> None:
+        self._folder = self._training.new_folder(trainer.global_step)
+        writer = trainer.strategy.checkpoint_io
+        if asynchronous := _is_asynchronous(writer):
+            trainer.strategy.checkpoint_io = writer.checkpoint_io
+        trainer.save_checkpoint(self._folder / "state.ckpt")
+        if asynchronous:
+            trainer.strategy.checkpoint_io = writer
+        self._folder = None
+        if self._training.stopping:
+            for logger in trainer.loggers:
+                logger.finalize("finished")
+            requeue()
+
+    def on_save_checkpoint(self, trainer: Any, pl_module: Any, checkpoint: dict[str, Any]) -> None:
+        if self._folder and "loops" in checkpoint:  # The batch that was fetched has not begun.
+            batches = checkpoint["loops"]["fit_loop"]["epoch_loop.batch_progress"]
+            for counts in (batches["total"], batches["current"]):
+                counts["ready"] = counts["started"]
+            batches["is_last_batch"] = False
+
+    def saved(self, trainer: Any, path: str) -> None:
+        """A save from a signal handler or after an error may hold half a step."""
+        unfit = self._in_batch or self._step < 0 or sys.exc_info()[0] or "://" in path
+        if not self._folder and (unfit or _is_asynchronous(trainer.strategy.checkpoint_io)):
+            return
+        training, loop = self._training, vars(trainer.fit_loop.epoch_loop)
+        ended = not self._folder and (trainer.is_last_batch or self._done >= trainer.num_training_batches)
+        own = {
+            "requested": bool(self._folder),
+            "epoch": trainer.current_epoch,
+            "epoch_ended": self._epoch_ended,
+            "done": None if ended else self._done,
+            "positions": [sampler.position() for sampler in self._samplers],
+            "random": _random_states.capture(),
+            "loop": {name: loop[name] for name in ("_batches_that_stepped",) if name in loop},
+        }
+        folder = self._folder or training.new_folder(trainer.global_step)
+        training.commit(trainer.global_step, folder, Path(path), own, _lightning_run.best_files(trainer))
+
+
+def _is_asynchronous(writer: Any) -> bool:
+    return any(kind.__name__ == "AsyncCheckpointIO" for kind in type(writer).__mro__)
+
+
+def _has_state(owner: Any) -> bool:
+    own = [kind for kind in type(owner).__mro__ if not kind.__module__.startswith(("lightning", "pytorch_", "torch."))]
+    return any("state_dict" in vars(kind) or "on_save_checkpoint" in vars(kind) for kind in own)

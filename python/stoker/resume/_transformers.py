@@ -1,0 +1,192 @@
+"""Saves and resumes the `Trainer` of Transformers 4 and 5, through a callback and `resume_from_checkpoint`."""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Sized
+from pathlib import Path
+from typing import Any
+
+from transformers.trainer_callback import TrainerCallback
+
+from .. import _random_states
+from . import _training
+from ._carried import Carried, Unsaved
+from ._states import local, portable
+from ._training import Training, requeue
+
+_SETTINGS = ("learning_rate", "max_steps", "num_train_epochs", "per_device_train_batch_size", "seed")
+_FOLDERS = ("output_dir", "logging_dir", "run_name")
+_RATES = ("train_samples_per_second", "train_steps_per_second")
+
+
+def install(module: Any) -> None:
+    original = module.Trainer.train
+
+    @functools.wraps(original)
+    def train(trainer: Any, resume_from_checkpoint: Any = None, *arguments: Any, **options: Any) -> Any:
+        if _training.current or options.get("trial", next(iter(arguments), None)) is not None:
+            return original(trainer, resume_from_checkpoint, *arguments, **options)
+        samples = len(trainer.train_dataset) if isinstance(trainer.train_dataset, Sized) else 0
+        training = Training([type(trainer.model).__name__, samples, *(getattr(trainer.args, n) for n in _SETTINGS)])
+        callback = StokerCallback(trainer, training)
+        try:
+            with training.running():
+                path = str(training.state.path) if training.state else resume_from_checkpoint
+                return original(trainer, path, *arguments, **options)
+        finally:
+            callback.remove()
+
+    module.Trainer.train = train
+
+
+class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
+    def __init__(self, trainer: Any, training: Training) -> None:
+        self._trainer, self._training, self._carried = trainer, training, Carried(trainer)
+        self._own: dict[str, Any] = {}
+        self._order: dict[str, Any] | None = None
+        self._replaced: dict[str, Any] = {}
+        self._folder: Path | None = None
+        self._best: str | None = None
+        self._in_epoch = self._finished = False
+        for name, path in training.run.get("folders", {}).items():
+            if name in self._folders():
+                setattr(self._folders()[name], name.partition(".")[2], local(path))
+        if training.state:
+            trainer.args.eval_on_start = False
+        trainer.add_callback(self)
+        if hasattr(trainer, "get_batch_samples"):
+            trainer.get_batch_samples = functools.partial(self._batches, trainer.get_batch_samples)
+
+    def remove(self) -> None:
+        self._end_request()
+        self._trainer.remove_callback(self)
+        vars(self._trainer).pop("get_batch_samples", None)
+
+    def _callbacks(self) -> list[Any]:
+        return list(self._trainer.callback_handler.callbacks)
+
+    def _folders(self) -> dict[str, Any]:
+        """Returns who holds each name of the run. Many contain the time of the start."""
+        boards = [one for one in self._callbacks() if hasattr(one, "tb_writer")]
+        owners = {"args": self._trainer.args} | {"board": board for board in boards}
+        return {f"{key}.{name}": one for key, one in owners.items() for name in _FOLDERS if hasattr(one, name)}
+
+    def on_train_begin(self, args: Any, state: Any, control: Any, **_: Any) -> None:
+        training = self._training
+        names = {name: getattr(owner, name.partition(".")[2]) for name, owner in self._folders().items()}
+        training.run["folders"] = training.run.get("folders", {}) | {k: portable(v) for k, v in names.items() if v}
+        self._own = training.begin()
+        if self._own:
+            self._restore(state, control)
+        owners = [self._trainer, *self._callbacks()] if state.is_world_process_zero else []
+        self._unsaved = Unsaved(owners, _has_state, self._carried.names())
+
+    def _restore(self, state: Any, control: Any) -> None:
+        own = self._own
+        self._carried.load(own["numbers"], own["modules"])
+        for callback in filter(_has_state, self._callbacks()):
+            if saved := own["callbacks"].get(type(callback).__name__):
+                getattr(callback, "load_state_dict", vars(callback).update)(saved.pop(0))
+        state.best_model_checkpoint = own["best"] and local(own["best"])
+        # The Trainer would run one more step.
+        self._finished = control.should_training_stop = own["finished"]
+
+    def on_epoch_begin(self, args: Any, state: Any, control: Any, train_dataloader: Any = None, **_: Any) -> None:
+        self._order, self._in_epoch = None, True
+        if self._own and hasattr(train_dataloader, "set_epoch"):
+            train_dataloader.set_epoch(int(state.epoch))  # The loader that skips does not pass it to the sampler.
+
+    def _batches(self, original: Any, *arguments: Any, **options: Any) -> Any:
+        """Some samplers draw their order from the global generators, at an epoch's first batch."""
+        if self._order is None:
+            if self._own and self._trainer.state.epoch % 1 and not self._trainer.args.ignore_data_skip:
+                _random_states.restore(self._own["order"] or {})
+            self._order, self._own = _random_states.capture(), {}
+        return ([], None) if self._finished else original(*arguments, **options)
+
+    def on_step_begin(self, args: Any, state: Any, control: Any, **_: Any) -> None:
+        self._end_request()
+        if not hasattr(TrainerCallback, "on_pre_optimizer_step"):
+            self._training.poll()
+
+    def on_pre_optimizer_step(self, args: Any, state: Any, control: Any, **_: Any) -> None:
+        """No collective may come between an update and the mark of `stoker.warm`."""
+        self._training.poll()
+
+    def on_step_end(self, args: Any, state: Any, control: Any, **_: Any) -> None:
+        self._unsaved.step()
+        if state.is_local_process_zero:
+            self._training.progress(state.global_step, state.max_steps)
+        self._request(args, state, control)
+
+    def on_epoch_end(self, args: Any, state: Any, control: Any, **_: Any) -> None:
+        self._in_epoch = False
+        if self._finished:
+            control.should_evaluate = control.should_save = False
+        self._request(args, state, control)
+
+    def on_evaluate(self, args: Any, state: Any, control: Any, **_: Any) -> None:
+        if args.save_strategy != "best":  # There the evaluation decides whether to save.
+            self._request(args, state, control)
+
+    def _epoch_end_follows(self, state: Any) -> bool:
+        """A resumed Trainer omits the evaluation and save at the end of a finished epoch."""
+        return self._in_epoch and state.epoch % 1 == 0
+
+    def _request(self, args: Any, state: Any, control: Any) -> None:
+        """The save goes to a folder of its own, so that the script's folder has the files of an undisturbed run."""
+        busy = control.should_save or control.should_evaluate or control.should_training_stop
+        if self._training.wanted and not busy and not self._epoch_end_follows(state):
+            self._folder, self._best = self._training.new_folder(state.global_step), state.best_model_checkpoint
+            values = {"output_dir": str(self._folder), "save_only_model": False, "push_to_hub": False}
+            self._replaced = {name: getattr(args, name) for name in values}
+            vars(args).update(values)
+            control.should_save = True
+
+    def _end_request(self) -> None:
+        vars(self._trainer.args).update(self._replaced)
+        self._replaced, self._folder = {}, None
+
+    def on_save(self, args: Any, state: Any, control: Any, **_: Any) -> None:
+        training, save = self._training, Path(args.output_dir, f"checkpoint-{state.global_step}")
+        if args.save_only_model:
+            return
+        folder = self._folder or training.new_folder(state.global_step)
+        self._end_request()
+        if state.best_model_checkpoint and folder in Path(state.best_model_checkpoint).parents:
+            state.best_model_checkpoint = self._best
+        best = state.best_model_checkpoint
+        own = self._extras() | {"best": best and portable(best), "finished": control.should_training_stop}
+        training.commit(state.global_step, folder, save, own, [best] if best else [])
+        if training.stopping and self._epoch_end_follows(state):
+            training.wanted = True
+        elif training.stopping and not control.should_training_stop:
+            for board in self._folders().values():
+                if getattr(board, "tb_writer", None):
+                    board.tb_writer.flush()
+            requeue()
+
+    def _extras(self) -> dict[str, Any]:
+        callbacks: dict[str, list[Any]] = {}
+        for one in filter(_has_state, self._callbacks()):
+            saved = one.state_dict() if hasattr(one, "load_state_dict") else one.state().get("attributes", {})
+            callbacks.setdefault(type(one).__name__, []).append(saved)
+        # The state of a sharded module needs collectives, and ranks may disagree on whether it changed.
+        if sharded := self._trainer.is_fsdp_enabled or self._trainer.is_deepspeed_enabled:
+            self._unsaved.tell(self._carried.changed_modules())
+        modules = {} if sharded else self._carried.modules()
+        return {"order": self._order, "callbacks": callbacks, "numbers": self._carried.numbers(), "modules": modules}
+
+    def on_log(self, args: Any, state: Any, control: Any, logs: Any = None, **_: Any) -> None:
+        if "loss" in (logs or {}) and state.is_world_process_zero:
+            self._training.progress(state.global_step, state.max_steps, loss=float(logs["loss"]))
+        if (logs or {}).get("train_runtime") and self._training.earlier_seconds:
+            part = logs["train_runtime"] / (logs["train_runtime"] + self._training.earlier_seconds)
+            rates = {name: round(logs[name] * part, 3) for name in _RATES if name in logs}
+            for record in (logs, *state.log_history[-1:]):
+                record.update(rates, train_runtime=round(record["train_runtime"] / part, 4))
+
+
+def _has_state(callback: Any) -> bool:
+    return hasattr(callback, "from_state") or hasattr(callback, "load_state_dict")

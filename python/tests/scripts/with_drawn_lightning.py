@@ -1,0 +1,61 @@
+"""A Lightning script whose options come from the seed in DRAW."""
+
+import os
+import random
+from pathlib import Path
+
+import lightning
+import probe
+import torch
+from lightning.pytorch.callbacks import ModelCheckpoint
+from lightning.pytorch.loggers import CSVLogger
+from torch.utils.data import DataLoader
+
+
+class Model(lightning.LightningModule):
+    def __init__(self):
+        super().__init__()
+        self.net = probe.network()
+
+    def loss(self, name, rows):
+        loss = (self.net(rows) - rows.cos()).square().mean()
+        self.log(name, loss, sync_dist=not self.training)
+        return loss
+
+    def training_step(self, batch, _):
+        probe.batch(self.global_step, batch[0])
+        return self.loss("loss", batch[1])
+
+    def validation_step(self, batch, _):
+        self.loss("validation", batch[1])
+
+    def configure_optimizers(self):
+        optimizer = torch.optim.AdamW(self.parameters(), 0.05)
+        schedule = torch.optim.lr_scheduler.ExponentialLR(optimizer, 0.9)
+        return [optimizer], [{"scheduler": schedule, "interval": interval}]
+
+
+dice, ranks = random.Random(int(os.environ["DRAW"])), int(os.environ["WORLD_SIZE"])
+interval, shuffle, logs = dice.choice(["step", "epoch"]), dice.random() < 0.7, dice.random() < 0.7
+options = {"accumulate_grad_batches": dice.choice([1, 2]), "val_check_interval": dice.choice([1.0, 4])}
+saves = dice.choice([{}, {"monitor": "validation", "save_top_k": 2}, {"every_n_train_steps": 4}, {"save_top_k": 0}])
+options |= dice.choice([{"max_steps": 12}, {"max_epochs": 2 * options["accumulate_grad_batches"]}])
+print(interval, shuffle, logs, options, saves, flush=True)
+
+probe.seed(0)
+model, data = Model(), [(n, torch.arange(n, n + 8).sin()) for n in range(12 * ranks)]
+trainer = lightning.Trainer(
+    accelerator="cpu",
+    strategy="ddp" if ranks > 1 else "auto",
+    num_nodes=ranks,
+    default_root_dir="output",
+    logger=logs and CSVLogger("output", flush_logs_every_n_steps=1),
+    log_every_n_steps=1,
+    enable_progress_bar=False,
+    callbacks=[ModelCheckpoint(**saves)],
+    **options,
+)
+trainer.fit(model, DataLoader(data, 2, shuffle=shuffle), DataLoader(data[:4], 2))
+trainer.strategy.barrier()
+files = sorted(str(file) for file in Path("output").rglob("*") if file.is_file())
+probe.end(model, files=files, rows=[len(Path(file).read_text().splitlines()) for file in files if ".csv" in file])

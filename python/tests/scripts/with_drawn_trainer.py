@@ -1,0 +1,50 @@
+"""A Transformers script whose options come from the seed in DRAW."""
+
+import os
+import random
+import time
+from pathlib import Path
+
+import probe
+import torch
+from transformers import Trainer, TrainingArguments
+
+
+class Net(torch.nn.Module):
+    def __init__(self):
+        super().__init__()
+        self.net = probe.network()
+
+    def forward(self, input_ids, labels):
+        if self.training:
+            probe.batch(trainer.state.global_step, labels)
+        return {"loss": (self.net(input_ids) - input_ids.cos()).square().mean()}
+
+
+def collate(samples):
+    numbers = torch.tensor([one["labels"] for one in samples])
+    return {"input_ids": (numbers[:, None] + torch.arange(8)).sin(), "labels": numbers}
+
+
+dice = random.Random(int(os.environ["DRAW"]))
+strategy = dice.choice(["no", "steps", "epoch"])
+options = {"save_strategy": strategy, "save_steps": 4, "save_total_limit": dice.choice([None, 1, 2])}
+options["gradient_accumulation_steps"] = dice.choice([1, 2])
+if strategy != "no" and dice.random() < 0.7:
+    options |= {"eval_strategy": strategy, "eval_steps": 4, "load_best_model_at_end": dice.random() < 0.5}
+if dice.random() < 0.5:
+    has_strategies = hasattr(TrainingArguments, "train_sampling_strategy")
+    options |= {"train_sampling_strategy": "group_by_length"} if has_strategies else {"group_by_length": True}
+folder = Path("output", dice.choice(["run", str(time.time() // 1) if os.environ["WORLD_SIZE"] == "1" else "run"]))
+print(options, folder, flush=True)
+
+probe.seed(0)
+data = [{"input_ids": [0] * (1 + n % 3), "labels": n} for n in range(12 * int(os.environ["WORLD_SIZE"]))]
+fixed = {"use_cpu": True, "ddp_backend": "gloo", "max_steps": 12, "per_device_train_batch_size": 2}
+arguments = TrainingArguments(str(folder), learning_rate=0.05, report_to="none", disable_tqdm=True, **fixed, **options)
+trainer = Trainer(Net(), arguments, collate, data, data[:4])
+trainer.train()
+trainer.accelerator.wait_for_everyone()
+evaluations = [(one["step"], one["eval_loss"]) for one in trainer.state.log_history if "eval_loss" in one]
+files = [sorted(os.listdir(run)) for run in Path("output").iterdir() if os.listdir(run)]
+probe.end(trainer.model, evaluations=evaluations, files=files)

@@ -1,0 +1,76 @@
+"""Draws a framework's options and a fault, and compares weights, samples and files with an undisturbed run."""
+
+import os
+import random
+import shutil
+from pathlib import Path
+
+from warm_gangs import WarmGangTest
+
+SEEDS = range(int(os.environ.get("FIRST_SEED", 0)), int(os.environ.get("SEEDS", 12)))
+
+
+class ResumeTest(WarmGangTest):
+    def prepare(self):
+        from stoker import resume
+        from stoker.resume import _training
+
+        _training._POLL_SECONDS = 0  # As with slow steps, so that a save can follow any step.
+        if self.protected:
+            resume._install()
+
+    def attempts(self, script, protected=True, between=None, **options):
+        """Runs one job, with a new attempt after each failure. Returns its batches and results."""
+        self.protected, saved, job = protected, "", len(self.processes)
+        for name in ("output", "events"):
+            shutil.rmtree(self.folder / name, ignore_errors=True)
+            (self.folder / name).unlink(missing_ok=True)
+        for attempt in range(3):
+            self.launch(script, STOKER_JOB_ID=job, STOKER_EPOCH=attempt, STOKER_RESUME_FROM=saved, **options)
+            ranks = [self.processes[member][0] for member in self.peers]
+            self.until(lambda ranks=ranks: self.failed() or all(one.exitcode == 0 for one in ranks))
+            if not self.failed():
+                self.assertEqual(list(self.folder.glob("fault-*")), [])
+                batches = sorted((one["step"], one["rank"], *one["samples"]) for one in self.events("batch"))
+                return batches, {one["rank"]: one["result"] for one in self.events("end")}
+            for process in ranks:
+                process.terminate()
+            for process in ranks:
+                process.join(0.2 if self.plain else self.seconds)
+                process.kill()
+            saved = self.checkpoint(*self.peers) or saved
+            if between and attempt == 0:
+                between(Path(saved))
+        return self.fail(self.read(min(self.peers))[-2000:])
+
+    def continues(self, script):
+        for seed in SEEDS:
+            dice = random.Random(-1000 - seed)
+            workers, step, kind = dice.choice([1, 2]), dice.randint(1, 10), dice.choice(["notice", "process", "error"])
+            plain = dice.random() < 0.7
+            with self.subTest(seed=seed, workers=workers, step=step, kind=kind, plain=plain):
+                batches, results = self.attempts(script, False, plain=True, workers=workers, DRAW=seed)
+                self.fault(step, workers - 1, kind)
+                found, continued = self.attempts(script, plain=plain, workers=workers)
+                log = self.read(min(self.peers)).partition("\n")[0]
+                if sum(batch[0] == 0 for batch in found) > sum(batch[0] == 0 for batch in batches):
+                    # Nothing was saved yet, so a new run began, with folders of its own.
+                    results, continued = results[0]["weights"], continued[0]["weights"]
+                self.assertEqual(found if kind == "notice" else sorted(set(found)), batches, log)
+                self.assertTrue(continued == results, f"{log}\nexpected {results}\nfound {continued}")
+
+    def test_transformers(self):
+        self.continues("drawn_trainer")
+
+    def test_lightning(self):
+        self.continues("drawn_lightning")
+
+    def test_a_state_that_does_not_load_yields_to_the_older_one(self):
+        def damage(folder):
+            (file,) = folder.glob("checkpoint-*/optimizer.pt")
+            file.write_bytes(b"x" * file.stat().st_size)
+
+        _, results = self.attempts("drawn_trainer", False, plain=True, workers=1, DRAW=0)
+        self.fault(9, 0, "notice")
+        self.assertEqual(self.attempts("drawn_trainer", between=damage, plain=True, workers=1)[1], results)
+        self.assertIn("continues after step 8", self.read(min(self.peers)))
