@@ -56,7 +56,11 @@ class ResumeTest(WarmGangTest):
                 if sum(batch[0] == 0 for batch in found) > sum(batch[0] == 0 for batch in batches):
                     # Nothing was saved yet, so a new run began, with folders of its own.
                     results, continued = results[0]["weights"], continued[0]["weights"]
-                self.assertEqual(found if kind == "notice" else sorted(set(found)), batches, log)
+                self.assertEqual(sorted(set(found)), batches, log)
+                if kind == "notice":
+                    steps = [one["step"] for one in self.events("batch") if one["rank"] == 0]
+                    self.assertEqual(steps, sorted(steps), "a finished step was repeated")
+                    self.assertTrue(not plain or found == batches, "a batch was repeated")
                 self.assertTrue(continued == results, f"{log}\nexpected {results}\nfound {continued}")
 
     def test_transformers(self):
@@ -64,6 +68,13 @@ class ResumeTest(WarmGangTest):
 
     def test_lightning(self):
         self.continues("drawn_lightning")
+
+    def test_shards_continue_after_a_preemption(self):
+        options = {"plain": True, "VARIANT": "sharded", "DRAW": 2}
+        expected = self.attempts("drawn_trainer", False, **options)
+        self.assertNotEqual(expected[1][0], expected[1][1], "each rank has its own shard")
+        self.fault(4, 1, "notice")
+        self.assertEqual(self.attempts("drawn_trainer", **options), expected)
 
     def test_a_state_that_does_not_load_yields_to_the_older_one(self):
         def damage(folder):

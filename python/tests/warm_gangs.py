@@ -106,7 +106,8 @@ class WarmGangTest(GangTest):
 
     def checkpoint(self, *members):
         lines = [line for member in members for line in self.read(member, "notify").splitlines()]
-        return next((line.split()[-1] for line in reversed(lines) if line.startswith("checkpoint --step")), "")
+        reports = [line.split() for line in reversed(lines) if line.startswith("checkpoint --step")]
+        return max(reports, key=lambda words: int(words[2]), default=[""])[-1]
 
     def gives_up(self, script, step, text, **variables):
         self.fault(step, 1, "process")

@@ -5,6 +5,9 @@
 # piece: frameworks 160s shared lightning_default_launcher lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
 # piece: protocol 180s shared failover_protocol
 # piece: warm 240s shared failover_warm
+# piece: resume 120s shared failover_resume
+# piece: transformers-4 120s shared failover_resume_4
+# piece: launchers 300s shared resume_python resume_torchrun resume_accelerate resume_srun resume_fsdp resume_example
 # piece: rescue 240s alone failover_rescue
 # piece: rescue-times 300s alone failover_rescue_times
 # piece: times 260s alone failover_times
@@ -22,6 +25,9 @@ torch=${STOKER_TORCH_ENV:-$STOKER_CACHE/pytorch-env}
 require jq
 [[ -v STOKER_TORCH_ENV ]] || conda_environment "$torch" python=3.12 pytorch-cpu=2.13 lightning=2.6 submitit=1.5 \
   transformers=5.17 accelerate=1.13 torchdata=0.11
+torch4=$STOKER_CACHE/transformers-4-env
+[[ $* != *resume_4* ]] || conda_environment "$torch4" python=3.12 pytorch-cpu=2.13 lightning=2.6 transformers=4.57 \
+  accelerate=1.13
 isolate "$@"
 
 work=$(mktemp -d)
@@ -141,6 +147,9 @@ submitit_map_array() {
   timeout 150 python "$programs/sweep.py" >"$work/job.out" 2>&1 || fail "submitit: $(tail -n 5 logs/*.err)"
 }
 
+# shellcheck source=tests/system/pytorch/resume.sh
+. "$programs/resume.sh"
+
 # These checks start a cluster of their own, with three agents.
 failover() {
   env -u STOKER_SERVER -u STOKER_LEASE STOKER_LAUNCHER="$stoker" PYTHONPATH="$programs/../../../python" \
@@ -152,11 +161,14 @@ failover_rescue_times() { rescue times overhead; }
 failover_times() { failover times warm_spare overhead sharded regrouping; }
 failover_cases() { failover example frozen_rank drain several_ranks_scale_and_restart plain_ddp torchrun; }
 failover_faults() { failover thirty_faults; }
-unit_tests() { PYTHONPATH="$programs/../../../python" python -m unittest discover -s "$programs/../../../python/tests" -p "$1"; }
+unit_tests() { PYTHONPATH="$programs/../../../python" python -m unittest discover -s "$programs/../../../python/tests" -p "$@"; }
 failover_protocol() { FAULT_ROUNDS=50 unit_tests 'test_torch*.py'; }
 failover_warm() { unit_tests 'test_warm*.py'; }
+failover_resume() { unit_tests test_resume.py; }
+failover_resume_4() { PATH=$torch4/bin:$PATH unit_tests test_resume.py -k transformers -k older_one; }
 
-(($#)) || set -- failover_protocol failover_warm failover_rescue failover_rescue_times \
+(($#)) || set -- resume_{python,torchrun,accelerate,srun,fsdp,example} failover_resume \
+  failover_protocol failover_warm failover_rescue failover_rescue_times \
   failover_times failover_cases failover_faults lightning_default_launcher \
   lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array
 for check; do

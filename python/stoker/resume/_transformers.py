@@ -7,6 +7,7 @@ from collections.abc import Sized
 from pathlib import Path
 from typing import Any
 
+import torch
 from transformers.trainer_callback import TrainerCallback
 
 from .. import _random_states
@@ -22,6 +23,8 @@ _RATES = ("train_samples_per_second", "train_steps_per_second")
 
 def install(module: Any) -> None:
     original = module.Trainer.train
+    # With several ranks on CPUs, the Trainer loads its optimizer to "cpu:0", which PyTorch does not know.
+    torch.serialization.register_package(97, lambda _: None, lambda data, to: data if to.startswith("cpu:") else None)
 
     @functools.wraps(original)
     def train(trainer: Any, resume_from_checkpoint: Any = None, *arguments: Any, **options: Any) -> Any:

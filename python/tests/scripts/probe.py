@@ -55,7 +55,8 @@ def seed(number):
 
 def end(model, **fields):
     reach("end")
-    weights = b"".join(one.detach().float().numpy().tobytes() for one in model.parameters())
+    shards = [one.to_local() if hasattr(one, "to_local") else one for one in model.parameters()]
+    weights = b"".join(one.detach().float().numpy().tobytes() for one in shards)
     note("end", result={"weights": hashlib.sha256(weights).hexdigest()} | fields)
 
 

@@ -58,4 +58,4 @@ trainer = lightning.Trainer(
 trainer.fit(model, DataLoader(data, 2, shuffle=shuffle), DataLoader(data[:4], 2))
 trainer.strategy.barrier()
 files = sorted(str(file) for file in Path("output").rglob("*") if file.is_file())
-probe.end(model, files=files, rows=[len(Path(file).read_text().splitlines()) for file in files if ".csv" in file])
+probe.end(model, files=files, rows=[len({*Path(file).read_text().split()}) for file in files if ".csv" in file])

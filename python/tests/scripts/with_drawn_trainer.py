@@ -7,6 +7,7 @@ from pathlib import Path
 
 import probe
 import torch
+from accelerate.state import AcceleratorState, DistributedType, PartialState
 from transformers import Trainer, TrainingArguments
 
 
@@ -26,7 +27,20 @@ def collate(samples):
     return {"input_ids": (numbers[:, None] + torch.arange(8)).sin(), "labels": numbers}
 
 
-dice = random.Random(int(os.environ["DRAW"]))
+def allow_fsdp_on_cpus():
+    """Accelerate shards only on GPUs."""
+    set_up = AcceleratorState.__init__
+
+    def set_up_sharded(state, *arguments, **options):
+        set_up(state, *arguments, **options)
+        if plugin := options.get("fsdp_plugin"):
+            for shared in (state, PartialState()):
+                vars(shared).update(distributed_type=DistributedType.FSDP, fsdp_plugin=plugin)
+
+    AcceleratorState.__init__ = set_up_sharded
+
+
+dice, ranks = random.Random(int(os.environ["DRAW"])), int(os.environ.get("WORLD_SIZE", 1))
 strategy = dice.choice(["no", "steps", "epoch"])
 options = {"save_strategy": strategy, "save_steps": 4, "save_total_limit": dice.choice([None, 1, 2])}
 options["gradient_accumulation_steps"] = dice.choice([1, 2])
@@ -35,12 +49,17 @@ if strategy != "no" and dice.random() < 0.7:
 if dice.random() < 0.5:
     has_strategies = hasattr(TrainingArguments, "train_sampling_strategy")
     options |= {"train_sampling_strategy": "group_by_length"} if has_strategies else {"group_by_length": True}
-folder = Path("output", dice.choice(["run", str(time.time() // 1) if os.environ["WORLD_SIZE"] == "1" else "run"]))
+folder = Path("output", dice.choice(["run", str(time.time() // 1) if ranks == 1 else "run"]))
 print(options, folder, flush=True)
 
 probe.seed(0)
-data = [{"input_ids": [0] * (1 + n % 3), "labels": n} for n in range(12 * int(os.environ["WORLD_SIZE"]))]
-fixed = {"use_cpu": True, "ddp_backend": "gloo", "max_steps": 12, "per_device_train_batch_size": 2}
+data = [{"input_ids": [0] * (1 + n % 3), "labels": n} for n in range(12 * ranks)]
+fixed = {"use_cpu": True, "max_steps": 12, "per_device_train_batch_size": 2}
+if ranks > 1:
+    fixed["ddp_backend"] = "gloo"
+if probe.VARIANT == "sharded":
+    fixed |= {"fsdp": True, "fsdp_config": {"version": 2, "state_dict_type": "SHARDED_STATE_DICT"}}
+    allow_fsdp_on_cpus()
 arguments = TrainingArguments(str(folder), learning_rate=0.05, report_to="none", disable_tqdm=True, **fixed, **options)
 trainer = Trainer(Net(), arguments, collate, data, data[:4])
 trainer.train()

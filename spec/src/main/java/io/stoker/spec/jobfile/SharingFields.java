@@ -123,7 +123,13 @@ final class SharingFields {
 
     private static JobSpec checkpoint(Fields inner, JobSpec job) {
         boolean listens = job.realm() == Realm.REAL;
-        String signal = inner.text("signal").orElse(listens ? "USR1" : "");
+        String framework = inner.text("framework").orElse("none");
+        if (!framework.matches("auto|none")) {
+            inner.wrong("framework", "expected auto or none, found " + framework);
+        }
+        // An unchanged script has no handler, so a signal would end it.
+        boolean polls = framework.equals(FrameworkCheckpoints.AUTO);
+        String signal = inner.text("signal").orElse(!listens ? "" : polls ? "none" : "USR1");
         if (signal.equals("none")) {
             signal = StopRules.NO_SIGNAL;
         }
@@ -140,10 +146,6 @@ final class SharingFields {
         long every = inner.durationMillis("every").orElse(0);
         long restart = inner.durationMillis("restart").orElse(0);
         String path = sharedPath(inner);
-        String framework = inner.text("framework").orElse("none");
-        if (!framework.matches("auto|none")) {
-            inner.wrong("framework", "expected auto or none, found " + framework);
-        }
         inner.notYet("interval", "set `every` to how often the job saves by itself");
         inner.notYet("sizeHint", "leave it out");
         inner.finish();
@@ -157,9 +159,7 @@ final class SharingFields {
                         CheckpointRules.NONE,
                         () -> new CheckpointRules(resumes, onNotice, every, restart, path));
         JobSpec saving = job.withStop(stop).withCheckpoint(rules);
-        return framework.equals(FrameworkCheckpoints.AUTO)
-                ? FrameworkCheckpoints.addTo(saving)
-                : saving;
+        return polls ? FrameworkCheckpoints.addTo(saving) : saving;
     }
 
     /// {@return where the job saves on a shared file system; empty when the nodes keep its
