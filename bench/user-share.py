@@ -41,7 +41,8 @@ def convert(log: str, dump: Path) -> list[tuple[str, float]]:
             job, *_, user, start, submit, end, _priority, limit, _code, nodes = row.split()
             if submit >= FIRST_DAY and start[0].isdigit() and end[0].isdigit() and end > start:
                 held = f"gres/gpu={3 * int(nodes)},node={nodes}"
-                print(job, user, submit, start, seconds_between(start, end), limit, "COMPLETED", held, sep="|", file=out)
+                elapsed = seconds_between(start, end)
+                print(job, user, submit, start, elapsed, limit, "COMPLETED", held, sep="|", file=out)
                 waits.append((user, seconds_between(submit, start)))
     return waits
 

@@ -157,7 +157,7 @@ failover() {
 }
 rescue() { program=rescue.py failover "$@"; }
 failover_rescue() { rescue faults preemption spares straggler groups; }
-failover_rescue_times() { rescue times overhead; }
+failover_rescue_times() { rescue times; }
 failover_times() { failover times warm_spare overhead sharded regrouping; }
 failover_cases() { failover example frozen_rank drain several_ranks_scale_and_restart plain_ddp torchrun; }
 failover_faults() { failover thirty_faults; }

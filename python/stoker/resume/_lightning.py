@@ -46,7 +46,7 @@ def install(lightning: Any) -> None:
             trainer.callbacks[:] = [one for one in trainer.callbacks if not isinstance(one, _Hooks)]
 
     @functools.wraps(save)
-    def save_and_report(trainer: Any, filepath: Any, weights_only: Any = False, *arguments: Any, **options: Any) -> None:
+    def save_and_keep(trainer: Any, filepath: Any, weights_only: Any = False, *arguments: Any, **options: Any) -> None:
         save(trainer, filepath, weights_only, *arguments, **options)
         for hooks in () if weights_only else _hooks(trainer):
             hooks.saved(trainer, str(filepath))
@@ -56,7 +56,7 @@ def install(lightning: Any) -> None:
         loader, trainer = process(strategy, dataloader), strategy.lightning_module.trainer
         return next((hooks.follow(loader) for hooks in _hooks(trainer) if trainer.training), loader)
 
-    lightning.Trainer.fit, lightning.Trainer.save_checkpoint = fit_and_resume, save_and_report
+    lightning.Trainer.fit, lightning.Trainer.save_checkpoint = fit_and_resume, save_and_keep
     lightning.strategies.Strategy.process_dataloader = process_dataloader
 
 

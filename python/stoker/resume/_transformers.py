@@ -72,7 +72,7 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
     def _folders(self) -> dict[str, Any]:
         """Returns who holds each name of the run. Many contain the time of the start."""
         boards = [one for one in self._callbacks() if hasattr(one, "tb_writer")]
-        owners = {"args": self._trainer.args} | {"board": board for board in boards}
+        owners = {"args": self._trainer.args} | ({"board": boards[0]} if boards else {})
         return {f"{key}.{name}": one for key, one in owners.items() for name in _FOLDERS if hasattr(one, name)}
 
     def on_train_begin(self, args: Any, state: Any, control: Any, **_: Any) -> None:

@@ -56,7 +56,7 @@ class Rank:
         try:
             resume._install()
             adapters = {name: partial(self._adapt, one) for name, one in resume._ADAPTERS.items()}
-            AfterImport({"torch": self._start} | adapters)
+            AfterImport({"torch": self._start, **adapters})
             self._script.run()
         except SystemExit as end:
             # Hydra turns every error into an exit, also that of a collective whose peer has died.

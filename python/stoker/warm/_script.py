@@ -39,7 +39,7 @@ class Script:
         self._module = words[1] if words[:1] == ["-m"] and words[1:] else None
         self._words = words[1:] if self._module else words
         if (name := self._module or Path(next(iter(words), "")).name) in _LAUNCHERS:
-            raise StokerError(f"{name} starts ranks itself; run it without stoker.warm, with `checkpoint.framework: auto`")
+            raise StokerError(f"{name} starts ranks itself; replace stoker.warm by `checkpoint.framework: auto`")
         if self._module:
             files = _files(self._module) + _files(self._module + ".__main__")
         else:

@@ -4,9 +4,7 @@ usage: rescue.py CHECK...
 """
 
 import json
-import statistics
 import sys
-import time
 from pathlib import Path
 from signal import SIGKILL
 from typing import Any
@@ -18,11 +16,9 @@ ENDLESS = {"EPOCHS": "100000", "PAUSE": "0.05"}
 cluster = Cluster()
 
 
-def start(script: str, variables: dict[str, str], warm: bool = True, **keys: Any) -> Any:
-    command = ["python", *(["-m", "stoker.warm"] if warm else []), SCRIPTS / f"with_{script}.py"]
-    # As under stoker.warm, or with real GPUs.
-    local = {} if warm else {"LOCAL_RANK": "0", "LOCAL_WORLD_SIZE": "1"}
-    variables = {"OMP_NUM_THREADS": "1"} | local | variables
+def start(script: str, variables: dict[str, str], **keys: Any) -> Any:
+    command = ["python", "-m", "stoker.warm", SCRIPTS / f"with_{script}.py"]
+    variables = {"OMP_NUM_THREADS": "1"} | variables
     return cluster.run(*command, **{"workers": 2, "launcher": "ranks", "env": variables} | keys)
 
 
@@ -135,24 +131,6 @@ def times() -> None:
             restart = fault(run, 1, "worker", 20)
             assert run.attempt() == 2
         print(f"{script}: in place {in_place:.2f} s, warm spare {spare:.2f} s, restart {restart:.2f} s")
-
-
-def step_seconds(script: str, warm: bool) -> float:
-    """Returns the mean over 100 steps, one of which has the checksums."""
-    with start(script, {"EPOCHS": "30", "WIDTH": "1024"}, warm) as run:
-        while not run.job.status()["state"] == "COMPLETED":
-            assert run.attempt() <= 1
-            time.sleep(1)
-        began = {event["step"]: event["at"] for event in events(run, "batch", 0)}
-    return float(began[116] - began[16]) / 100
-
-
-def overhead() -> None:
-    for script in ("ddp", "transformers", "lightning"):
-        seconds = [step_seconds(script, warm) for warm in (False, True, True, False)]
-        plain, warm = statistics.mean(seconds[::3]), statistics.mean(seconds[1:3])
-        each = " ".join(f"{one * 1000:.1f}" for one in seconds)
-        print(f"{script}: {warm / plain - 1:+.1%}; ms a step, plain, warm, warm, plain: {each}")
 
 
 if __name__ == "__main__":

@@ -2,15 +2,14 @@
 # Checks of pytorch.sh: `checkpoint.framework: auto` under each launcher.
 trainer=$programs/../../../python/tests/scripts/with_drawn_trainer.py
 
-is_protected() {
-  ! has_ended || fail "the job ended early: $(cli job "$job")"
-  cli job "$job" | grep -E 'protection +checkpoints' >/dev/null
-}
+is_protected() { cli job "$job" | grep -E 'protection +checkpoints' >/dev/null; }
 
 # The script never saves by itself. It is stopped once, and must run each step once in each rank: repeats_no_step RANKS
 repeats_no_step() {
-  await "the training" is_protected
+  await "the training" test -e events
+  await "its protection" is_protected
   cli requeue "$job" >/dev/null
+  await "the last step" grep -q '"end"' events
   completes_in_attempt 2
   jq -se --argjson ranks "$1" '[.[] | select(.kind == "batch").step] | sort == [range(12 * $ranks) / $ranks | floor]' \
     events >/dev/null || fail "expected each step $1 times, found $(jq .step events | xargs)"

@@ -64,7 +64,11 @@ public final class PolicySettings {
                         policy -> policy.userShare() ? "on" : "off",
                         PolicySettings::setUserShare)
                 .feature(ClusterFeature.USER_SHARES);
-        // These two concern real programs only.
+        addForRealPrograms(rows);
+        return new SettingTable<>(PolicySpec.DEFAULT, rows);
+    }
+
+    private static void addForRealPrograms(SettingTable.Rows<PolicySpec, PolicySpecBuilder> rows) {
         rows.number(
                         "lostAfter",
                         DURATION,
@@ -77,7 +81,6 @@ public final class PolicySettings {
         rows.bool("privateShm", PolicySpec::privateShm, PolicySpecBuilder::privateShm)
                 .feature(ClusterFeature.STALL_POLICIES)
                 .experimentKey("");
-        return new SettingTable<>(PolicySpec.DEFAULT, rows);
     }
 
     private static void setUserShare(PolicySpecBuilder policy, String value) {

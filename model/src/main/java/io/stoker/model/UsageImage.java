@@ -46,6 +46,16 @@ public record UsageImage(
         this(queue, at, averages, spentGpuMillis, 0, List.of());
     }
 
+    /// The constructor of release 0.3.0.
+    public UsageImage(
+            String queue,
+            long at,
+            List<Long> averages,
+            long spentGpuMillis,
+            long spentMicroDollars) {
+        this(queue, at, averages, spentGpuMillis, spentMicroDollars, List.of());
+    }
+
     @Override
     public String toString() {
         return new DigestText(this, UsageImageBuilder.stream(this), "spentMicroDollars").toString();

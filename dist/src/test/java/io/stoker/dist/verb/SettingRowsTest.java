@@ -194,7 +194,8 @@ class SettingRowsTest {
             case MEMBERS -> "ada";
             case HOSTS -> "g[1-4]";
             case SELECTOR -> "!nvme";
-            case POLICY, TEXT -> names.getOrDefault(row.key(), "other");
+            case POLICY, TEXT ->
+                    row.key().equals("userShare") ? "on" : names.getOrDefault(row.key(), "other");
         };
     }
 

@@ -52,6 +52,12 @@ public final class SettingFields {
             }
         }
         fields.putAll(others);
+        // A component whose name is a keyword of Java has another than its field.
+        for (Property property : Property.all(type)) {
+            if (fields.remove(property.name()) instanceof Object value) {
+                fields.put(property.component().getName(), value);
+            }
+        }
         return Json.convert(fields, type);
     }
 
