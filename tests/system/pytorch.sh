@@ -7,7 +7,7 @@
 # piece: warm 240s shared failover_warm
 # piece: resume 120s shared failover_resume
 # piece: transformers-4 120s shared failover_resume_4
-# piece: launchers 300s shared resume_python resume_torchrun resume_accelerate resume_srun resume_fsdp resume_example
+# piece: launchers 300s shared resume_python resume_torchrun resume_accelerate resume_srun resume_container resume_fsdp resume_example
 # piece: rescue 240s alone failover_rescue
 # piece: rescue-times 300s alone failover_rescue_times
 # piece: times 260s alone failover_times
@@ -167,7 +167,7 @@ failover_warm() { unit_tests 'test_warm*.py'; }
 failover_resume() { unit_tests test_resume.py; }
 failover_resume_4() { PATH=$torch4/bin:$PATH unit_tests test_resume.py -k transformers -k older_one; }
 
-(($#)) || set -- resume_{python,torchrun,accelerate,srun,fsdp,example} failover_resume \
+(($#)) || set -- resume_{python,torchrun,accelerate,srun,container,fsdp,example} failover_resume \
   failover_protocol failover_warm failover_rescue failover_rescue_times \
   failover_times failover_cases failover_faults lightning_default_launcher \
   lightning_sbatch lightning_srun_requeue torchrun_elastic torchrun_save_and_requeue submitit_map_array

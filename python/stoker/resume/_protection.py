@@ -19,4 +19,4 @@ class Protection(IntEnum):
 
     def report(self) -> None:
         with contextlib.suppress(OSError):
-            worker._report(f"scalar stoker_protection {self.value} --step 0")
+            worker._report(f"scalar stoker.protection {self.value} --step 0")

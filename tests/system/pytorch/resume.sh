@@ -40,9 +40,17 @@ resume_srun() {
 #!/bin/bash
 #SBATCH --gpus=2
 #STOKER checkpoint.framework=auto
-DRAW=2 PAUSE=1.2 srun torchrun --standalone --nproc-per-node 2 "$trainer"
+DRAW=2 PAUSE=1.2 srun $* torchrun --standalone --nproc-per-node 2 "$trainer"
 SCRIPT
   repeats_no_step 2
+}
+
+resume_container() {
+  mkdir -p image/{etc,tmp}
+  ln -s usr/{bin,sbin,lib,lib64} image/
+  trainer=$(realpath "$trainer")
+  resume_srun --container-image="$PWD/image" --container-env=PATH --container-workdir="$PWD" \
+    --container-mounts="/usr,$torch,${trainer%/*},$PWD"
 }
 
 resume_example() {

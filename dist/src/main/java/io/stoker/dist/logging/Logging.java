@@ -65,6 +65,8 @@ public final class Logging {
                     "expected Logback, found " + factory.getClass().getName());
         }
         context.reset();
+        // A context that was stopped before would ignore the next stop, and lose its last lines.
+        context.start();
         ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.toLevel(plan.level()));
         root.addAppender(QueuedAppender.around(context, file(context, plan)));

@@ -16,7 +16,7 @@ public record JobProgress(SortedMap<Integer, Worker> workers, SortedMap<String, 
     public static final String STEP = "step";
 
     /// The scalar by which a training reports its protection. It is no metric.
-    public static final String PROTECTION = "stoker_protection";
+    public static final String PROTECTION = "stoker.protection";
 
     public JobProgress {
         workers = new TreeMap<>(workers);
