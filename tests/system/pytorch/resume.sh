@@ -46,7 +46,8 @@ SCRIPT
 }
 
 resume_container() {
-  mkdir -p image/{etc,tmp}
+  mkdir -p image/{etc,tmp,usr/bin}
+  cp /bin/sh image/usr/bin/
   ln -s usr/{bin,sbin,lib,lib64} image/
   trainer=$(realpath "$trainer")
   resume_srun --container-image="$PWD/image" --container-env=PATH --container-workdir="$PWD" \
