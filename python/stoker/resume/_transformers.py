@@ -41,6 +41,16 @@ def install(module: Any) -> None:
             callback.remove()
 
     module.Trainer.train = train
+    if hasattr(module, "skip_first_batches"):
+        module.skip_first_batches = functools.partial(_skip_in_same_epoch, module.skip_first_batches)
+
+
+def _skip_in_same_epoch(skip: Any, loader: Any, *arguments: Any, **options: Any) -> Any:
+    """In Transformers 4, the rest of a resumed epoch would have the order of epoch 0."""
+    rest = skip(loader, *arguments, **options)
+    if hasattr(loader, "iteration") and hasattr(rest, "set_epoch"):
+        rest.set_epoch(loader.iteration)
+    return rest
 
 
 class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
