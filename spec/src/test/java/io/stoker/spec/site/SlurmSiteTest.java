@@ -1,6 +1,5 @@
 package io.stoker.spec.site;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SlurmSiteTest {
     private static final String CONF =
@@ -56,7 +56,11 @@ class SlurmSiteTest {
         assertThat(SlurmSite.read(folder).files().get(SlurmSite.SCRIPT).replace("'", ""))
                 .contains(
                         "queue gpu --nodes g[01-02] --max-time 2880m --default-time 30m --members ada,bo --max-priority 500\n",
-"queue default --nodes g[01-02] ", "\"$stoker\" queue pause cpu\n", "queue lab --members ada --quota 12 --borrow 0\n", "queue lab/vision --members (ada),bo --weight 3 --max-gpus 4\n", "queue qos/high --max-time 60m --members ada --priority 1500\n");
+                        "queue default --nodes g[01-02] ",
+                        "\"$stoker\" queue pause cpu\n",
+                        "queue lab --members ada --quota 12 --borrow 0\n",
+                        "queue lab/vision --members (ada),bo --weight 3 --max-gpus 4\n",
+                        "queue qos/high --max-time 60m --members ada --priority 1500\n");
     }
 
     @Test
@@ -131,25 +135,40 @@ class SlurmSiteTest {
         assertThatThrownBy(() -> SlurmSite.read(folder)).hasMessageContaining(message);
     }
 
-@ParameterizedTest
-@ValueSource(strings = {"AllowQos=admin", "DenyQos=low", "DenyAccounts=guests", "AllowAccounts=lab", "ReqResv=true", "AllocNodes=login1"})
-void aLostAccessRulePausesItsQueueAndIsListedFirst(String rule) throws IOException {
-Files.delete(folder.resolve("hill.cfg"));
-Files.writeString(folder.resolve("slurm.conf"), "Prolog=x\nSlurmUser=a\nSlurmdPort=1\nNodeName=n\nPartitionName=p Nodes=n MaxNodes=2 " + rule);
-SlurmSite site = SlurmSite.read(folder);
-assertThat(site.files().get(SlurmSite.SCRIPT)).contains("queue pause p\n");
-assertThat(site.leftOut().getFirst()).startsWith("access: slurm.conf:5: " + rule);
-assertThat(site.leftOut().get(1)).startsWith("limit: slurm.conf:5: MaxNodes");
-assertThat(site.leftOut().getLast()).startsWith("harmless: 2 keys");
-}
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "AllowQos=admin",
+                "DenyQos=low",
+                "DenyAccounts=guests",
+                "AllowAccounts=lab",
+                "ReqResv=true",
+                "AllocNodes=login1"
+            })
+    void aLostAccessRulePausesItsQueueAndIsListedFirst(String rule) throws IOException {
+        Files.delete(folder.resolve("hill.cfg"));
+        Files.writeString(
+                folder.resolve("slurm.conf"),
+                "Prolog=x\nSlurmUser=a\nSlurmdPort=1\nNodeName=n\nPartitionName=p Nodes=n MaxNodes=2 "
+                        + rule);
+        SlurmSite site = SlurmSite.read(folder);
+        assertThat(site.files().get(SlurmSite.SCRIPT)).contains("queue pause p\n");
+        assertThat(site.leftOut().getFirst()).startsWith("access: slurm.conf:5: " + rule);
+        assertThat(site.leftOut().get(1)).startsWith("limit: slurm.conf:5: MaxNodes");
+        assertThat(site.leftOut().getLast()).startsWith("harmless: 2 keys");
+    }
 
-@Test void nodesKeepTheNamesOfUnlikeCardsTheirFirstSwitchAndRoomForJobs() throws IOException {
-Files.writeString(folder.resolve("slurm.conf"), "NodeName=n Gres=gpu:big:2,gpu:small:1");
-Files.writeString(folder.resolve("gres.conf"), "Name=gpu Type=big File=/dev/nvidia[1-2]\nName=gpu Type=small File=/dev/nvidia0");
-Files.writeString(folder.resolve("topology.conf"), "SwitchName=a Nodes=n\nSwitchName=b Nodes=n");
-SlurmSite site = SlurmSite.read(folder);
-assertThat(site.files().get("agents/n.yaml")).contains("gpuNames: \"small=0,big=1+2\"");
-assertThat(site.files().get("nodes.csv")).contains("n,12000,67108864,3,small,a,");
-assertThat(site.leftOut()).anyMatch(line -> line.startsWith("topology.conf: line 2"));
-}
+    @Test
+    void nodesKeepTheNamesOfUnlikeCardsTheirFirstSwitchAndRoomForJobs() throws IOException {
+        Files.writeString(folder.resolve("slurm.conf"), "NodeName=n Gres=gpu:big:2,gpu:small:1");
+        Files.writeString(
+                folder.resolve("gres.conf"),
+                "Name=gpu Type=big File=/dev/nvidia[1-2]\nName=gpu Type=small File=/dev/nvidia0");
+        Files.writeString(
+                folder.resolve("topology.conf"), "SwitchName=a Nodes=n\nSwitchName=b Nodes=n");
+        SlurmSite site = SlurmSite.read(folder);
+        assertThat(site.files().get("agents/n.yaml")).contains("gpuNames: \"small=0,big=1+2\"");
+        assertThat(site.files().get("nodes.csv")).contains("n,12000,67108864,3,small,a,");
+        assertThat(site.leftOut()).anyMatch(line -> line.startsWith("topology.conf: line 2"));
+    }
 }
