@@ -16,6 +16,7 @@ import static io.stoker.model.SettingUnit.SELECTOR;
 
 import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.cost.QueueLimitsBuilder;
+import io.stoker.model.feature.QueueTiers;
 import java.util.Map;
 
 /// The settings of a queue. A plan replays jobs that were accepted already, so it leaves out the

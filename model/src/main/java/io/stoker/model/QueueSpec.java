@@ -3,6 +3,7 @@ package io.stoker.model;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.stoker.model.cost.QueueLimits;
 import io.stoker.model.digest.DigestText;
+import io.stoker.model.feature.QueueTiers;
 
 /// A tenant's place: its share of the cluster and its limits.
 ///

@@ -9,7 +9,7 @@ import io.stoker.model.Event;
 import io.stoker.model.Eviction;
 import io.stoker.model.JobSpec;
 import io.stoker.model.PolicySpec;
-import io.stoker.model.QueueTiers;
+import io.stoker.model.feature.QueueTiers;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

@@ -178,7 +178,7 @@ public enum PlantedBug {
             1,
             "a job is stopped for one of a lower priority",
             gives("scheduler.order.Orders$Priority", "major", "priority", 0),
-            gives("scheduler.preemption.Rivalry", "of", "knowsPriorities", 0)),
+            gives("scheduler.preemption.Rivalry", "<init>", "knowsPriorities", 0)),
     GRACE_TOO_LONG(
             1,
             "a worker that is stopped runs on after its grace",

@@ -2,7 +2,7 @@ package io.stoker.spec.site;
 
 import io.stoker.model.HostList;
 import io.stoker.model.JobSpec;
-import io.stoker.model.QueueTiers;
+import io.stoker.model.feature.QueueTiers;
 import io.stoker.spec.site.Finding.Kind;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.stoker.server.api.explain;
 import io.stoker.model.JobImage;
 import io.stoker.model.PolicySpec;
 import io.stoker.model.QueueSpec;
-import io.stoker.model.QueueTiers;
+import io.stoker.model.feature.QueueTiers;
 import io.stoker.scheduler.job.PendingJob;
 import io.stoker.scheduler.job.Progress;
 import io.stoker.scheduler.order.Order;

@@ -1,6 +1,7 @@
-package io.stoker.model;
+package io.stoker.model.feature;
 
-import io.stoker.model.feature.JobQueues;
+import io.stoker.model.JobSpec;
+import io.stoker.model.QueueSpec;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
