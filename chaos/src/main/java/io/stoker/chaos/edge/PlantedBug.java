@@ -435,7 +435,7 @@ public enum PlantedBug {
             "replica-outlives-worker",
             gives("control.service.ReplicaObserver", "running", "exited", 0)),
     BUSY_REPLICA_SCALED_AWAY(
-            6,
+            7,
             "an empty queue is taken for spare capacity",
             "scale-down-without-room",
             gives("control.scale.ReactiveRule", "shrink", "withRoom", 0)),
@@ -466,7 +466,7 @@ public enum PlantedBug {
             "ended-jobs-unbounded",
             givesNothing("control.state.LargeJobs", "surplus", "surplus")),
     UNCHANGED_POOL_WRITTEN(
-            3,
+            7,
             "a pool's status is journalled every minute, changed or not",
             "idle-cluster-writes",
             gives("control.pool.PoolStep", "addUpdate", "equals", 0),
