@@ -1,10 +1,10 @@
 package io.stoker.scheduler.line;
 
-import io.stoker.scheduler.order.UserRank;
 import io.stoker.scheduler.queue.OrderedLine;
 import io.stoker.scheduler.queue.QueuedJob;
 import io.stoker.scheduler.queue.Shape;
 import io.stoker.scheduler.running.UserAccounts;
+import io.stoker.scheduler.running.UserRank;
 import io.stoker.scheduler.running.UserUse;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,8 +1,10 @@
-package io.stoker.scheduler.order;
+package io.stoker.scheduler.running;
 
 import io.stoker.model.PolicySpec;
 import io.stoker.scheduler.job.PendingJob;
-import io.stoker.scheduler.running.UserUse;
+import io.stoker.scheduler.order.Order;
+import io.stoker.scheduler.order.OrderTable;
+import io.stoker.scheduler.order.Orders;
 
 /// Orders the jobs of one priority under the policy `userShare`; a lower rank goes first, then the
 /// older job.
