@@ -3,6 +3,8 @@
 import os
 import random
 import shutil
+import unittest
+from importlib.util import find_spec
 from pathlib import Path
 
 from warm_gangs import WarmGangTest
@@ -43,8 +45,8 @@ class ResumeTest(WarmGangTest):
                 between(Path(saved))
         return self.fail(self.read(min(self.peers))[-2000:])
 
-    def continues(self, script):
-        for seed in SEEDS:
+    def continues(self, script, *further):
+        for seed in (*SEEDS, *further):
             dice = random.Random(-1000 - seed)
             workers, step, kind = dice.choice([1, 2]), dice.randint(1, 10), dice.choice(["notice", "process", "error"])
             plain = dice.random() < 0.7
@@ -67,7 +69,7 @@ class ResumeTest(WarmGangTest):
         self.continues("drawn_trainer")
 
     def test_lightning(self):
-        self.continues("drawn_lightning")
+        self.continues("drawn_lightning", 30)  # Its scheduler needs a metric from before the save.
 
     def test_shards_continue_after_a_preemption(self):
         options = {"plain": True, "VARIANT": "sharded", "DRAW": 2}
@@ -85,3 +87,18 @@ class ResumeTest(WarmGangTest):
         self.fault(9, 0, "notice")
         self.assertEqual(self.attempts("drawn_trainer", between=damage, plain=True, workers=1)[1], results)
         self.assertIn("continues after step 8", self.read(min(self.peers)))
+
+    @unittest.skipUnless(all(map(find_spec, ("tensorboard", "wandb", "mlflow"))), "needs TensorBoard, W&B and MLflow")
+    def test_trackers_keep_one_run(self):
+        offline = {"WANDB_MODE": "offline", "WANDB_ERROR_REPORTING": "false", "MLFLOW_DISABLE_TELEMETRY": "true"}
+        offline["MLFLOW_TRACKING_URI"] = f"file:{self.folder}/output/mlruns"
+        for script in ("drawn_trainer", "drawn_lightning"):
+            for plain, fault in ((True, "notice"), (False, "process")):
+                with self.subTest(script=script, plain=plain):
+                    shutil.rmtree(self.folder / "wandb", ignore_errors=True)
+                    self.fault(5, 0, fault)
+                    self.attempts(script, plain=plain, VARIANT="trackers", DRAW=2, **offline)
+                    starts = list(self.folder.glob("wandb/offline-run-*/*.wandb"))
+                    self.assertEqual([one.name for one in starts], [starts[0].name] * 2)
+                    self.assertEqual(len({one.parent for one in self.folder.glob("output/**/*tfevents*")}), 1)
+                    self.assertEqual(len(list(self.folder.glob("output/mlruns/*/*/metrics"))), 1)

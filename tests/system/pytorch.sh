@@ -7,6 +7,7 @@
 # piece: warm 240s shared failover_warm
 # piece: resume 120s shared failover_resume
 # piece: transformers-4 120s shared failover_resume_4
+# piece: trackers 120s shared failover_trackers
 # piece: launchers 300s shared resume_python resume_torchrun resume_accelerate resume_srun resume_container resume_fsdp resume_example
 # piece: rescue 240s alone failover_rescue
 # piece: rescue-times 300s alone failover_rescue_times
@@ -28,6 +29,10 @@ require jq
 torch4=$STOKER_CACHE/transformers-4-env
 [[ $* != *resume_4* ]] || conda_environment "$torch4" python=3.12 pytorch-cpu=2.13 lightning=2.6 transformers=4.57 \
   accelerate=1.13
+# With the trackers, conda-forge resolves to this older PyTorch.
+trackers=$STOKER_CACHE/trackers-env
+[[ $* != *trackers* ]] || conda_environment "$trackers" python=3.12 pytorch-cpu=2.10 lightning=2.6 transformers=5.17 \
+  accelerate=1.13 tensorboard=2.20 wandb=0.25 mlflow-skinny=3.10
 isolate "$@"
 
 work=$(mktemp -d)
@@ -165,6 +170,7 @@ unit_tests() { PYTHONPATH="$programs/../../../python" python -m unittest discove
 failover_protocol() { FAULT_ROUNDS=50 unit_tests 'test_torch*.py'; }
 failover_warm() { unit_tests 'test_warm*.py'; }
 failover_resume() { unit_tests test_resume.py; }
+failover_trackers() { PATH=$trackers/bin:$PATH unit_tests test_resume.py -k trackers; }
 failover_resume_4() { PATH=$torch4/bin:$PATH unit_tests test_resume.py -k transformers -k older_one; }
 
 (($#)) || set -- resume_{python,torchrun,accelerate,srun,container,fsdp,example} failover_resume \

@@ -113,6 +113,8 @@ class _Hooks:
 
     def on_train_start(self, trainer: Any, pl_module: Any) -> None:
         self._training.run |= _lightning_run.describe(trainer)
+        for name, value in self._own.get("metrics", {}).items():  # Schedulers and callbacks monitor them.
+            trainer.callback_metrics.setdefault(name, value.to(pl_module.device) if hasattr(value, "to") else value)
         if trainer.is_global_zero:
             self._unsaved = Unsaved([pl_module, trainer.datamodule, *trainer.callbacks], _has_state)
         if self._own.get("done") is not None:
@@ -144,6 +146,8 @@ class _Hooks:
         if own["requested"]:
             _random_states.restore(own["random"])
             vars(trainer.fit_loop.epoch_loop).update(own["loop"])
+        elif own["done"] is None:
+            _lightning_run.step_plateaus(trainer, own.get("plateaus", []))
         # Otherwise Lightning omits this epoch's step of a scheduler such as ReduceLROnPlateau.
         vars(trainer.fit_loop)["_restarting"] = False
 
@@ -189,6 +193,8 @@ class _Hooks:
             "epoch_ended": self._epoch_ended,
             "done": None if ended else self._done,
             "positions": [sampler.position() for sampler in self._samplers],
+            "plateaus": _lightning_run.plateaus(trainer),
+            "metrics": dict(trainer.callback_metrics),
             "random": _random_states.capture(),
             "loop": {name: loop[name] for name in ("_batches_that_stepped",) if name in loop},
         }

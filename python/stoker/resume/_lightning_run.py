@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 import csv
+import functools
 import os
 from typing import Any
 
+from . import _trackers
 from ._states import local, portable
 
-_LOGGERS = {"CSVLogger", "TensorBoardLogger"}
+_WITH_FILES = ("CSVLogger", "TensorBoardLogger")
 _PATHS = ("dirpath", "best_model_path", "kth_best_model_path", "last_model_path")
 
 
-def _file_loggers(trainer: Any) -> list[Any]:
-    return [one for one in trainer.loggers if _LOGGERS & {kind.__name__ for kind in type(one).__mro__}]
+def _loggers(trainer: Any, *kinds: str) -> list[Any]:
+    return [one for one in trainer.loggers if set(kinds) & {kind.__name__ for kind in type(one).__mro__}]
 
 
 def _savers(trainer: Any) -> list[Any]:
@@ -22,9 +24,11 @@ def _savers(trainer: Any) -> list[Any]:
 
 def describe(trainer: Any) -> dict[str, Any]:
     """Every rank calls it. Only rank 0 knows the loggers' versions."""
-    loggers = [[portable(one.save_dir), one.name, one.version] for one in _file_loggers(trainer)]
+    loggers = [[portable(one.save_dir), one.name, one.version] for one in _loggers(trainer, *_WITH_FILES)]
     savers = [[one.dirpath, portable(one.dirpath)] for one in _savers(trainer)]
-    return dict(trainer.strategy.broadcast({"loggers": loggers, "savers": savers}))
+    run = {"loggers": loggers, "savers": savers, "trackers": _trackers.open_runs()}
+    run["mlflow"] = [one.version for one in _loggers(trainer, "MLFlowLogger")]
+    return dict(trainer.strategy.broadcast(run))
 
 
 def best_files(trainer: Any) -> list[str]:
@@ -34,18 +38,53 @@ def best_files(trainer: Any) -> list[str]:
 def continue_run(trainer: Any, run: dict[str, Any]) -> None:
     for index, saver in enumerate(_savers(trainer)[: len(run.get("savers", ()))]):
         saver.dirpath = local(run["savers"][index][1])
-    for index, logger in enumerate(_file_loggers(trainer)[: len(run.get("loggers", ()))]):
+    for index, logger in enumerate(_loggers(trainer, *_WITH_FILES)[: len(run.get("loggers", ()))]):
         folder, name, version = run["loggers"][index]
         vars(logger).update(_root_dir=local(folder), _save_dir=local(folder), _name=name, _version=version)
         vars(logger)["_experiment"] = None
         if os.path.isfile(file := os.path.join(logger.log_dir, "metrics.csv")) and _is_first_rank(trainer):
             with open(file, newline="") as text:  # The logger deletes the file when it begins.
                 rows = [row for row in csv.DictReader(text) if None not in row.values()]
-            logger.experiment.metrics += [row for row in rows if int(row["step"]) < run.get("step", 0)]
-            logger.experiment.save()
+            _continue_table(logger.experiment, [row for row in rows if int(row["step"]) < run.get("step", 0)])
+    for index, logger in enumerate(_loggers(trainer, "MLFlowLogger")[: len(run.get("mlflow", ()))]):
+        vars(logger).update(_run_id=run["mlflow"][index], _initialized=False)
     for callback in trainer.callbacks if run else ():
         if hasattr(callback, "config_filename"):  # LightningCLI refuses to replace the run's own config.yaml.
             callback.overwrite = True
+
+
+def _continue_table(writer: Any, rows: list[dict[str, str]]) -> None:
+    writer.metrics += rows
+    writer.save()
+    last = [(row["step"], {name for name in row if row[name]}) for row in rows if row["step"] == rows[-1]["step"]]
+    writer.log_metrics = functools.partial(_log_once, type(writer).log_metrics, writer, last)
+
+
+def _log_once(log: Any, writer: Any, logged: list[Any], metrics: dict[str, Any], step: int | None = None) -> None:
+    """The validation after the last finished step may run a second time."""
+    if (row := (str(step), {*metrics, "step"})) in logged:
+        logged.remove(row)
+    else:
+        log(writer, metrics, step)
+
+
+def plateaus(trainer: Any) -> list[int]:
+    """Returns the position of each scheduler that steps after an epoch's own save."""
+    return [one.scheduler.last_epoch for one in _on_plateau(trainer)]
+
+
+def _on_plateau(trainer: Any) -> list[Any]:
+    configs = trainer.lr_scheduler_configs if trainer.lightning_module.automatic_optimization else ()
+    return [one for one in configs if one.reduce_on_plateau and one.interval == "epoch"]
+
+
+def step_plateaus(trainer: Any, saved: list[int]) -> None:
+    """Lightning omits that step when it resumes at the end of an epoch."""
+    for index, config in enumerate(_on_plateau(trainer)[: len(saved)]):
+        metric = trainer.callback_metrics.get(config.monitor)
+        is_due = config.scheduler.last_epoch == saved[index] and trainer.current_epoch % config.frequency == 0
+        if is_due and metric is not None:
+            trainer.lightning_module.lr_scheduler_step(config.scheduler, metric)
 
 
 def _is_first_rank(trainer: Any) -> bool:

@@ -22,7 +22,7 @@ import torch.distributed as dist
 from .. import worker
 from .._errors import StokerError
 from .._ranks import log
-from . import _states
+from . import _states, _trackers
 from ._protection import Protection
 
 _DEFAULT_SAVE_SECONDS = 600
@@ -63,6 +63,13 @@ def _highest(*numbers: int) -> list[int]:
     tensor = torch.tensor(numbers, dtype=torch.int64, device="cuda" if on_gpu else "cpu")
     dist.all_reduce(tensor, dist.ReduceOp.MAX)
     return list(tensor.tolist())
+
+
+def from_first_rank(value: Any) -> Any:
+    values = [value]
+    if _size() > 1:
+        dist.broadcast_object_list(values)
+    return values[0]
 
 
 def _digest(value: object) -> str:
@@ -113,7 +120,7 @@ class Training:
     @contextlib.contextmanager
     def running(self) -> Iterator[None]:
         global current
-        current = self
+        current, offered = self, _trackers.offer(self.run)
         try:
             self._put_best_back()
             yield
@@ -124,6 +131,7 @@ class Training:
             raise
         finally:
             current = None
+            _trackers.withdraw(offered)
         with contextlib.suppress(OSError), self._finished.open("a") as count:
             count.write("+")
 

@@ -11,7 +11,7 @@ import torch
 from transformers.trainer_callback import TrainerCallback
 
 from .. import _random_states
-from . import _training
+from . import _trackers, _training
 from ._carried import Carried, Unsaved
 from ._states import local, portable
 from ._training import Training, requeue
@@ -89,6 +89,9 @@ class StokerCallback(TrainerCallback):  # type: ignore[misc, unused-ignore]
         training = self._training
         names = {name: getattr(owner, name.partition(".")[2]) for name, owner in self._folders().items()}
         training.run["folders"] = training.run.get("folders", {}) | {k: portable(v) for k, v in names.items() if v}
+        # Only the first rank logs, and any rank may be the survivor.
+        first, training.run["trackers"] = _training.from_first_rank((training.run["folders"], _trackers.open_runs()))
+        training.run["folders"] |= {name: path for name, path in first.items() if name != "args.output_dir"}
         self._own = training.begin()
         if self._own:
             self._restore(state, control)

@@ -8,7 +8,7 @@ import lightning
 import probe
 import torch
 from lightning.pytorch.callbacks import ModelCheckpoint
-from lightning.pytorch.loggers import CSVLogger
+from lightning.pytorch.loggers import CSVLogger, MLFlowLogger, TensorBoardLogger, WandbLogger
 from torch.utils.data import DataLoader
 
 
@@ -31,6 +31,10 @@ class Model(lightning.LightningModule):
 
     def configure_optimizers(self):
         optimizer = torch.optim.AdamW(self.parameters(), 0.05)
+        if plateau:
+            schedule = torch.optim.lr_scheduler.ReduceLROnPlateau(optimizer, factor=0.5, patience=0, threshold=2)
+            schedule.best = 1  # No epoch is better, so each step of the schedule shows in the weights.
+            return [optimizer], [{"scheduler": schedule, "monitor": "validation"}]
         schedule = torch.optim.lr_scheduler.ExponentialLR(optimizer, 0.9)
         return [optimizer], [{"scheduler": schedule, "interval": interval}]
 
@@ -40,16 +44,20 @@ interval, shuffle, logs = dice.choice(["step", "epoch"]), dice.random() < 0.7, d
 options = {"accumulate_grad_batches": dice.choice([1, 2]), "val_check_interval": dice.choice([1.0, 4])}
 saves = dice.choice([{}, {"monitor": "validation", "save_top_k": 2}, {"every_n_train_steps": 4}, {"save_top_k": 0}])
 options |= dice.choice([{"max_steps": 12}, {"max_epochs": 2 * options["accumulate_grad_batches"]}])
-print(interval, shuffle, logs, options, saves, flush=True)
+plateau = dice.random() < 0.4
+print(plateau, interval, shuffle, logs, options, saves, flush=True)
 
 probe.seed(0)
 model, data = Model(), [(n, torch.arange(n, n + 8).sin()) for n in range(12 * ranks)]
+logger = logs and CSVLogger("output", flush_logs_every_n_steps=1)
+if probe.VARIANT == "trackers":
+    logger = [TensorBoardLogger("output"), WandbLogger(), MLFlowLogger(tracking_uri=os.environ["MLFLOW_TRACKING_URI"])]
 trainer = lightning.Trainer(
     accelerator="cpu",
     strategy="ddp" if ranks > 1 else "auto",
     num_nodes=ranks,
     default_root_dir="output",
-    logger=logs and CSVLogger("output", flush_logs_every_n_steps=1),
+    logger=logger,
     log_every_n_steps=1,
     enable_progress_bar=False,
     callbacks=[ModelCheckpoint(**saves)],
@@ -58,4 +66,4 @@ trainer = lightning.Trainer(
 trainer.fit(model, DataLoader(data, 2, shuffle=shuffle), DataLoader(data[:4], 2))
 trainer.strategy.barrier()
 files = sorted(str(file) for file in Path("output").rglob("*") if file.is_file())
-probe.end(model, files=files, rows=[len({*Path(file).read_text().split()}) for file in files if ".csv" in file])
+probe.end(model, files=files, rows=[len(Path(file).read_text().split()) for file in files if ".csv" in file])

@@ -54,13 +54,15 @@ print(options, folder, flush=True)
 
 probe.seed(0)
 data = [{"input_ids": [0] * (1 + n % 3), "labels": n} for n in range(12 * ranks)]
-fixed = {"use_cpu": True, "max_steps": 12, "per_device_train_batch_size": 2}
+fixed = {"use_cpu": True, "max_steps": 12, "per_device_train_batch_size": 2, "report_to": "none"}
+if probe.VARIANT == "trackers":
+    fixed |= {"report_to": ["tensorboard", "wandb", "mlflow"], "logging_steps": 1}
 if ranks > 1:
     fixed["ddp_backend"] = "gloo"
 if probe.VARIANT == "sharded":
     fixed |= {"fsdp": True, "fsdp_config": {"version": 2, "state_dict_type": "SHARDED_STATE_DICT"}}
     allow_fsdp_on_cpus()
-arguments = TrainingArguments(str(folder), learning_rate=0.05, report_to="none", disable_tqdm=True, **fixed, **options)
+arguments = TrainingArguments(str(folder), learning_rate=0.05, disable_tqdm=True, **fixed, **options)
 trainer = Trainer(Net(), arguments, collate, data, data[:4])
 trainer.train()
 trainer.accelerator.wait_for_everyone()
