@@ -189,10 +189,11 @@ class Generators:
             self._read.remaining -= skipped
         self.restore()
 
-    def before_backward(self, serial: int) -> None:
+    def before_backward(self, serial: int | None) -> None:
         """The others may finish this step although this rank does not reach its mark."""
         self._armed, self._training = False, self._read
-        self.record(serial)
+        if serial is not None:
+            self.record(serial)
 
     def record(self, serial: int) -> None:
         record: dict[str, Any] = {"now": capture()}

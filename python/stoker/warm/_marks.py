@@ -8,6 +8,7 @@ import os
 import threading
 import time
 import traceback
+import weakref
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
@@ -66,11 +67,24 @@ class Marks:
             if not link.refusal:
                 self._settled.clear()
                 self._halves |= self.updating
-                self.generators.before_backward(self._serial + 1)
+                self.generators.before_backward(None if self._accumulates() else self._serial + 1)
             return backward(*arguments, **options)
 
         torch.autograd.backward = before_backward
         self.exclude_wait(torch.nn.parallel.DistributedDataParallel, "_sync_buffers")
+        self._wrappers: weakref.WeakSet[Any] = weakref.WeakSet()
+        wrap = torch.nn.parallel.DistributedDataParallel.__init__
+
+        @functools.wraps(wrap)
+        def wrap_and_note(wrapper: Any, *arguments: Any, **options: Any) -> None:
+            wrap(wrapper, *arguments, **options)
+            self._wrappers.add(wrapper)
+
+        torch.nn.parallel.DistributedDataParallel.__init__ = wrap_and_note
+
+    def _accumulates(self) -> bool:
+        """Under `no_sync`, no other rank can finish the step before this one's next backward pass."""
+        return len(self._wrappers) == 1 and not next(iter(self._wrappers)).require_backward_grad_sync
 
     def exclude_wait(self, owner: Any, name: str) -> None:
         """A collective in the forward pass would make every rank look as slow as the slowest."""
