@@ -103,6 +103,21 @@ nvmlReturn_t nvmlDeviceGetTemperatureV(nvmlDevice_t d, nvmlTemperature_t *t) {
 }
 nvmlReturn_t nvmlDeviceGetTemperatureThreshold(nvmlDevice_t d, nvmlTemperatureThresholds_t kind, unsigned *t) QUERY("limit", kind == 1 ? 89 : 0, *t = value)
 nvmlReturn_t nvmlDeviceGetPowerUsage(nvmlDevice_t d, unsigned *p) QUERY("power", 345678, *p = value)
+nvmlReturn_t nvmlDeviceGetPowerManagementLimit(nvmlDevice_t d, unsigned *p) QUERY("powerLimit", 700000, *p = value)
+nvmlReturn_t nvmlDeviceGetPowerManagementLimitConstraints(nvmlDevice_t d, unsigned *min, unsigned *max)  // VALUE is `MIN MAX`
+    QUERY("powerRange", 200000, *min = value, *max = 700000, sscanf(text, "%*u %u", max))
+// A limit outlasts the process, as a line in STATE. Users other than root get the code 4.
+nvmlReturn_t nvmlDeviceSetPowerManagementLimit(nvmlDevice_t d, unsigned limit) {
+  unsigned min, max;
+  int code = ask("setPowerLimit", at(d), 0);
+  if (code || (code = nvmlDeviceGetPowerManagementLimitConstraints(d, &min, &max))) return code;
+  if (at(d) >= SLICES || limit < min || limit > max) return 2;
+  FILE *state = fopen(STATE, "a");
+  if (!state) return 4;
+  fprintf(state, "powerLimit %d 0 %u\n", at(d), limit);
+  fclose(state);
+  return 0;
+}
 nvmlReturn_t nvmlDeviceGetTotalEnergyConsumption(nvmlDevice_t d, unsigned long long *e) QUERY("energy", 5000000000000, *e = value)
 nvmlReturn_t nvmlDeviceGetTotalEccErrors(nvmlDevice_t d, nvmlMemoryErrorType_t kind, nvmlEccCounterType_t since, unsigned long long *n)
     QUERY(kind ? "uncorrected" : "corrected", since ? 99 : 0, *n = value)

@@ -6,11 +6,14 @@ import io.stoker.model.health.Finding;
 import io.stoker.model.health.GpuActivity;
 import io.stoker.model.health.GpuSample;
 import io.stoker.model.reason.NotReady;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
@@ -135,6 +138,35 @@ final class AmdGpu implements GpuDriver.Listed {
     public boolean linkedTo(GpuDriver.Listed other) {
         return hive != 0 && hive == ((AmdGpu) other).hive
                 || device.pci().equals(other.description().pci());
+    }
+
+    /// The files hold microwatts.
+    @Override
+    public Optional<Gpus.PowerLimit> powerLimit() {
+        double limit = sensor("power1_cap") / 1e3;
+        double min = sensor("power1_cap_min") / 1e3;
+        double max = sensor("power1_cap_max") / 1e3;
+        return partitions == 1 && limit > 0 && min <= max
+                ? Optional.of(new Gpus.PowerLimit((long) limit, (long) min, (long) max))
+                : Optional.empty();
+    }
+
+    @Override
+    public Optional<String> setPowerLimit(long milliwatts) {
+        if (partitions > 1) {
+            return Optional.of("the partitions of a card share one power limit");
+        }
+        Path file = hwmon.resolve("power1_cap");
+        try {
+            Files.writeString(
+                    file, milliwatts * 1_000 + "\n", StandardOpenOption.TRUNCATE_EXISTING);
+            return Optional.empty();
+        } catch (IOException refused) {
+            return Optional.of(
+                    Files.isWritable(file)
+                            ? "the driver refuses the limit: " + refused.getMessage()
+                            : "the agent cannot write to " + file + "; run it as root");
+        }
     }
 
     private OptionalLong ofWholeCard(String file) {

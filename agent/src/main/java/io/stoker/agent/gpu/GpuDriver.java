@@ -22,6 +22,11 @@ interface GpuDriver extends AutoCloseable {
 
         GpuActivity activity();
 
+        Optional<Gpus.PowerLimit> powerLimit();
+
+        /// {@return the reason for a refusal}
+        Optional<String> setPowerLimit(long milliwatts);
+
         /// {@return false if neither NVLink nor xGMI joins the two; true also when unknown}
         boolean linkedTo(Listed other);
 

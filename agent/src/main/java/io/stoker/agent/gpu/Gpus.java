@@ -64,6 +64,21 @@ public interface Gpus extends AutoCloseable {
         return GpuCount.RIGHT;
     }
 
+    /// The power limit that is set, and the range that the driver accepts.
+    record PowerLimit(long milliwatts, long minMilliwatts, long maxMilliwatts) {}
+
+    /// {@return empty when the limit is unsupported or unknown}
+    default Optional<PowerLimit> powerLimit(int gpu) {
+        return Optional.empty();
+    }
+
+    /// Sets a limit that outlasts this process.
+    ///
+    /// @return the reason for a refusal
+    default Optional<String> setPowerLimit(int gpu, long milliwatts) {
+        return Optional.of("a virtual GPU has no power limit");
+    }
+
     /// Closes the devices until the next [#read], so that they can be reset.
     default void release() {}
 

@@ -249,6 +249,26 @@ final class MachineGpus implements Gpus {
     }
 
     @Override
+    public synchronized Optional<PowerLimit> powerLimit(int gpu) {
+        return at(gpu).flatMap(Listed::powerLimit);
+    }
+
+    @Override
+    public synchronized Optional<String> setPowerLimit(int gpu, long milliwatts) {
+        return known.isEmpty()
+                ? virtual.setPowerLimit(gpu, milliwatts)
+                : at(gpu).map(one -> one.setPowerLimit(milliwatts))
+                        .orElse(Optional.of("the driver does not list the GPU now"));
+    }
+
+    /// After [#release], the handles are invalid until the next listing.
+    private Optional<Listed> at(int gpu) {
+        return untilListing > 0 && gpu >= 0 && gpu < known.size()
+                ? Optional.ofNullable(listed.get(known.get(gpu).uuid()))
+                : Optional.empty();
+    }
+
+    @Override
     public GpuInventory inventory() {
         return inventory;
     }
@@ -298,6 +318,7 @@ final class MachineGpus implements Gpus {
 
     @Override
     public synchronized void close() {
+        untilListing = 0;
         nvidia.close();
     }
 }

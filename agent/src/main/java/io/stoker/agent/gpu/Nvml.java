@@ -249,6 +249,27 @@ final class Nvml implements AutoCloseable {
         return int32("nvmlDeviceGetPowerUsage", device.handle(), out);
     }
 
+    Optional<Gpus.PowerLimit> powerLimit(Device device) {
+        OptionalLong limit = int32("nvmlDeviceGetPowerManagementLimit", device.handle(), out);
+        return limit.isPresent()
+                        && ok(
+                                "nvmlDeviceGetPowerManagementLimitConstraints",
+                                device.handle(),
+                                out,
+                                out.asSlice(4))
+                ? Optional.of(
+                        new Gpus.PowerLimit(
+                                limit.getAsLong(), out.get(JAVA_INT, 0), out.get(JAVA_INT, 4)))
+                : Optional.empty();
+    }
+
+    boolean setPowerLimit(Device device, long milliwatts) {
+        return ok(
+                "nvmlDeviceSetPowerManagementLimit",
+                device.handle(),
+                Math.clamp(milliwatts, 0, Integer.MAX_VALUE));
+    }
+
     OptionalLong energyMillijoules(Device device) {
         return int64("nvmlDeviceGetTotalEnergyConsumption", device.handle(), out);
     }

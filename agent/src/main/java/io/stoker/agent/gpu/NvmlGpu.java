@@ -263,6 +263,18 @@ final class NvmlGpu implements GpuDriver.Listed {
                 : new GpuActivity(activity.model(), Double.NaN, Double.NaN);
     }
 
+    @Override
+    public Optional<Gpus.PowerLimit> powerLimit() {
+        return nvml.powerLimit(device);
+    }
+
+    @Override
+    public Optional<String> setPowerLimit(long milliwatts) {
+        return nvml.setPowerLimit(device, milliwatts)
+                ? Optional.empty()
+                : Optional.of(ReturnCodes.describeRefusedLimit(nvml.lastCode()));
+    }
+
     private void readActivity() {
         Optional<MemorySegment> sample = nvml.sample(device);
         double tensor =

@@ -49,4 +49,13 @@ final class ReturnCodes {
                 };
         return "%s (NVML error %d)".formatted(meaning, code);
     }
+
+    static String describeRefusedLimit(int code) {
+        return switch (code) {
+            case INVALID_ARGUMENT -> "the limit is outside the GPU's range";
+            case NOT_SUPPORTED, FUNCTION_NOT_FOUND -> "the GPU's power limit cannot be set";
+            case NO_PERMISSION -> "only root may set a power limit; run the agent as root";
+            default -> describe(code);
+        };
+    }
 }

@@ -1,5 +1,6 @@
 package io.stoker.agent.machine;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
@@ -12,14 +13,42 @@ import java.util.OptionalInt;
 /// @param excludedGpus indexes, UUIDs and types of the GPUs that are not offered
 /// @param resetCommand resets GPUs on a drained, idle node; empty for none
 /// @param virtualGpusRequested whether the number of virtual GPUs is the operator's, not a default
+/// @param rdmaPorts the devices or ports that carry jobs' traffic; empty to find them
+/// @param integratedGpus whether the graphics of every AMD processor are offered
+/// @param shapeInterface where workers' sending is limited; empty for nowhere
+@RecordBuilder
 public record HardwareConfig(
         Path root,
         OptionalInt expectedGpus,
         OptionalInt expectedPorts,
         List<String> excludedGpus,
         String resetCommand,
-        boolean virtualGpusRequested) {
+        boolean virtualGpusRequested,
+        List<String> rdmaPorts,
+        boolean integratedGpus,
+        PowerConfig power,
+        String shapeInterface) {
     public static final HardwareConfig DEFAULT = below(Path.of("/"));
+
+    public HardwareConfig(
+            Path root,
+            OptionalInt expectedGpus,
+            OptionalInt expectedPorts,
+            List<String> excludedGpus,
+            String resetCommand,
+            boolean virtualGpusRequested) {
+        this(
+                root,
+                expectedGpus,
+                expectedPorts,
+                excludedGpus,
+                resetCommand,
+                virtualGpusRequested,
+                List.of(),
+                false,
+                PowerConfig.OFF,
+                "");
+    }
 
     public static HardwareConfig below(Path root) {
         return new HardwareConfig(

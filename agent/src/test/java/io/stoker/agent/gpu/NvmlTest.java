@@ -340,4 +340,20 @@ class NvmlTest {
                 .isEqualTo("RTXPRO6000");
         assertThat(GpuNames.shortName("")).isEqualTo("GPU");
     }
+
+    @Test
+    void powerLimitOutlastsTheAgentAndRefusalsHaveReasons() {
+        try (Gpus gpus = driver.open()) {
+            assertThat(gpus.setPowerLimit(0, 300_000)).isEmpty();
+            assertThat(gpus.setPowerLimit(0, 100_000).orElseThrow()).contains("range");
+        }
+        driver.say("setPowerLimit 0 4 0", "powerRange 1 3 0");
+        try (Gpus gpus = driver.open()) {
+            assertThat(gpus.setPowerLimit(0, 400_000).orElseThrow()).contains("root");
+            assertThat(gpus.powerLimit(0)).contains(new Gpus.PowerLimit(300_000, 200_000, 700_000));
+            assertThat(gpus.powerLimit(1)).isEmpty();
+            gpus.release();
+            assertThat(gpus.setPowerLimit(0, 400_000).orElseThrow()).contains("does not list");
+        }
+    }
 }

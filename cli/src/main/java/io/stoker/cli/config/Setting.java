@@ -319,6 +319,24 @@ public enum Setting {
             "",
             Kind.TEXT,
             "GPUs that no job gets, by the driver's index, UUID or type, such as 0,T400"),
+    RDMA_PORTS("rdmaPorts", "", Kind.TEXT, "the RDMA ports that jobs use, such as mlx5_0,mlx5_1/1"),
+    INTEGRATED_GPUS("integratedGpus", "false", Kind.TRUTH, "offer any AMD processor's graphics"),
+    POWER_CAPS("powerCaps", "false", Kind.TRUTH, "limit whole GPUs to their job's power"),
+    POWER_CAP_CELSIUS(
+            "powerCapCelsius",
+            "0",
+            Kind.TEXT,
+            "GPU temperature above which powerCaps lowers the limit; 0 for never"),
+    POWER_CAP_CARBON(
+            "powerCapCarbon",
+            "0",
+            Kind.TEXT,
+            "g CO2e/kWh above which powerCaps lowers the limit; 0 for never"),
+    SHAPE_INTERFACE(
+            "shapeInterface",
+            "",
+            Kind.TEXT,
+            "network interface, such as eth0, on which a worker sends no faster than it requested"),
     GPU_RESET(
             "gpuReset",
             "",
@@ -498,41 +516,6 @@ public enum Setting {
         this.builtIn = builtIn;
         this.kind = kind;
         this.meaning = meaning;
-    }
-
-    /// What a setting's value looks like.
-    public enum Kind {
-        ADDRESS,
-        ADDRESSES,
-        ADDRESS_OR_OFF,
-        TEXT,
-        TRUTH,
-        SPAN,
-        GPUS,
-        COUNT,
-        PROFILE,
-        ORDER,
-        PLACE,
-        LEVEL,
-        LOG_FORMAT,
-        KUBE_BINDING,
-        KUBE_NAMES,
-        KUBE_NAMESPACE,
-        RATE,
-        SIZE,
-        SHARING,
-        TLS,
-        HOST,
-        HOSTS,
-        URL,
-        BACKFILL,
-        GPU_NAMES,
-        BACKFILL_DEPTH,
-        PREEMPTION,
-        LABELS,
-        COUNTS,
-        DATABASE,
-        RETENTION
     }
 
     /// {@return its name in a file, such as `log.level`}

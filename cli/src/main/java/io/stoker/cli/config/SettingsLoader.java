@@ -31,7 +31,7 @@ public final class SettingsLoader {
     public static void declare(CommandSpec spec, Setting... settings) {
         for (Setting setting : settings) {
             String description = setting.meaning() + " (also " + setting.variable() + ")";
-            if (setting.kind() == Setting.Kind.TRUTH) {
+            if (setting.kind() == Kind.TRUTH) {
                 Options.flag(spec, description, setting.flag());
             } else {
                 Options.text(spec, label(setting), description, names(setting));
@@ -205,7 +205,7 @@ public final class SettingsLoader {
     }
 
     private static Optional<Settings.Value> flag(Setting setting, Arguments arguments) {
-        if (setting.kind() == Setting.Kind.TRUTH) {
+        if (setting.kind() == Kind.TRUTH) {
             return arguments.has(setting.flag())
                     ? Optional.of(new Settings.Value("true", "flag " + setting.flag()))
                     : Optional.empty();

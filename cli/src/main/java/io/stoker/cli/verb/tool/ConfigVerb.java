@@ -1,5 +1,6 @@
 package io.stoker.cli.verb.tool;
 
+import io.stoker.cli.config.Kind;
 import io.stoker.cli.config.Setting;
 import io.stoker.cli.config.Settings;
 import io.stoker.cli.config.SettingsLoader;
@@ -72,7 +73,7 @@ public final class ConfigVerb {
 
     private static Json shown(Setting setting, Settings.Value value) {
         return Json.of(
-                setting.kind() == Setting.Kind.DATABASE
+                setting.kind() == Kind.DATABASE
                         ? DatabaseUrls.withoutPassword(value.text())
                         : value.text());
     }

@@ -1,0 +1,36 @@
+package io.stoker.cli.config;
+
+/// What a setting's value looks like.
+public enum Kind {
+    ADDRESS,
+    ADDRESSES,
+    ADDRESS_OR_OFF,
+    TEXT,
+    TRUTH,
+    SPAN,
+    GPUS,
+    COUNT,
+    PROFILE,
+    ORDER,
+    PLACE,
+    LEVEL,
+    LOG_FORMAT,
+    KUBE_BINDING,
+    KUBE_NAMES,
+    KUBE_NAMESPACE,
+    RATE,
+    SIZE,
+    SHARING,
+    TLS,
+    HOST,
+    HOSTS,
+    URL,
+    BACKFILL,
+    GPU_NAMES,
+    BACKFILL_DEPTH,
+    PREEMPTION,
+    LABELS,
+    COUNTS,
+    DATABASE,
+    RETENTION
+}
