@@ -9,7 +9,6 @@ const MAX_OWN_SAMPLES = 1_800;
 export const SERIES = {
   allocated: (c) => ratio(c.gpus.heldMilli, c.gpus.total * 1000),
   busy: (c) => c.telemetry?.utilizationRatio ?? null,
-  goodput: (c) => goodputOf(c),
   pending: (c) => c.jobs.pending,
   running: (c) => c.jobs.running + c.jobs.scheduled,
   power: (c) => c.telemetry?.powerWatts ?? null,
@@ -68,7 +67,7 @@ async function load() {
     const { items } = await get(`/api/v1/cluster/series?minutes=${minutes}`);
     if (minutes !== loadedMinutes) return;
     earlier = items.map((s) => ({
-      t: Date.parse(s.time), allocated: s.allocatedRatio, busy: s.utilizationRatio, goodput: s.goodputRatio,
+      t: Date.parse(s.time), allocated: s.allocatedRatio, busy: s.utilizationRatio,
       pending: s.pending, running: s.running, power: s.powerWatts, submitted: s.rates.submittedPerMinute,
       finished: s.rates.finishedPerMinute, failed: s.rates.failedPerMinute, faults: s.openFaults, available: s.availableGpus,
     }));

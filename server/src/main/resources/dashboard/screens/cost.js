@@ -1,10 +1,11 @@
 import { html, nothing } from 'lit';
 import { get, query } from '../core/api.js';
-import { count, dollars, now, percent, trim } from '../core/format.js';
+import { count, dollars, now, percent } from '../core/format.js';
 import { goodputOf } from '../core/history.js';
 import { live } from '../core/live.js';
 import { Fresh, Part, Watch } from '../core/part.js';
 import { router } from '../core/router.js';
+import { amount, dayStart, measured } from '../core/usage.js';
 import { billingMap } from '../parts/billing-map.js';
 import { empty, problemMark, warningMark } from '../parts/marks.js';
 import { segments } from '../parts/segments.js';
@@ -21,6 +22,8 @@ import { segments } from '../parts/segments.js';
  * @property {number} gpuHours
  * @property {number} wastedRatio
  * @property {number} energyKwh
+ * @property {number | null} idleGpuHours
+ * @property {number | null} measuredEnergyKwh
  * @property {number | null} carbonKg
  * @property {number | null} costDollars
  * @property {number | null} wastedDollars
@@ -50,10 +53,11 @@ const periodKey = (item) => item.day ?? item.month ?? String(Date.parse(item.hou
  */
 function periods(step) {
   const today = new Date(now());
+  const firstHour = dayStart();
   const length = step === 'hour' ? 24 : step === 'day' ? 30 : 12;
   /** @param {number} back */
   const start = (back) => {
-    if (step === 'hour') return new Date((Math.floor(today.getTime() / HOUR_MILLIS) - back) * HOUR_MILLIS);
+    if (step === 'hour') return new Date(firstHour + (length - 1 - back) * HOUR_MILLIS);
     return step === 'day' ? new Date(today.getFullYear(), today.getMonth(), today.getDate() - back) : new Date(today.getFullYear(), today.getMonth() - back);
   };
   /** @param {number} number */
@@ -71,16 +75,12 @@ function periods(step) {
 /** @type {(label: string, value: string, note: string) => unknown} */
 const tile = (label, value, note) => html`<div class="tile"><dt>${label}</dt><dd data-stat=${label.toLowerCase()}>${value}</dd><dd><small>${note}</small></dd></div>`;
 
-/** @param {number} value */
-const amount = (value) => count(Number(trim(value, value < 10 ? 2 : 0)));
-
 /** Waste and goodput are shares of different totals, so they do not add up to 100%. */
 function wasteNote() {
   const { cluster } = /** @type {{cluster?: Cluster}} */ (live);
   const goodput = cluster ? goodputOf(cluster) : null;
-  return html`<p class="muted" data-waste>Waste is start-up, lost work and stopping. It is counted when a worker ends, so running jobs add cost but no waste yet, even on idle GPUs.
-    ${goodput === null ? nothing : html`Of ended attempts alone, since the cluster began, ${percent(1 - goodput)} was wasted:
-      the <a class="quiet-link" href="#/overview">Overview</a> shows that as a goodput of ${percent(goodput)}.`}</p>`;
+  return html`<p class="muted" data-waste>Waste is start-up, lost work and stopping, counted when a worker ends. Idle time is measured on the GPUs, and counted separately.
+    ${goodput === null ? nothing : html`Ended attempts alone, since the cluster began, have a goodput of ${percent(goodput)}.`}</p>`;
 }
 
 /** What GPU time cost, by queue, user or GPU type and over time. */
@@ -137,20 +137,23 @@ class CostScreen extends Part {
       <dl class="headline cost">${tile('Now', perSecond === null ? 'unknown' : `${dollars(perSecond * 3600)}/h`, perSecond === null ? 'no price' : `${dollars(perSecond)} a second`)}
         ${tile('Cost', dollars(total.costDollars), `${amount(total.gpuHours)} GPU-hours`)}
         ${tile('Wasted', dollars(total.wastedDollars), `${percent(total.wastedRatio, 1)} of all GPU time in this range`)}
+        ${tile('Idle', measured(total.idleGpuHours), 'GPU-hours held without load')}
+        ${tile('Measured energy', measured(total.measuredEnergyKwh, 'kWh'), 'of GPUs with a sensor')}
         ${tile('Energy', `${amount(total.energyKwh)} kWh`, total.carbonKg === null ? 'estimated' : `${amount(total.carbonKg)} kg CO₂, estimated`)}</dl>
       <div class="stack">${wasteNote()}<section class="panel"><header><h2>Billing heat map</h2><span class="grow"></span>
           ${items.length > MAX_MAP_ROWS ? `top ${MAX_MAP_ROWS} of ${count(items.length)}` : nothing}</header>
         <div class="body">${items.length
           ? billingMap(items.slice(0, MAX_MAP_ROWS).map(groupName), marked, new Map(cells.items.map((item) => [`${periodKey(item)} ${groupName(item)}`, item])))
           : empty('No usage in this range', '')}</div></section>
-      <div class="halves"><section class="panel"><div class="table-wrap" tabindex="0">${this.table(items)}</div></section>${this.priceList()}</div></div>`;
+      <section class="panel"><div class="table-wrap" tabindex="0">${this.table(items)}</div></section>${this.priceList()}</div>`;
   }
 
   /** @param {Item[]} items */
   table(items) {
-    return html`<table><thead><tr><th>Name</th>${['Cost', 'GPU-hours', 'Wasted', 'Jobs', 'kWh'].map((label) => html`<th class="num">${label}</th>`)}</tr></thead>
+    return html`<table><thead><tr><th>Name</th>${['Cost', 'GPU-hours', 'Wasted', 'Idle GPU-hours', 'Jobs', 'Estimated kWh', 'Measured kWh'].map((label) => html`<th class="num">${label}</th>`)}</tr></thead>
       <tbody>${items.slice(0, MAX_TABLE_ROWS).map((item) => html`<tr data-usage=${groupName(item)}><td class="clip name">${groupName(item)}</td>
-        ${[dollars(item.costDollars), amount(item.gpuHours), percent(item.wastedRatio, 1), count(item.jobs), amount(item.energyKwh)].map((text) => html`<td class="num">${text}</td>`)}</tr>`)}
+        ${[dollars(item.costDollars), amount(item.gpuHours), percent(item.wastedRatio, 1), measured(item.idleGpuHours), count(item.jobs),
+          amount(item.energyKwh), measured(item.measuredEnergyKwh)].map((text) => html`<td class="num">${text}</td>`)}</tr>`)}
       </tbody></table>${items.length > MAX_TABLE_ROWS ? html`<p class="pager muted">${MAX_TABLE_ROWS} of ${count(items.length)} shown</p>` : nothing}`;
   }
 

@@ -5,13 +5,14 @@ import { onJobs } from '../core/actions.js';
 import { link } from '../core/router.js';
 import { isLive } from '../core/states.js';
 import { dollars, duration, gpusOfMilli, mib, plural, trim } from '../core/format.js';
-import { clockMark, dateMark, jobMark, problemMark, realmMark, whyMark } from '../parts/marks.js';
+import { clockMark, dateMark, jobMark, problemMark, realmMark, warningMark, whyMark } from '../parts/marks.js';
 import { attemptsTable, presentWorkers, replacementsPanel, workersTable, timeline } from '../parts/job-parts.js';
 import { advice } from '../parts/advice.js';
 import { shareLine } from '../parts/user-shares.js';
 import { taskCounts } from '../parts/job-row.js';
 import { mayChange, mayReadFiles, mayReadLog, mayRelease } from '../core/roles.js';
 import { priorityName } from '../core/admission.js';
+import { amount, measured } from '../core/usage.js';
 import { keyed } from 'lit/directives/keyed.js';
 import '../parts/job-console.js';
 import '../parts/job-outputs.js';
@@ -23,6 +24,12 @@ import '../parts/job-curves.js';
 import '../parts/event-list.js';
 
 const LOCAL_PORT = 8888;
+
+function gpuFacts({ spec, status }) {
+  if (!status.gpuUse && !(spec.gpus.count && status.attempts?.length)) return [];
+  const { idleGpuHours, measuredGpuHours, measuredEnergyKwh } = status.gpuUse ?? {};
+  return [['Idle GPU-hours', measured(idleGpuHours, measuredGpuHours ? `of ${amount(measuredGpuHours)} measured` : '')], ['GPU energy', measured(measuredEnergyKwh, 'kWh')]];
+}
 
 // One job, whole: where it stands and why, its attempts and workers, what it says, what happened.
 class JobScreen extends Part {
@@ -67,7 +74,7 @@ class JobScreen extends Part {
     const workers = presentWorkers(status.workers);
     const ran = job.spec.realm === 'real' && status.attempts?.length > 0;
     // Keyed, so that no part keeps the state of the job before.
-    return keyed(job.metadata.id, html`${this.head(job)}
+    return keyed(job.metadata.id, html`${this.head(job)}${warningMark(status.gpuUse?.idleWarning)}
       ${status.tasks ? html`<job-tasks .job=${job}></job-tasks>` : ''}
       <div class="job">
         <div class="stack">
@@ -132,6 +139,7 @@ class JobScreen extends Part {
       ${fact('Submitted', dateMark(status.submittedAt))}
       ${fact('Ended', status.finishedAt ? html`${clockMark(Date.parse(status.finishedAt))} ${status.cause ? status.cause.toLowerCase().replaceAll('_', ' ') : ''}${status.exitCode === null ? '' : `, code ${status.exitCode}`}` : 'not yet')}
       ${status.cost ? fact('Cost so far', `${dollars(status.cost.dollars)}${status.cost.dollarsPerHour ? `, ${dollars(status.cost.dollarsPerHour)}/h` : ''}`) : ''}
+      ${gpuFacts(job).map(([name, value]) => fact(name, value))}
       ${spec.time.limitSeconds ? fact('Time limit', duration(spec.time.limitSeconds)) : ''}
       ${spec.time.deadline ? fact('Deadline', clockMark(Date.parse(spec.time.deadline))) : ''}
       ${fact('Nodes', html`<span class="mono">${status.nodes.length ? status.nodes.slice(0, 32).map((n) => html`<a href=${link('nodes', '', { q: n })}>${n}</a> `) : '–'}${status.nodes.length > 32 ? `and ${status.nodes.length - 32} more` : ''}</span>`)}

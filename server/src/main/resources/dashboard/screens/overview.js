@@ -1,13 +1,14 @@
 import { Part, Watch, Fresh, html } from '../core/part.js';
 import { live, addEvents } from '../core/live.js';
-import { recent, goodputOf } from '../core/history.js';
+import { recent } from '../core/history.js';
 import { cellRows, stateCounts, cellCount } from '../core/cells.js';
 import { get } from '../core/api.js';
 import { byId } from '../core/fleet.js';
 import { count, percent, duration, watts, gpusOfMilli, rate } from '../core/format.js';
 import { link } from '../core/router.js';
 import { GPU_STATES } from '../core/states.js';
-import { empty, spark } from '../parts/marks.js';
+import { amount, dayStart } from '../core/usage.js';
+import { empty, spark, warningMark } from '../parts/marks.js';
 import { groupReasons } from '../parts/why-bars.js';
 import { timeRange } from '../parts/segments.js';
 import '../parts/line-chart.js';
@@ -15,6 +16,7 @@ import '../parts/node-card.js';
 import '../parts/event-list.js';
 
 const MOST_CARDS = 16;
+const MAX_WARNINGS = 3;
 const USE = [
   { name: 'allocated', label: 'allocated', colour: 'curve-a', fill: true },
   { name: 'busy', label: 'busy', colour: 'curve-b' },
@@ -33,6 +35,8 @@ class OverviewScreen extends Part {
       '/api/v1/jobs?state=PENDING&withoutTasks=true&sort=-status.waitSeconds&limit=500&fields=metadata.id,status.reason,status.waitSeconds', signal), 2_000);
     this.active = new Fresh(this, (signal) => get(
       '/api/v1/jobs?state=RUNNING,SCHEDULED&limit=300&fields=metadata.id,metadata.name', signal), 2_000);
+    this.usage = new Fresh(this, (signal) => get(`/api/v1/usage?by=queue&since=${new Date(dayStart()).toISOString()}`, signal), 15_000);
+    this.budgets = new Fresh(this, (signal) => get('/api/v1/power-budgets?limit=1000', signal), 30_000);
     this.past = new Fresh(this, async (signal) => addEvents((await get('/api/v1/events?limit=400', signal)).items));
   }
 
@@ -40,7 +44,7 @@ class OverviewScreen extends Part {
     const c = live.cluster;
     if (!c) return html`<div class="empty"><b>Reading the cluster…</b>Waiting for the first data.</div>`;
     return html`<div class="screen-head"><h1>Overview</h1><span class="grow"></span>${timeRange()}</div>
-      ${this.headline(c)}
+      ${this.powerWarnings()}${this.headline(c)}
       <div class="overview">
         <div class="stack">
           <div class="curves">
@@ -60,9 +64,15 @@ class OverviewScreen extends Part {
       </div>`;
   }
 
+  powerWarnings() {
+    const warned = (this.budgets.value?.items ?? []).filter((one) => one.warning);
+    return html`${warned.slice(0, MAX_WARNINGS).map((one) => warningMark(`Power budget of ${one.domain || 'the cluster'}: ${one.warning}`))}
+      ${warningMark(warned.length > MAX_WARNINGS && `${count(warned.length)} power budgets have a warning.`)}`;
+  }
+
   headline(c) {
     const oldest = this.waiting.value?.items[0]?.status.waitSeconds;
-    const goodput = goodputOf(c);
+    const { wastedRatio, idleGpuHours } = this.usage.value?.total ?? {};
     const held = c.gpus.total ? c.gpus.heldMilli / (c.gpus.total * 1000) : 0;
     const madeUp = c.telemetry?.simulatedGpus ? 'simulated' : '';
     return html`<dl class="headline">
@@ -72,7 +82,7 @@ class OverviewScreen extends Part {
       ${tile('Running', count(c.jobs.running), `${rate(c.rates.startedPerMinute)} starts/min`, 'running', 'a', link('jobs', '', { state: 'RUNNING' }))}
       ${tile('Pending', count(c.jobs.pending), c.jobs.held ? `${c.jobs.held} held` : 'in all queues', 'pending', 'c', link('jobs', '', { state: 'PENDING' }))}
       ${tile('Oldest wait', c.jobs.pending ? duration(oldest) : 'none', `p90 start ${duration(c.waitSeconds.p90)}`)}
-      ${tile('Goodput', percent(goodput), 'of ended attempts', 'goodput', 'b')}
+      ${tile('Wasted, 24 h', percent(wastedRatio, 1), idleGpuHours == null ? 'idle not measured' : `${amount(idleGpuHours)} GPU-h idle`, undefined, 'b', link('cost'))}
       ${tile('Power', watts(c.telemetry?.powerWatts), c.telemetry?.powerWatts == null ? 'no sensor' : madeUp || 'measured', 'power', 'd')}
     </dl>`;
   }
