@@ -9,15 +9,26 @@ import java.util.OptionalDouble;
 /// @param carbonGrams carbon dioxide of it, where the grid's intensity is known
 /// @param wearHours hours that they have aged, as at 60 °C, where heat is simulated
 /// @param reloaded checkpoints that were read, where their copies are simulated
+/// @param hostJoules energy of the nodes beside their GPUs, where their power is given
 public record FleetUse(
         double joules,
         OptionalDouble carbonGrams,
         OptionalDouble wearHours,
-        Optional<Reloaded> reloaded) {
+        Optional<Reloaded> reloaded,
+        OptionalDouble hostJoules) {
 
     /// @param fullGigabytes all parts that resuming workers read
     /// @param crossRackGigabytes those of them that came from another rack
     public record Reloaded(double fullGigabytes, double crossRackGigabytes) {}
+
+    /// Without hosts.
+    public FleetUse(
+            double joules,
+            OptionalDouble carbonGrams,
+            OptionalDouble wearHours,
+            Optional<Reloaded> reloaded) {
+        this(joules, carbonGrams, wearHours, reloaded, OptionalDouble.empty());
+    }
 
     /// Without copies of checkpoints.
     public FleetUse(double joules, OptionalDouble carbonGrams, OptionalDouble wearHours) {

@@ -1,10 +1,12 @@
 package io.stoker.simulator.fleet;
 
+import io.stoker.model.Allocation;
 import io.stoker.model.GpuPower;
 import io.stoker.model.GpuSpec;
 import io.stoker.simulator.physics.CarbonIntensity;
 import io.stoker.simulator.physics.Heat;
 import io.stoker.simulator.physics.Physics;
+import io.stoker.simulator.physics.PowerCaps;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,6 +32,10 @@ final class GpuBank {
         private final double peakWatts;
         private final long memoryBytes;
         private double load;
+
+        /// Its power limit as a share of the peak.
+        private double limitRatio = 1;
+
         private int heldMilli;
         private double celsius;
         private double joules;
@@ -47,15 +53,20 @@ final class GpuBank {
     private final Gpu[] gpus;
     private final Optional<Heat> heat;
     private final Optional<CarbonIntensity> carbon;
+    private final Optional<PowerCaps> caps;
     private final double height;
     private double grams;
     private double wearHours;
     private boolean powered = true;
+    private long switchedAt;
+    private long poweredMillis;
 
     /// @param height of the node in its rack, 0 at the bottom, 1 at the top
     GpuBank(List<GpuSpec> specs, long now, Physics physics, double height) {
         this.heat = physics.heat();
         this.carbon = physics.carbon();
+        this.caps = physics.powerCaps();
+        this.switchedAt = now;
         this.height = height;
         this.gpus = new Gpu[specs.size()];
         for (int i = 0; i < gpus.length; i++) {
@@ -81,7 +92,29 @@ final class GpuBank {
             // Doubles that are added and taken away leave dust; an idle GPU is exactly idle.
             double changed = gpu.load + milliEach / 1_000.0 * utilizationRatio;
             gpu.load = gpu.heldMilli == 0 ? 0 : Math.max(0, changed);
+            gpu.limitRatio = gpu.heldMilli == 0 ? 1 : gpu.limitRatio;
         }
+    }
+
+    /// Limits a worker's whole GPUs to its job's power until they are free again.
+    void limit(long now, Allocation held) {
+        if (caps.isEmpty()
+                || held.powerWatts() == 0
+                || held.milliEach() < 1_000
+                || held.migSlices() != 0) {
+            return;
+        }
+        for (int place = 0; place < gpus.length; place++) {
+            if ((held.gpuMask() >>> place & 1) != 0) {
+                settle(gpus[place], now);
+                gpus[place].limitRatio = held.powerWatts() / gpus[place].peakWatts;
+            }
+        }
+    }
+
+    /// {@return for how long the node has been on}
+    long poweredMillis(long now) {
+        return poweredMillis + (powered ? now - switchedAt : 0);
     }
 
     /// Switches the whole node on or off; off, it draws nothing and holds no load.
@@ -90,7 +123,10 @@ final class GpuBank {
             settle(gpu, now);
             gpu.load = 0;
             gpu.heldMilli = 0;
+            gpu.limitRatio = 1;
         }
+        poweredMillis = poweredMillis(now);
+        switchedAt = now;
         powered = on;
     }
 
@@ -121,17 +157,22 @@ final class GpuBank {
         return sum;
     }
 
-    /// {@return how many times longer work takes on the hottest of these GPUs under its present
-    /// load}
+    /// {@return how many times longer work takes on the slowest of these GPUs under its present
+    /// load and limit}
     ///
     /// @param until how long that load is expected to last, epoch ms
     double throttling(long gpuMask, long now, long until) {
         double worst = 1;
-        for (int place = 0; place < gpus.length && heat.isPresent(); place++) {
+        for (int place = 0; place < gpus.length; place++) {
             if ((gpuMask >>> place & 1) != 0) {
                 Gpu gpu = gpus[place];
-                double mean = heat.get().meanWatts(wanted(gpu), gpu.peakWatts, height, now, until);
-                worst = Math.max(worst, Heat.slowdown(wanted(gpu), mean, gpu.idleWatts));
+                double own = gpu.limitRatio < 1 ? caps.orElseThrow().slowdown(gpu.limitRatio) : 1;
+                if (heat.isPresent()) {
+                    double mean =
+                            heat.get().meanWatts(wanted(gpu), gpu.peakWatts, height, now, until);
+                    own *= Heat.slowdown(wanted(gpu), mean, gpu.idleWatts);
+                }
+                worst = Math.max(worst, own);
             }
         }
         return worst;
@@ -210,11 +251,13 @@ final class GpuBank {
                 : heat.get().meanWatts(wanted(gpu), gpu.peakWatts, height, gpu.since, now);
     }
 
-    /// {@return what its load would draw if nothing held it back}
+    /// {@return what its load would draw if heat did not hold it back}
     private double wanted(Gpu gpu) {
-        return powered
-                ? gpu.idleWatts + (gpu.peakWatts - gpu.idleWatts) * Math.min(1, gpu.load)
-                : 0;
+        double watts = gpu.idleWatts + (gpu.peakWatts - gpu.idleWatts) * Math.min(1, gpu.load);
+        if (gpu.limitRatio < 1) {
+            watts = Math.max(gpu.idleWatts, watts * caps.orElseThrow().drawRatio(gpu.limitRatio));
+        }
+        return powered ? watts : 0;
     }
 
     private static double mix(long value) {

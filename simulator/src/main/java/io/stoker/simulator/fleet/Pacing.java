@@ -106,7 +106,9 @@ final class Pacing implements PacedWork.World {
         Spread here = sites.of(running);
         double slowdown =
                 physics.speed().map(speed -> slowdown(work, speed, here)).orElse(1.0)
-                        * (physics.heat().isPresent() ? throttling(work, now) : 1);
+                        * (physics.heat().isPresent() || physics.powerCaps().isPresent()
+                                ? throttling(work, now)
+                                : 1);
         return physics.saving()
                 .map(cost -> saving(work, cost, here, slowdown))
                 .orElseGet(() -> new PacedWork.Pace(slowdown, 0, 0, false));
@@ -120,7 +122,7 @@ final class Pacing implements PacedWork.World {
         return neighboursMatter ? slowdown * beside(running, speed) : slowdown;
     }
 
-    /// {@return what the worker with the hottest GPU loses over the rest of its run}
+    /// {@return what the worker with the slowest GPU loses over the rest of its run}
     private double throttling(PacedWork work, long now) {
         double worst = 1;
         for (SimulatedWorker worker : work.running()) {

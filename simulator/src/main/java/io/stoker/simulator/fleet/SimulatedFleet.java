@@ -330,16 +330,21 @@ public final class SimulatedFleet implements Fleet {
     public FleetUse use(long at) {
         double grams = 0;
         double wearHours = 0;
+        double nodeSeconds = 0;
         for (SimulatedNode node : nodes) {
             grams += node.gpus.carbonGrams(at);
             wearHours += node.gpus.wearHours(at);
+            nodeSeconds += node.gpus.poweredMillis(at) / 1_000.0;
         }
         Physics physics = model.physics();
         return new FleetUse(
                 joules(at),
                 physics.carbon().isPresent() ? OptionalDouble.of(grams) : OptionalDouble.empty(),
                 physics.heat().isPresent() ? OptionalDouble.of(wearHours) : OptionalDouble.empty(),
-                workers.reloaded());
+                workers.reloaded(),
+                physics.powerCaps().isPresent()
+                        ? OptionalDouble.of(nodeSeconds * physics.powerCaps().get().hostWatts())
+                        : OptionalDouble.empty());
     }
 
     /// {@return what an attempt's time goes into beside its work, once its whole gang runs}

@@ -297,6 +297,7 @@ final class Workforce {
             endlessWorkers++;
         }
         node.gpus.change(timers.now(), worker.gpuMask, worker.milliEach, worker.utilizationRatio);
+        node.gpus.limit(timers.now(), order.allocation());
         return worker;
     }
 

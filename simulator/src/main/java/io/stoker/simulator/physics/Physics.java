@@ -14,6 +14,7 @@ import java.util.Optional;
 /// @param late nodes that join later
 /// @param reload what fetching a checkpoint costs a rank that moves
 /// @param replacement what replacing a worker costs
+/// @param powerCaps what a job's power limit costs and saves
 @RecordBuilder
 public record Physics(
         Optional<GangSpeed> speed,
@@ -23,7 +24,8 @@ public record Physics(
         Optional<CarbonIntensity> carbon,
         LateNodes late,
         Optional<Reload> reload,
-        ReplacementTimes replacement) {
+        ReplacementTimes replacement,
+        Optional<PowerCaps> powerCaps) {
 
     /// None of them.
     public static final Physics NONE =
@@ -56,6 +58,19 @@ public record Physics(
             LateNodes late,
             Optional<Reload> reload) {
         this(speed, saving, heat, startUp, carbon, late, reload, ReplacementTimes.DEFAULT);
+    }
+
+    /// GPUs work without limits.
+    public Physics(
+            Optional<GangSpeed> speed,
+            Optional<SaveCost> saving,
+            Optional<Heat> heat,
+            StartUp startUp,
+            Optional<CarbonIntensity> carbon,
+            LateNodes late,
+            Optional<Reload> reload,
+            ReplacementTimes replacement) {
+        this(speed, saving, heat, startUp, carbon, late, reload, replacement, Optional.empty());
     }
 
     public Physics withReplacement(ReplacementTimes value) {
@@ -95,6 +110,7 @@ public record Physics(
         return speed.isPresent()
                 || saving.isPresent()
                 || heat.isPresent()
+                || powerCaps.isPresent()
                 || !startUp.equals(StartUp.NONE);
     }
 }

@@ -7,6 +7,7 @@
 ///   SaveCost         what checkpoints cost
 ///   StartUp          images, and members that find each other
 ///   Heat             inlet, throttling, ageing
+///   PowerCaps        what a power limit costs and saves
 ///   CarbonIntensity  what a kilowatt-hour emits
 ///   LateNodes        nodes that join later
 /// Tariff             what a GPU-hour costs

@@ -103,10 +103,23 @@ public record PlanResult(
                         "No recorded waits were compared, so nothing shows how close this model is to a real cluster.");
     }
 
+    /// {@return what power limits save and cost, if they are simulated and no goal shows it}
+    public List<String> powerMeasures() {
+        boolean simulated =
+                variants.stream()
+                        .flatMap(one -> one.search().points().stream())
+                        .anyMatch(point -> point.cell("totalEnergyKwh").runs() > 0);
+        return Stream.of("totalEnergyKwh", "jctSeconds.mean")
+                .filter(name ->
+                        simulated && goals.stream().map(Goal::measure).noneMatch(name::equals))
+                .toList();
+    }
+
     public List<String> headings() {
         return Stream.of(
                         Stream.of(axis.name(), "GPUs"),
                         goals.stream().map(Goal::measure),
+                        powerMeasures().stream(),
                         Stream.of("GPUs in use", "$ a month", "goal"))
                 .flatMap(part -> part)
                 .toList();
@@ -122,6 +135,11 @@ public record PlanResult(
                                 axis.number(point.value()),
                                 used.runs() == 0 ? "-" : Long.toString(point.gpus())),
                         goals.stream().map(goal -> goal.text(point.cell(goal.measure()))),
+                        powerMeasures().stream()
+                                .map(name ->
+                                        point.cell(name).runs() == 0
+                                                ? "-"
+                                                : Plain.measure(name, point.cell(name).mean())),
                         Stream.of(
                                 used.runs() == 0 ? "-" : Math.round(100 * used.mean()) + " %",
                                 used.runs() == 0 ? "-" : Plain.number(point.dollarsPerMonth()),

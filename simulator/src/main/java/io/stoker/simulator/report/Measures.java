@@ -339,6 +339,13 @@ public final class Measures {
                 : OptionalDouble.of(tally.nodeDownRatio());
     }
 
+    /// {@return energy of GPUs and hosts, where the hosts' power is given}
+    public OptionalDouble totalEnergyKwh() {
+        return energyKwh().isEmpty() || use.hostJoules().isEmpty()
+                ? OptionalDouble.empty()
+                : OptionalDouble.of((use.joules() + use.hostJoules().getAsDouble()) / 3_600_000.0);
+    }
+
     /// {@return energy of all GPUs, by the assumed power of their types}
     public OptionalDouble energyKwh() {
         return snapshot || !tally.hasNodes()

@@ -4,6 +4,8 @@ import io.stoker.simulator.edge.trace.TraceFolder;
 import io.stoker.simulator.physics.Heat;
 import io.stoker.simulator.physics.LateNodes;
 import io.stoker.simulator.physics.Physics;
+import io.stoker.simulator.physics.PhysicsBuilder;
+import io.stoker.simulator.physics.PowerCaps;
 import io.stoker.simulator.physics.Reload;
 import io.stoker.simulator.physics.ReplacementTimes;
 import io.stoker.simulator.physics.StartUp;
@@ -23,6 +25,7 @@ import java.util.stream.Stream;
 /// rendezvous: 3ms                               # for each GPU of a gang
 /// reload: {size: 10, rack: 8, remote: 2}        # 1e9 bytes a GPU, 1e9 bytes a second
 /// replacement: {stall: 30s, load: 1m}           # see ReplacementTimes
+/// powerCaps: {curve: V100, hostWatts: 2000}     # see PowerCaps
 /// carbon: surf-2022                             # see CarbonReader
 /// late: {nodes: 16, after: 1h, every: 1m}       # the last nodes of the cluster join later
 /// ```
@@ -34,14 +37,19 @@ final class PhysicsReader {
 
     /// Those, and what else an experiment's world has.
     static final List<String> KEYS =
-            Stream.concat(MACHINE_KEYS.stream(), Stream.of("carbon", "late", "reload")).toList();
+            Stream.concat(MACHINE_KEYS.stream(), Stream.of("carbon", "late", "reload", "powerCaps"))
+                    .toList();
 
     private PhysicsReader() {}
 
     /// @param folder what files are relative to
     /// @param nodes how many the cluster has
     static Physics read(Section fields, TraceFolder traces, Path folder, int nodes) {
-        Physics plain = machines(fields, traces).withLate(late(fields, nodes));
+        Physics plain =
+                PhysicsBuilder.builder(machines(fields, traces))
+                        .late(late(fields, nodes))
+                        .powerCaps(powerCaps(fields))
+                        .build();
         Physics machines = reload(fields).map(plain::withReload).orElse(plain);
         return CarbonReader.read(fields, traces, folder).map(machines::withCarbon).orElse(machines);
     }
@@ -63,6 +71,17 @@ final class PhysicsReader {
                 .map(own ->
                         new ReplacementTimes(own.duration("stall").orElse(0), own.duration("load")))
                 .orElse(ReplacementTimes.DEFAULT);
+    }
+
+    private static Optional<PowerCaps> powerCaps(Section fields) {
+        return fields.section("powerCaps", List.of("curve", "hostWatts"), "{hostWatts: 2000}")
+                .map(own ->
+                        new PowerCaps(
+                                PowerCaps.Curve.valueOf(
+                                        own.oneOf("curve", List.of("V100", "A40")).orElse("V100")),
+                                own.watts("hostWatts", 100_000)
+                                        .orElseThrow(
+                                                () -> missing(own, "powerCaps", "hostWatts"))));
     }
 
     private static Optional<Heat> heat(Section fields) {

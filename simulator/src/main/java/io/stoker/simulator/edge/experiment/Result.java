@@ -162,10 +162,7 @@ public record Result(
         all.put(
                 "crossRackGigabytes",
                 number(measures.reloaded().map(FleetUse.Reloaded::crossRackGigabytes)));
-        all.put("energyKwh", measures.energyKwh());
-        all.put("costDollars", measures.costDollars());
-        all.put("carbonKg", measures.carbonKg());
-        all.put("wearHours", measures.wearHours());
+        putUse(all);
         all.put("invariantViolations", OptionalDouble.of(measures.invariantViolations()));
         for (ServiceResult service : services) {
             service.numbers()
@@ -183,6 +180,15 @@ public record Result(
     /// {@return the simulated waits beside the recorded ones, where the trace has those}
     public Optional<BackTest> backTest() {
         return measures.recordedWaitSeconds().map(_ -> BackTest.of(measures.jobs()));
+    }
+
+    private void putUse(Map<String, OptionalDouble> all) {
+        all.put("energyKwh", measures.energyKwh());
+        all.put("costDollars", measures.costDollars());
+        all.put("carbonKg", measures.carbonKg());
+        all.put("wearHours", measures.wearHours());
+        measures.totalEnergyKwh()
+                .ifPresent(kwh -> all.put("totalEnergyKwh", OptionalDouble.of(kwh)));
     }
 
     private void putWaits(Map<String, OptionalDouble> all) {

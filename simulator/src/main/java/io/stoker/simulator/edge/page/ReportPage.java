@@ -118,6 +118,8 @@ public final class ReportPage {
         percent("node time lost", measures.nodeDownRatio());
         measures.energyKwh()
                 .ifPresent(it -> figure("energy of the GPUs", Plain.number(it) + " kWh"));
+        measures.totalEnergyKwh()
+                .ifPresent(it -> figure("energy with hosts", Plain.number(it) + " kWh"));
         measures.costDollars()
                 .ifPresent(it -> figure("held GPU time costs", "$" + Plain.number(it)));
         measures.carbonKg().ifPresent(it -> figure("carbon dioxide", Plain.number(it) + " kg"));

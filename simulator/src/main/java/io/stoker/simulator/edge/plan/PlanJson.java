@@ -88,7 +88,9 @@ public final class PlanJson {
                 .put("problem", point.problem().isEmpty() ? null : point.problem());
         Stream.concat(
                         plan.goals().stream().map(Goal::measure),
-                        Stream.of("gpuAllocatedRatio", "costDollars"))
+                        Stream.concat(
+                                Stream.of("gpuAllocatedRatio", "costDollars"),
+                                plan.powerMeasures().stream()))
                 .filter(name -> point.cell(name).runs() > 0)
                 .forEach(name ->
                         json.withObjectProperty("measures")
