@@ -48,6 +48,9 @@ public sealed interface Cgroups permits Version1, Version2, CorePinning, LatePin
         return Optional.empty();
     }
 
+    /// Lets a pinned worker run on enough CPUs for a higher limit.
+    default void growCores(String name, int cpuMilli) throws IOException {}
+
     /// A worker has ended: other workers may have its cores.
     default void release(String name) {}
 

@@ -76,12 +76,32 @@ public final class CorePinning implements Cgroups {
             Cpusets.move(group, free.isEmpty() ? all : free);
             return group;
         }
-        SortedSet<Integer> own = topology.choose(count, limits.gpuMask(), free);
+        pin(name, topology.choose(count, limits.gpuMask(), free));
+        return group;
+    }
+
+    private void pin(String name, SortedSet<Integer> own) throws IOException {
         Cpusets.write(notes.resolve(name), own);
         pinned.put(name, own);
-        Cpusets.move(group, own);
+        Cpusets.move(parent.resolve(name), own);
         moveUnpinned();
-        return group;
+    }
+
+    /// As at a start, a worker that cannot have whole cores shares those that are left.
+    @Override
+    public synchronized void growCores(String name, int cpuMilli) throws IOException {
+        SortedSet<Integer> own = pinned.get(name);
+        if (own == null || cpuMilli <= own.size() * 1_000) {
+            return;
+        }
+        int more = cpuMilli / 1_000 - own.size();
+        if (cpuMilli % 1_000 != 0 || more > free().size()) {
+            release(name);
+            return;
+        }
+        SortedSet<Integer> grown = topology.choose(more, topology.gpusNear(own), free());
+        grown.addAll(own);
+        pin(name, grown);
     }
 
     @Override

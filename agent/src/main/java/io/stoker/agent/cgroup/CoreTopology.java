@@ -42,7 +42,7 @@ public record CoreTopology(Path sys, Supplier<GpuInventory> gpus) {
         List<SortedSet<Integer>> near = new ArrayList<>();
         for (GpuDevice gpu : within(gpuMask)) {
             if (!gpu.pci().isEmpty()) {
-                near.add(Cpusets.read(sys.resolve("bus/pci/devices", gpu.pci(), "local_cpulist")));
+                near.add(cpusNear(gpu));
             }
         }
         Map<Integer, Integer> cores = new HashMap<>();
@@ -58,6 +58,19 @@ public record CoreTopology(Path sys, Supplier<GpuInventory> gpus) {
             chosen.add(cpu);
         }
         return chosen;
+    }
+
+    /// {@return the mask of the GPUs that are near any of these CPUs}
+    long gpusNear(Set<Integer> cpus) {
+        List<GpuDevice> all = gpus.get().devices();
+        return IntStream.range(0, all.size())
+                .filter(i -> cpusNear(all.get(i)).stream().anyMatch(cpus::contains))
+                .mapToLong(i -> 1L << i)
+                .sum();
+    }
+
+    private SortedSet<Integer> cpusNear(GpuDevice gpu) {
+        return Cpusets.read(sys.resolve("bus/pci/devices", gpu.pci(), "local_cpulist"));
     }
 
     private int core(int cpu) {

@@ -49,6 +49,11 @@ public final class LatePinning implements Cgroups {
     }
 
     @Override
+    public void growCores(String name, int cpuMilli) throws IOException {
+        current().growCores(name, cpuMilli);
+    }
+
+    @Override
     public void release(String name) {
         current().release(name);
     }

@@ -11,6 +11,13 @@ public record Limits(int cpuMilli, long memoryMib, int processes, DiskRate diskR
     /// All that the machine has.
     public static final Limits NONE = of(0, 0);
 
+    static final long PERIOD_MICROS = 100_000;
+
+    /// {@return the CPU time in each period}
+    static long quotaMicros(int cpuMilli) {
+        return Math.max(1_000, PERIOD_MICROS * cpuMilli / 1_000);
+    }
+
     /// {@return a limit of CPU and memory alone}
     public static Limits of(int cpuMilli, long memoryMib) {
         return new Limits(cpuMilli, memoryMib, 0, DiskRate.NONE, 0);

@@ -22,7 +22,6 @@ import java.util.stream.Stream;
 ///   `systemd`, and `unified` on a hybrid host
 /// @param places where the cpuset tree is looked for, once cores are to be pinned
 record Version1(Map<Held, Path> groups, List<Path> tracking, Places places) implements Cgroups {
-    private static final long PERIOD_MICROS = 100_000;
 
     Version1 {
         groups = Collections.unmodifiableMap(new EnumMap<>(groups));
@@ -111,10 +110,11 @@ record Version1(Map<Held, Path> groups, List<Path> tracking, Places places) impl
         }
         if (groups.containsKey(Held.CPU) && limits.cpuMilli() > 0) {
             Path group = parent(Held.CPU).resolve(name);
-            Files.writeString(group.resolve("cpu.cfs_period_us"), Long.toString(PERIOD_MICROS));
+            Files.writeString(
+                    group.resolve("cpu.cfs_period_us"), Long.toString(Limits.PERIOD_MICROS));
             Files.writeString(
                     group.resolve("cpu.cfs_quota_us"),
-                    Long.toString(Math.max(1_000, PERIOD_MICROS * limits.cpuMilli() / 1_000)));
+                    Long.toString(Limits.quotaMicros(limits.cpuMilli())));
         }
         if (groups.containsKey(Held.PROCESSES) && limits.processes() > 0) {
             Path group = make(Held.PROCESSES, name, made);

@@ -20,7 +20,6 @@ import java.util.Set;
 /// @param filters whether this process may attach a [DeviceFilter]
 record Version2(Path mount, Path parent, List<String> controllers, boolean filters)
         implements Cgroups {
-    private static final long PERIOD_MICROS = 100_000;
     private static final List<String> WANTED = List.of("memory", "cpu", "pids", "io");
 
     /// The usual weight is 100: workers come behind the journal of a controller on the same disk.
@@ -161,8 +160,8 @@ record Version2(Path mount, Path parent, List<String> controllers, boolean filte
             }
         }
         if (limitCpu) {
-            long quotaMicros = Math.max(1_000, PERIOD_MICROS * limits.cpuMilli() / 1_000);
-            Files.writeString(group.resolve("cpu.max"), quotaMicros + " " + PERIOD_MICROS);
+            long quotaMicros = Limits.quotaMicros(limits.cpuMilli());
+            Files.writeString(group.resolve("cpu.max"), quotaMicros + " " + Limits.PERIOD_MICROS);
         }
         for (String disk : disks) {
             long bytes = limits.diskRate().bytesPerSecond();

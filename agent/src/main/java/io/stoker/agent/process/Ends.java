@@ -90,7 +90,10 @@ final class Ends {
                 return kept;
             }
             WorkerExit exit =
-                    explain(code.get(), killedInContainer || cell.oomKilled(), spec.memoryMib());
+                    explain(
+                            code.get(),
+                            killedInContainer || cell.oomKilled(),
+                            limitMib(directory, spec));
             if (SetupCache.unfinished(directory)) {
                 return WorkerExitBuilder.builder(exit).message("setup: " + exit.message()).build();
             }
@@ -113,7 +116,7 @@ final class Ends {
                     : exit;
         }
         if (cell.oomKilled()) {
-            return explain(128 + Signals.KILL, true, spec.memoryMib());
+            return explain(128 + Signals.KILL, true, limitMib(directory, spec));
         }
         return directory
                 .stopped()
@@ -170,5 +173,9 @@ final class Ends {
                     default -> "";
                 };
         return new WorkerExit(code, Cause.USER_ERROR, "exit code " + code + hint);
+    }
+
+    private static long limitMib(WorkerDirectory directory, WorkerDirectory.Spec spec) {
+        return directory.raisedMemoryMib().orElse(spec.memoryMib());
     }
 }

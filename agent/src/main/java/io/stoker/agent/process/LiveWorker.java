@@ -1,11 +1,15 @@
 package io.stoker.agent.process;
 
 import io.stoker.agent.cgroup.Cell;
+import io.stoker.agent.cgroup.Growth;
 import io.stoker.agent.os.ProcessMemory;
 import io.stoker.agent.os.ProcessStat;
 import io.stoker.agent.os.Spawn;
 import io.stoker.agent.sandbox.Handover;
 import io.stoker.agent.workdir.WorkerDirectory;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -49,5 +53,24 @@ record LiveWorker(
     /// {@return the variables that its program was started with}
     SortedMap<String, String> environment() {
         return Handover.unpacked(ProcessStat.environment(shim.pid()));
+    }
+
+    synchronized void grow(int cpuMilli, long memoryMib) throws IOException {
+        List<String> raised = new ArrayList<>();
+        try {
+            if (Growth.memory(cell, memoryMib)) {
+                raised.add(memoryMib + " MiB of memory");
+                directory.raisedMemoryMib(memoryMib);
+            }
+            if (Growth.cpu(cell, cpuMilli)) {
+                raised.add(
+                        BigDecimal.valueOf(cpuMilli, 3).stripTrailingZeros().toPlainString()
+                                + (cpuMilli == 1_000 ? " core" : " cores"));
+            }
+        } finally {
+            if (!raised.isEmpty()) {
+                directory.explain("rightSize: it may now use " + String.join(" and ", raised));
+            }
+        }
     }
 }

@@ -392,6 +392,24 @@ public final class ProcessWorkers implements AutoCloseable {
                 .ifPresent(worker -> NoticeFile.advise(worker.directory(), intervalMillis));
     }
 
+    /// Raises the limits of a running worker that are lower. It can be repeated.
+    ///
+    /// @return whether nothing is left to raise; false while it does not run, or the kernel refuses
+    public boolean grow(WorkerKey key, int cpuMilli, long memoryMib) {
+        LiveWorker worker = live.get(key);
+        if (worker == null) {
+            return false;
+        }
+        try {
+            cgroups.growCores(key.directoryName(), cpuMilli);
+            worker.grow(cpuMilli, memoryMib);
+            return true;
+        } catch (IOException refused) {
+            LOG.warn("{}: its limits could not be raised: {}", key, refused.toString());
+            return false;
+        }
+    }
+
     private void lookForLife() {
         try {
             silence.look(now(), live);

@@ -28,6 +28,7 @@ import java.util.function.Function;
 /// | file | who writes it | what it holds |
 /// | --- | --- | --- |
 /// | `spec` | agent, before the start | boot id, memory limit, signal to save, where it starts |
+/// | `memory` | agent | its memory limit in MiB, once that was raised |
 /// | `account` | agent, before the start | the [Account] it runs as, unless that is the agent's |
 /// | `device-access`, `mps` | agent | its devices and MPS daemon: see `agent.device` |
 /// | `pid` | shim | the shim's line of `/proc/self/stat` |
@@ -167,6 +168,14 @@ public record WorkerDirectory(Path path) {
 
     public void spareName(String name) throws IOException {
         write(path.resolve("spare"), name);
+    }
+
+    public Optional<Long> raisedMemoryMib() {
+        return read("memory", Long::valueOf);
+    }
+
+    public void raisedMemoryMib(long mib) throws IOException {
+        write(path.resolve("memory"), Long.toString(mib));
     }
 
     Path knownGang() {

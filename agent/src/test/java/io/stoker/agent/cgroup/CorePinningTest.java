@@ -136,4 +136,15 @@ class CorePinningTest {
                     .doesNotHaveDuplicates();
         }
     }
+
+    @Test
+    void anAdoptedWorkerGrowsNearItsCoresAndSharesOnceItHasAFraction() throws IOException {
+        startAgent().create("one", limits(2_000, 0b10));
+        Cgroups next = startAgent();
+        next.growCores("one", 4_000);
+        next.growCores("one", 1_000);
+        assertThat(cpus("one")).containsExactly(2, 3, 6, 7);
+        next.growCores("one", 4_500);
+        assertThat(cpus("one")).hasSize(8);
+    }
 }
